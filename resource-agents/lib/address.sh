@@ -15,7 +15,8 @@ address_is_valid() {
   esac
   read_family
   case $family in
-    6) ip -6 addr show to "$address/128" >/dev/null 2>&1 ;;
+    # An ip that refuses every address says nothing of this one.
+    6) { ip -6 addr show to "$address/128" || ! ip -6 addr show to ::1/128; } >/dev/null 2>&1 ;;
     4) ipv4_is_valid ;;
   esac
 }
@@ -68,8 +69,24 @@ $1
 END
 }
 
+# Ends the action when it may be here and ip does not say where: after "not running", or a stop that worked, another node takes it.
 find_holders() {
-  read_holders "$(ip "-$family" addr show to "$address/$host_bits" 2>/dev/null)"
+  if listed=$(ip "-$family" addr show to "$address/$host_bits" 2>&1); then
+    read_holders "$listed"
+  elif kernel_lacks_it; then
+    read_holders ""
+  else
+    fail "$OCF_ERR_GENERIC" "cannot tell where $address is, because ip fails on this node: ${listed%%"$newline"*}"
+  fi
+}
+
+# For certain, and without ip: a node that never had the address is not fenced for a stop that fails.
+kernel_lacks_it() {
+  case $family in
+    4) grep -qwF -e "|-- $address" /proc/net/fib_trie ;;
+    6) grep -q "^$(perl -MSocket=:all -e 'print unpack "H*", inet_pton AF_INET6, shift' "$address")" /proc/net/if_inet6 ;;
+  esac
+  [ "$?" = 1 ]
 }
 
 # Sets $nic and $prefix: what the parameters say, and the rest from the narrowest network of an interface with the address in it.

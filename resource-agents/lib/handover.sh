@@ -129,7 +129,12 @@ find_own_address() {
 
 keep_addresses() {
   why=$(printf %s "$kept" | ip -batch - 2>&1) || return 1
-  [ -z "${QUORATE_BEQUEST:-}" ] || { printf %s "$ways" && connections && cat "$(inherited_file)" 2>/dev/null; } >"$QUORATE_BEQUEST"
+  bequeath_all "$ways"
+}
+
+# bequeath_all WAYS: tells the new holder how this node is reached, and of all connections: its own, and those that it has handed on.
+bequeath_all() {
+  [ -z "${QUORATE_BEQUEST:-}" ] || { printf %s "$1" && connections && cat "$(inherited_file)" 2>/dev/null; } >"$QUORATE_BEQUEST"
   rm -f "$(inherited_file)"
 }
 
@@ -144,6 +149,10 @@ end_keeping() {
   publish_nothing
 }
 
+publish_held() {
+  echo "held-connections.$ocf_instance $1" | publish
+}
+
 # 1 when that is over. What is left when the time is up is closed, so that the clients know. Without connections it goes on until the new
 # holder has seen that in the node's attributes: what that one still hands on would come to nobody.
 still_keeping() {
@@ -154,12 +163,12 @@ still_keeping() {
   if [ "$now" -lt "$until" ]; then
     if [ "$held" -gt 0 ]; then
       unused=0
-      [ "$((looks % 5))" != 1 ] || echo "held-connections.$ocf_instance $held" | publish
+      [ "$((looks % 5))" != 1 ] || publish_held "$held"
       return 0
     fi
     [ "$unused" != 0 ] || publish_nothing
     unused=$((unused + 1))
-    [ "$unused" -gt 12 ] || return 0
+    [ "$unused" -gt 17 ] || return 0
   fi
   lock
   if is_still keeping "$until"; then
@@ -180,8 +189,11 @@ hand_on() {
   [ -n "$ways" ] || return 1
   here=$(connections)
   lock
+  # Before there is any rule: what an agent leaves that is ended halfway is found by this, and is over at once.
+  remember handing-on 0
   hand_on_family 4 ip ipv4_addr ttl && hand_on_family 6 ip6 ipv6_addr hoplimit && remember handing-on "$end$hops"
   set -- "$?"
+  [ "$1" = 0 ] || end_handing_on
   unlock
   [ "$1" = 0 ] || return 1
   sed '/^way /d' "$QUORATE_BEQUEST" >"$(inherited_file)"
@@ -257,7 +269,8 @@ END
 }
 
 # 1 when no other node says any longer that it has connections of before: what it says ends with its daemon, and with its power.
-# It may take a while to say so first, on a busy machine: one that is silent has none only after half a minute.
+# It may take a while to say so first, on a busy machine: one that is silent has none only after half a minute. And it is asked a second
+# time, for its daemon may just be starting anew.
 held_elsewhere() {
   holds=$(attrd_updater --name "held-connections.$ocf_instance" --query --all 2>/dev/null)
   case $? in
@@ -265,8 +278,8 @@ held_elsewhere() {
     105) holds= ;;
     *) return 0 ;;
   esac
-  [ -z "$holds" ] || said=yes
-  [ -n "$holds" ] || { [ -z "$said" ] && [ "$looks" -lt 30 ]; }
+  [ -z "$holds" ] || patience=$((looks + 10))
+  [ "$looks" -lt "$patience" ]
 }
 
 end_handing_on() {
@@ -318,7 +331,7 @@ begin_draining() {
 # Of several the one goes on that has written its number last.
 agent_drain() {
   remember drainer "$$"
-  looks=0 unused=0 said=''
+  looks=0 unused=0 patience=30
   while sleep 1 && recall drainer && [ "$recalled" = "$$" ]; do
     looks=$((looks + 1)) over=1
     ! still_keeping || over=
@@ -327,9 +340,17 @@ agent_drain() {
   done
 }
 
-# What a drain that was killed has left: found by a probe.
 resume_draining() {
   if recall keeping || recall handing-on; then begin_draining; fi
+}
+
+# For a probe, after `look`. Who was ended while it let go is still the holder, and must answer its neighbours again; who has let go
+# tells its new daemon what it keeps.
+tidy_after_crash() {
+  if recall keeping; then
+    if [ "$found" = all ]; then end_keeping; else publish_held "$(about_connections | wc -l)"; fi
+  fi
+  resume_draining
 }
 
 # --- when a holder is lost

@@ -43,7 +43,7 @@ note() {
   printf '%s: %s\n' "$ocf_instance" "$1" >&2
 }
 
-# The one line that status shows beside a failed action.
+# The one line that status shows beside a failed action, and the journal beside any.
 reason() {
   printf 'ocf_exit_reason:%s\n' "$1" >&2
 }
@@ -274,9 +274,13 @@ in_cluster() {
   [ -n "${QUORATE_SOCKET:-}${OCF_RESKEY_CRM_meta_timeout:-}" ]
 }
 
-# A monitor that only asks whether the resource runs here.
+# A monitor that only asks whether the resource runs here. A cluster names no interval for it.
 is_probe() {
-  [ "${OCF_RESKEY_CRM_meta_interval:-}" = 0 ]
+  case $ocf_action,${OCF_RESKEY_CRM_meta_interval:-} in
+    monitor,0) ;;
+    monitor,) in_cluster ;;
+    *) return 1 ;;
+  esac
 }
 
 # worth SCORE: what this copy is worth when it is promoted; `worth` alone: nothing. Where no cluster asks, nobody is told.

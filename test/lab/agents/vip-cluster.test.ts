@@ -142,6 +142,28 @@ await inSharedLab(import.meta.url, () => {
     assert.deepEqual(cluster.unexpectedEnds, []);
     assert.deepEqual(lab().troubles, []);
   });
+
+  test("an address that a stranger has is taken by no node, and status and journal name the stranger", async () => {
+    const taken = client.addresses[1] ?? "";
+    await cluster.crm("configure", "primitive", "double", "ocf:quorate:vip", `ip=${taken}`);
+    await cluster.waitFor("all have tried", (picture) => {
+      return failCounts(picture).filter((name) => name.includes("double")).length === cluster.nodes.length;
+    });
+    await assertTold(/is in use by another host, 02:00:/);
+    assert.ok(!cluster.nodes.some(({ machine }) => holdsAddress(machine, taken)));
+  });
+
+  test("when its interface is removed it goes to another node, and status and journal say why", async () => {
+    await holder.runOrFail(["ip", "link", "delete", "eth1"]);
+    lab().network.lost(holder.port(1));
+    await cluster.waitFor("it has moved", (picture) => ![undefined, holder.name].includes(activeNode(picture, "web")));
+    await assertTold(/no interface that is up has a network with/);
+  });
+
+  async function assertTold(words: RegExp): Promise<void> {
+    assert.match(await cluster.status(), words);
+    assert.match(await cluster.crm("history", "log"), words);
+  }
 });
 
 function configuration(powerDirectory: string, nodes: string): string {

@@ -170,6 +170,17 @@ await inLab(import.meta.url, () => {
       await eventually("the carrier is back", async () => (await vip("monitor", { ip })).code === 0);
     });
 
+    test(`${name}: where ip fails it is stopped only if the kernel does not have it`, async () => {
+      const withoutIp = async () => {
+        const program = (await node.runOrFail(["sh", "-c", "command -v ip"])).trim();
+        await node.runOrFail(["mount", "--bind", "/bin/false", program]);
+        return codes(["monitor", "stop", "start"], { ip }).finally(() => node.runOrFail(["umount", "-l", program]));
+      };
+      assert.deepEqual(await withoutIp(), [7, 0, 1]);
+      await vip("start", { ip });
+      assert.deepEqual(await withoutIp(), [1, 1, 1]);
+    });
+
     test(`${name}: an interface that is not there is named`, async () => {
       const { code, reason } = await vip("start", { ip, nic: "eth9" });
       assert.equal(code, 5);

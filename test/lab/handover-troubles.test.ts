@@ -1,0 +1,167 @@
+/**
+ * Moves of an address during which something goes wrong. After each the site is served, no two nodes have had the address, and nothing
+ * of the move is left in any kernel.
+ *
+ * A program that fails or hangs is a mock: a script of its name, earlier in the agents' search path of that one machine.
+ */
+import assert from "node:assert/strict";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { test } from "node:test";
+import type { AddressWatch } from "../../src/lab/address-watch.js";
+import { activeNode, Cluster } from "../../src/lab/cluster.js";
+import { HeldConnections } from "../../src/lab/held-connections.js";
+import type { Machine } from "../../src/lab/machine.js";
+import type { LabNode } from "../../src/lab/node.js";
+import { signalProcess } from "../../src/lab/processes.js";
+import { proxiedSite } from "../../src/lab/proxied-site.js";
+import { SITE_ADDRESS } from "../../src/lab/site.js";
+import { tooLong } from "../long.js";
+import { missing } from "../unit/resource-agents/agent-under-test.js";
+import { eventually } from "./support/eventually.js";
+import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+
+const COUNT = 4;
+const MOCKS = "/usr/local/sbin";
+const NFT = "/usr/sbin/nft";
+const PATIENCE_MS = 20_000;
+
+interface Move {
+  readonly source: LabNode;
+  readonly target: LabNode;
+  /** They began on the source. */
+  readonly held: HeldConnections;
+}
+
+await inSharedLab(import.meta.url, () => {
+  const lab = openLabForFile({ bootDelayMs: 200 });
+  const skip = missing("haproxy") || missing(NFT);
+  let cluster: Cluster;
+  let client: Machine;
+  let watch: AddressWatch;
+
+  const drainFor = (seconds: number) => cluster.crm("resource", "param", "vip", "set", "drain_timeout", `${seconds}`);
+  const journal = () => cluster.crm("history", "log");
+  const allEnd = ({ ends }: HeldConnections) => eventually("the clients know", () => ends.length === COUNT, 5000);
+
+  async function moveTo({ name }: LabNode): Promise<void> {
+    await cluster.crm("resource", "move", "vip", name);
+    await cluster.waitFor(`the address is on ${name}`, (picture) => activeNode(picture, "vip") === name);
+  }
+
+  /** Resolves when another daemon of that node is a member. */
+  async function outlive(node: LabNode, end: (node: LabNode) => unknown): Promise<void> {
+    const incarnation = async () => {
+      return (await cluster.picture())?.state.view?.members.find((each) => each.node === node.name)?.incarnation ?? 0;
+    };
+    const before = await incarnation();
+    await end(node);
+    await eventually(`${node.name} is back`, async () => (await incarnation()) > before, PATIENCE_MS);
+    await cluster.waitUntilSettled();
+  }
+
+  function story(name: string, long: string | false, play: (move: Move) => Promise<void>): void {
+    test(name, { skip: skip || long }, async () => {
+      await cluster.crm("resource", "cleanup");
+      const source = cluster.node(activeNode(await cluster.waitUntilSettled(), "vip") ?? "");
+      const target = cluster.nodes.find((node) => node !== source);
+      assert.ok(target);
+      const held = await HeldConnections.open(client, COUNT, 80, [SITE_ADDRESS]);
+      await play({ source, target, held }).finally(() => held.close());
+      await cluster.waitFor("the address is somewhere", (picture) => activeNode(picture, "vip") !== undefined);
+      await client.runOrFail(["ip", "neigh", "flush", "dev", "eth0"]);
+      assert.equal(await client.runOrFail(["curl", "-sS", "-m", "3", SITE_ADDRESS]), "here");
+      for (const { machine } of cluster.nodes) {
+        await eventually(`nothing is left on ${machine.name}`, () => isTidy(machine), PATIENCE_MS);
+      }
+      assert.deepEqual(watch.sharings.splice(0), []);
+    });
+  }
+
+  test("three nodes with a proxy each", { skip }, async () => {
+    cluster = await Cluster.start(lab(), { size: 3 });
+    client = await lab().startClient("client");
+    const machines = cluster.nodes.map((node) => node.machine);
+    const names = machines.map((machine) => machine.name);
+    watch = lab().watchAddress(SITE_ADDRESS, machines);
+    await cluster.load(proxiedSite(lab(), names, SITE_ADDRESS));
+    await drainFor(1);
+  });
+
+  story("what is still held when drain_timeout is over is closed", false, async ({ target, held }) => {
+    await moveTo(target);
+    await allEnd(held);
+  });
+
+  story("without nft it is a plain move, and the journal says why", false, async ({ source, target, held }) => {
+    await source.machine.runOrFail(["mount", "--bind", "/dev/null", NFT]);
+    await moveTo(target);
+    await source.machine.runOrFail(["umount", NFT]);
+    assert.match(await journal(), /migrate_to vip .*a plain move.*install the package nftables/);
+    await allEnd(held);
+  });
+
+  story("so it is where the new holder's kernel cannot hand packets on", false, async ({ target, held }) => {
+    const mend = await mock(target.machine, "nft", "echo 'Error: Could not process rule' >&2; exit 1");
+    await moveTo(target);
+    mend();
+    assert.match(await journal(), /migrate_from vip .*a plain move.*Could not process rule/);
+    await allEnd(held);
+  });
+
+  story("a holder whose ip fails cannot let go: it is fenced first", false, async ({ source }) => {
+    await outlive(source, ({ machine }) => mock(machine, "ip", "echo 'Cannot open netlink socket' >&2; exit 1"));
+    assert.match(await journal(), /stop vip .*Cannot open netlink socket/);
+  });
+
+  for (const side of ["source", "target"] as const) {
+    for (const [what, end] of Object.entries({ "loses its power": cutPower, "loses its daemon": killDaemon })) {
+      story(`the ${side} ${what} midway`, end === cutPower && tooLong, async (move) => {
+        const { machine } = move[side];
+        const mend = await mock(machine, "nft", `${NFT} "$@"; touch ${MOCKS}/reached; exec sleep 60`);
+        const asked = move.source.command("crm", "resource", "move", "vip", move.target.name);
+        await eventually("its rules are loaded", () => existsSync(machine.pathInside(`${MOCKS}/reached`)), PATIENCE_MS);
+        mend();
+        await outlive(move[side], end);
+        await asked;
+      });
+    }
+  }
+
+  story("connections outlive a crash of all but the proxies on both nodes", tooLong, async (move) => {
+    const untilItSaysSo = () =>
+      cluster.waitFor("the old holder says how many it has", ({ state }) => {
+        return state.status.nodes[move.source.name]?.attributes["held-connections.vip"] === String(COUNT);
+      });
+    await drainFor(20);
+    await moveTo(move.target);
+    await untilItSaysSo();
+    for (const node of [move.source, move.target]) {
+      const drainers = () => node.machine.processes().filter(({ command }) => /vip drain/.test(command));
+      await eventually(`${node.name} drains`, () => drainers().length > 0);
+      for (const { pid } of drainers()) signalProcess(pid, "SIGKILL");
+      await outlive(node, killDaemon);
+    }
+    await untilItSaysSo();
+    assert.equal(await move.held.answering(2000), COUNT);
+  });
+});
+
+function cutPower({ machine }: LabNode): Promise<void> {
+  return machine.cutPower();
+}
+
+function killDaemon(node: LabNode): void {
+  node.signalDaemon("SIGKILL");
+}
+
+/** Resolves with what ends it. A power cut does, too. */
+async function mock(machine: Machine, program: string, script: string): Promise<() => void> {
+  await machine.runOrFail(["mount", "-t", "tmpfs", "tmpfs", MOCKS]);
+  const file = machine.pathInside(`${MOCKS}/${program}`);
+  writeFileSync(file, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  return () => rmSync(file);
+}
+
+async function isTidy(machine: Machine): Promise<boolean> {
+  return (await machine.runOrFail(["sh", "-c", `nft list tables && ip address show dev lo to ${SITE_ADDRESS}`])) === "";
+}
