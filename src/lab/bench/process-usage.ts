@@ -1,5 +1,5 @@
 /** What a daemon costs and what its node sends, from the kernel's own counters (proc(5)). */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 
 export interface Usage {
   readonly residentBytes: number;
@@ -28,10 +28,19 @@ export function familyCpuMs(pid: number): number {
   return counters.reduce((all, each) => all + Number(each) * TICK_MS, 0);
 }
 
-/** Its memory; of what it shares with others its part. 0: it has ended. */
-export function proportionalBytes(pid: number): number {
+/** Its memory; of what it shares with others all (`Rss`), or its part (`Pss`). 0: it has ended. */
+export function memoryBytes(pid: number, measure: "Rss" | "Pss"): number {
   const text = readIfThere(`/proc/${pid}/smaps_rollup`);
-  return text === undefined ? 0 : kibibytes(text, "Pss");
+  return text === undefined ? 0 : kibibytes(text, measure);
+}
+
+/** How often its threads have gone to sleep since their start. 0: it has ended. */
+export function wakeUps(pid: number): number {
+  const threads = unlessGone(() => readdirSync(`/proc/${pid}/task`)) ?? [];
+  return threads.reduce((all, thread) => {
+    const status = readIfThere(`/proc/${pid}/task/${thread}/status`) ?? "";
+    return all + Number(/^voluntary_ctxt_switches:\s*(\d+)$/m.exec(status)?.[1] ?? 0);
+  }, 0);
 }
 
 /** From the third on: the name in brackets before them may hold blanks. */
@@ -42,8 +51,12 @@ function statFields(pid: number): readonly string[] | undefined {
 }
 
 function readIfThere(file: string): string | undefined {
+  return unlessGone(() => readFileSync(file, "utf8"));
+}
+
+function unlessGone<T>(read: () => T): T | undefined {
   try {
-    return readFileSync(file, "utf8");
+    return read();
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "ENOENT" || code === "ESRCH") return undefined;
@@ -58,15 +71,16 @@ function kibibytes(status: string, name: string): number {
 export interface Traffic {
   readonly sentBytes: number;
   readonly receivedBytes: number;
+  readonly sentPackets: number;
   /** UDP: heartbeats. */
   readonly sentDatagrams: number;
   readonly receivedDatagrams: number;
 }
 
-/** Of the network namespace in which that process lives; bytes are those on eth0, with all headers. */
+/** Of the network namespace in which that process lives; bytes and packets are those on eth0, with all headers. */
 export function trafficOf(pid: number): Traffic {
   const eth0 = /^\s*eth0:(.*)$/m.exec(readFileSync(`/proc/${pid}/net/dev`, "utf8"))?.[1] ?? "";
-  const [receivedBytes = 0, , , , , , , , sentBytes = 0] = eth0.trim().split(/\s+/).map(Number);
+  const [receivedBytes = 0, , , , , , , , sentBytes = 0, sentPackets = 0] = eth0.trim().split(/\s+/).map(Number);
   const [names = "", numbers = ""] = readFileSync(`/proc/${pid}/net/snmp`, "utf8")
     .split("\n")
     .filter((line) => line.startsWith("Udp: "));
@@ -74,6 +88,7 @@ export function trafficOf(pid: number): Traffic {
   return {
     sentBytes,
     receivedBytes,
+    sentPackets,
     sentDatagrams: column("OutDatagrams"),
     receivedDatagrams: column("InDatagrams"),
   };

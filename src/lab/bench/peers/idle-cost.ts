@@ -1,12 +1,13 @@
 /**
- * What a stack costs while nothing happens: the mean of all nodes. Memory that processes share counts once (PSS). Processor time is that of agents, too, which
- * their parents have waited for. What HAProxy sends to its servers is in the bytes of every stack alike.
+ * What a stack costs while nothing happens: the mean of all nodes. Memory that processes share counts once in the PSS, also between the lab's machines, and
+ * for each of them in the RSS: a real node's is between the two. Processor time is that of agents, too, which their parents have waited for; wake-ups are those
+ * of the daemons. What HAProxy sends to its servers is in the packets and bytes of every stack alike.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../core/model/duration.js";
 import type { Machine } from "../../machine.js";
 import { monotonicMs } from "../../monotonic.js";
-import { familyCpuMs, proportionalBytes, trafficOf } from "../process-usage.js";
+import { familyCpuMs, memoryBytes, trafficOf, wakeUps } from "../process-usage.js";
 import type { Outcome } from "./outcome.js";
 import { stackProcesses } from "./stack-processes.js";
 import type { Stage } from "./stage.js";
@@ -27,12 +28,15 @@ async function costOf(machines: readonly Machine[]): Promise<Omit<Outcome, "scen
   await delay(REST_MS);
   const after = machines.map(countersOf);
   const seconds = (monotonicMs() - fromMs) / 1000;
-  const rate = (name: "cpuMs" | "sentBytes") =>
+  const rate = (name: "cpuMs" | "wakeUps" | "sentBytes" | "sentPackets") =>
     (mean(after.map((each) => each[name])) - mean(before.map((each) => each[name]))) / seconds;
   return {
     figures: {
       memory: mean(after.map(({ bytes }) => bytes)) / MIB,
+      resident: mean(after.map(({ residentBytes }) => residentBytes)) / MIB,
       processor: rate("cpuMs"),
+      wakeUps: rate("wakeUps"),
+      packets: rate("sentPackets"),
       sent: rate("sentBytes"),
     },
   };
@@ -41,10 +45,12 @@ async function costOf(machines: readonly Machine[]): Promise<Omit<Outcome, "scen
 function countersOf(machine: Machine) {
   const pids = stackProcesses(machine).map(({ pid }) => pid);
   return {
-    bytes: sum(pids.map(proportionalBytes)),
+    bytes: sum(pids.map((pid) => memoryBytes(pid, "Pss"))),
+    residentBytes: sum(pids.map((pid) => memoryBytes(pid, "Rss"))),
     // Whose parent has ended is waited for by init.
     cpuMs: sum([...pids, machine.initPid].map(familyCpuMs)),
-    sentBytes: trafficOf(machine.initPid).sentBytes,
+    wakeUps: sum(pids.map(wakeUps)),
+    ...trafficOf(machine.initPid),
   };
 }
 

@@ -11,8 +11,11 @@ export const FIGURES = {
   shared: "address on two nodes, ms",
   started: "200 resources: acknowledged to started, ms",
   recovered: "a node with its share lost: to all running again, ms",
-  memory: "memory a node, MiB",
+  memory: "memory a node (PSS), MiB",
+  resident: "memory a node (sum of RSS), MiB",
   processor: "processor a node, ms a second",
+  wakeUps: "wake-ups a node, a second",
+  packets: "sent a node, packets a second",
   sent: "sent a node, bytes a second",
   late: "the client itself was late, ms",
 } as const;

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { test } from "node:test";
-import { familyCpuMs, proportionalBytes, trafficOf, usageOf } from "../../../../src/lab/bench/process-usage.js";
+import { familyCpuMs, memoryBytes, trafficOf, usageOf, wakeUps } from "../../../../src/lab/bench/process-usage.js";
 
 test("memory is what the process itself sees, and processor time grows with work", () => {
   const before = usageOf(process.pid);
@@ -21,9 +21,9 @@ test("the time of children counts when they have ended; who is gone costs nothin
   execFileSync(process.execPath, ["-e", "while (process.cpuUsage().user < 100000);"]);
   const after = familyCpuMs(process.pid) - usageOf(process.pid).cpuMs;
   assert.ok(after - before >= 80, `${before} to ${after}`);
-  assert.ok(proportionalBytes(process.pid) > 0);
+  assert.ok(memoryBytes(process.pid, "Pss") > 0);
   const noPid = 2 ** 30;
-  assert.deepEqual([familyCpuMs(noPid), proportionalBytes(noPid)], [0, 0]);
+  assert.deepEqual([familyCpuMs(noPid), memoryBytes(noPid, "Pss"), wakeUps(noPid)], [0, 0, 0]);
 });
 
 test("datagrams are counted", async () => {
@@ -37,4 +37,10 @@ test("datagrams are counted", async () => {
   const after = trafficOf(process.pid);
   assert.ok(after.sentDatagrams > before.sentDatagrams);
   assert.ok(after.receivedDatagrams > before.receivedDatagrams);
+});
+
+test("who has waited has been woken", () => {
+  const before = wakeUps(process.pid);
+  for (let times = 0; times < 5; times++) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
+  assert.ok(wakeUps(process.pid) > before);
 });
