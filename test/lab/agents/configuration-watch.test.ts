@@ -60,7 +60,7 @@ await inLab(import.meta.url, () => {
         await once(squatter, "listening");
         const { port } = squatter.address() as { port: number };
         writeFileSync(subject.conf, kind.configuration(subject.directory, port, "moved"));
-        const short = { CRM_meta_timeout: "4000" };
+        const short = { CRM_meta_timeout: "4000", CRM_meta_interval: "5000" };
         assert.equal((await subject.run("reload", short)).rc, DEGRADED);
         const { rc, reason } = await subject.run("monitor", short);
         assert.equal(rc, DEGRADED);
