@@ -172,7 +172,14 @@ neighbours() {
       script="${script}neigh ${step%%\**}${place##*/} dev ${place%%/*}${step#*\*}$newline"
     done
   done
-  answers=$(printf %s "$script" | ip -batch - 2>/dev/null)
+  answers=$(become_ip "$script" 2>/dev/null)
+}
+
+# become_ip LINES [OPTION]: within $( ) only. One process, where a pipe would be three.
+become_ip() {
+  exec ip ${2:+"$2"} -batch - <<END
+$1
+END
 }
 
 # --- to add it, and to take it away
@@ -188,7 +195,7 @@ add_address() {
     4) more=${lifetime:+" valid_lft $lifetime preferred_lft $lifetime"} ;;
     6) more=" nodad${lifetime:+" valid_lft $lifetime"} preferred_lft 0" ;;
   esac
-  words=$(printf '%s\n' "addr add $address/$prefix dev $nic$more" "addr show to $address/$host_bits" | ip "-$family" -batch - 2>&1)
+  words=$(become_ip "addr add $address/$prefix dev $nic$more${newline}addr show to $address/$host_bits" "-$family" 2>&1)
   read_holders "$words"
   [ -n "$holders" ] || add_failed "${words%%"$newline"*}"
 }

@@ -31,12 +31,16 @@ same() {
   cmp -s "$1" "$2"
 }
 
+is_kept_as_it_is() {
+  [ -f "$OCF_RESKEY_conf" ] && same "$OCF_RESKEY_conf" "$kept"
+}
+
 # choose_configuration: before a start, sets $fallback to whether it must be with the copy although the file is another
 choose_configuration() {
   name_copies
   fallback=false
   # Mostly it is so at once, and a start is part of every outage.
-  [ ! -f "$OCF_RESKEY_conf" ] || ! same "$OCF_RESKEY_conf" "$kept" || return 0
+  ! is_kept_as_it_is || return 0
   [ -d "${kept%/*}" ] || mkdir -p "${kept%/*}" 2>/dev/null
   rm -f "$pending" "$refused"
   render_into "$edited" || fail "$OCF_ERR_GENERIC" "cannot read $OCF_RESKEY_conf, or cannot write $edited"
@@ -67,6 +71,8 @@ watch_configuration() {
   name_copies
   degraded=
   [ "$OCF_RESKEY_watch_conf" = true ] && [ -s "$kept" ] && ! is_probe || return 0
+  # Nearly always: then nothing is written.
+  [ -e "$pending" ] || [ -e "$refused" ] || ! is_kept_as_it_is || return 0
   if ! render_into "$edited"; then
     degraded="cannot read $OCF_RESKEY_conf: the configuration in force is $kept"
   elif same "$edited" "$kept"; then

@@ -128,7 +128,7 @@ find_own_address() {
 }
 
 keep_addresses() {
-  why=$(printf %s "$kept" | ip -batch - 2>&1) || return 1
+  why=$(become_ip "$kept" 2>&1) || return 1
   bequeath_all "$ways"
 }
 

@@ -67,11 +67,23 @@ group_gone() {
 # children_of PID: sets $children to their pids, with a space before and after each
 children_of() {
   children=' '
-  for entry in /proc/[0-9]*/stat; do
+  find_candidates "$1"
+  for entry in $candidates; do
     entry=${entry#/proc/}
-    entry=${entry%/stat}
     read_process "$entry" || continue
     [ "$process_parent" != "$1" ] || children="$children$entry "
+  done
+}
+
+# Most kernels list the children of each thread (CONFIG_PROC_CHILDREN). Without that every monitor reads about all processes of the machine.
+find_candidates() {
+  candidates='/proc/[0-9]*'
+  [ -e "/proc/$1/task/$1/children" ] || return 0
+  candidates=
+  for entry in "/proc/$1"/task/*/children; do
+    of_thread=
+    { read -r of_thread <"$entry"; } 2>/dev/null
+    candidates="$candidates $of_thread"
   done
 }
 
