@@ -46,7 +46,9 @@ export class HeartbeatLink {
 
   /** Rejects when the address cannot be bound: another daemon has it, or it is not on this machine. */
   async bind(address: string, port: number): Promise<Socket> {
-    const socket = createSocket({ type: isIPv6(address) ? "udp6" : "udp4" });
+    const family = isIPv6(address) ? 6 : 4;
+    // A layout has addresses, never names: no datagram need wait for the resolver to say so.
+    const socket = createSocket({ type: `udp${family}`, lookup: (ip, _, found) => found(null, ip, family) });
     await bound(socket, port, address);
     socket.on("message", (datagram, source) => this.receive(datagram, source));
     socket.on("error", (error) => this.rare.warn("socket", { error: error.message }, "the heartbeat socket failed"));

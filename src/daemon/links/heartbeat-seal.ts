@@ -15,7 +15,7 @@
  * That does no harm: a node becomes a member only by naming, in its heartbeats, the incarnation of the daemon that hears it,
  * and no recording names a daemon that started later (test/unit/core/node/recorded-heartbeats.test.ts).
  */
-import { createCipheriv, createDecipheriv, createHash, hkdfSync } from "node:crypto";
+import { createCipheriv, createDecipheriv, createHash, createSecretKey, hkdfSync, type KeyObject } from "node:crypto";
 import type { NodeName } from "../../core/model/names.js";
 import { PROTOCOL } from "../../wire/frames.js";
 
@@ -49,7 +49,7 @@ export interface SealSettings {
 
 /** Seals what this node says on one link. One for the whole life of a daemon: it holds the counter of the nonces. */
 export class HeartbeatSealer {
-  private readonly key: Buffer;
+  private readonly key: KeyObject;
   private readonly header: Buffer;
   private counter = 0;
 
@@ -76,7 +76,7 @@ export class HeartbeatSealer {
 
 interface Sender {
   readonly name: NodeName;
-  readonly key: Buffer;
+  readonly key: KeyObject;
   incarnation: number;
   highest: bigint;
   /** Bit n: the counter `highest - n` was seen. */
@@ -127,14 +127,16 @@ export class HeartbeatOpener {
   }
 }
 
-function decrypt(key: Buffer, datagram: Buffer): Buffer | undefined {
+function decrypt(key: KeyObject, datagram: Buffer): Buffer | undefined {
   const nonce = datagram.subarray(NONCE_AT, NONCE_AT + NONCE_BYTES);
   const decipher = createDecipheriv("aes-256-gcm", key, nonce, { authTagLength: TAG_BYTES });
   decipher.setAAD(datagram.subarray(0, HEADER_BYTES));
   decipher.setAuthTag(datagram.subarray(-TAG_BYTES));
   const payload = decipher.update(datagram.subarray(HEADER_BYTES, -TAG_BYTES));
   try {
-    return Buffer.concat([payload, decipher.final()]);
+    // GCM holds no bytes back.
+    decipher.final();
+    return payload;
   } catch {
     // `final` has no other way to say that the tag does not fit.
     return undefined;
@@ -163,9 +165,9 @@ function min(a: bigint, b: bigint): bigint {
   return a < b ? a : b;
 }
 
-function senderKey(settings: SealSettings, sender: NodeName, link: number): Buffer {
+function senderKey(settings: SealSettings, sender: NodeName, link: number): KeyObject {
   const purpose = JSON.stringify(["quorate heartbeat", settings.cluster, sender, link]);
-  return Buffer.from(hkdfSync("sha256", settings.clusterKey, "", purpose, 32));
+  return createSecretKey(Buffer.from(hkdfSync("sha256", settings.clusterKey, "", purpose, 32)));
 }
 
 /** Not a secret: only tells a neighbour's datagram from a wrong key in the log. */
