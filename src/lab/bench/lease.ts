@@ -7,6 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../core/model/duration.js";
 import { activeNode, Cluster } from "../cluster.js";
 import type { Lab } from "../lab.js";
+import type { Machine } from "../machine.js";
 import { monotonicMs } from "../monotonic.js";
 import type { LabNode } from "../node.js";
 import type { Prober } from "../prober.js";
@@ -60,6 +61,8 @@ export const lease = defineBench(
         series[at]?.values.push(await play(lab, cluster, prober, trouble));
       }
       say(`${turn} of ${repetitions}: ${watch.sharings.length} looks found two holders`);
+      await forgetFalls(machines);
+      await prober.firstGood(monotonicMs(), COMES_UP_MS);
     }
     const problems = watch.sharings.map(({ holders }) => `${holders.join(" and ")} had the address at once`);
     return { series, problems };
@@ -74,6 +77,12 @@ async function start(lab: Lab, size: number, tokenMs: Millis): Promise<Cluster> 
   const [first] = cluster.nodes;
   if (first) await witness.start(first);
   return cluster;
+}
+
+/** A node that keeps falling out is held back for longer each time (core/membership/damper.ts), by daemons that have seen it. */
+async function forgetFalls(machines: readonly Machine[]): Promise<void> {
+  await Promise.all(machines.map((machine) => machine.cutPower()));
+  await Promise.all(machines.map((machine) => machine.powerOn()));
 }
 
 async function play(lab: Lab, cluster: Cluster, prober: Prober, { begin, end }: Trouble): Promise<Millis> {
