@@ -12,17 +12,15 @@ import type { Outcome } from "./outcome.js";
 import { stackProcesses } from "./stack-processes.js";
 import type { Stage } from "./stage.js";
 
-/** What a stack does now and then is new to it until then (Node.js compiles it, and clears up what that has left behind), and nobody pays that twice. */
-const NEW_FOR_MS: Millis = 60_000;
 const REST_MS: Millis = 30_000;
 const MIB = 1024 * 1024;
 
-export function idleCost(stage: Stage): Promise<Omit<Outcome, "scenario">> {
-  return stage.inSilence(() => costOf(stage.stack.machines));
+/** `afterMs`: of rest before it is measured. Node.js goes on compiling what a daemon does all the time for its first six minutes or so. */
+export function idleCost(stage: Stage, afterMs: Millis): Promise<Omit<Outcome, "scenario">> {
+  return stage.inSilence(() => delay(afterMs).then(() => costOf(stage.stack.machines)));
 }
 
 async function costOf(machines: readonly Machine[]): Promise<Omit<Outcome, "scenario">> {
-  await delay(NEW_FOR_MS);
   const fromMs = monotonicMs();
   const before = machines.map(countersOf);
   await delay(REST_MS);

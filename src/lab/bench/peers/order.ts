@@ -7,7 +7,7 @@ import { SCENARIOS } from "./scenarios.js";
 
 export const USAGE = [
   "usage: npm run bench -- peers [OPTION...]",
-  "  --only A,C       scenarios; all without",
+  "  --only A,C       scenarios; without it all but I",
   ...SCENARIOS.map(({ letter, title }) => `      ${letter.padEnd(8)} ${title}`).sort(),
   "  --stacks quorate,keepalived-tuned",
   `                   a stack, or one of its manners; all without: ${CONTENDERS.map(({ name }) => name).join(" ")}`,
@@ -50,8 +50,9 @@ export function turnsLeft(
 /** Throws UsageError. */
 export function readOrder(args: readonly string[]): Order {
   const { only, stacks, runs, out } = readOptions(args);
+  const offered = SCENARIOS.filter(({ onRequest }) => only !== undefined || !onRequest);
   return {
-    letters: choose("only", only, SCENARIOS, ({ letter }) => letter).map(({ letter }) => letter),
+    letters: choose("only", only, offered, ({ letter }) => letter).map(({ letter }) => letter),
     contenders: choose("stacks", stacks, CONTENDERS, ({ name }) => name),
     runs: readCount(runs),
     out,

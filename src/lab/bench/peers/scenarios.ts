@@ -16,6 +16,8 @@ export interface Scenario {
   readonly title: string;
   /** Only for who has a DC and runs resources of any kind. */
   readonly needsClusterManager?: true;
+  /** Played only when it is named: it takes longer than all others together. */
+  readonly onRequest?: true;
   play(stage: Stage): Promise<Omit<Outcome, "scenario">>;
 }
 
@@ -33,7 +35,13 @@ export const SCENARIOS: readonly Scenario[] = [
       return stage.observe({ act: async () => void machine.signalByName("haproxy", "SIGKILL") });
     },
   },
-  { letter: "G", title: "at rest, a minute after the last event", play: idleCost },
+  { letter: "G", title: "at rest, a minute after the last event", play: (stage) => idleCost(stage, 60_000) },
+  {
+    letter: "I",
+    title: "at rest, ten minutes after the last event",
+    onRequest: true,
+    play: (stage) => idleCost(stage, 600_000),
+  },
   {
     letter: "D",
     title: "the active node's cable pulled for 10 s or until it has recovered, and plugged in again",

@@ -29,3 +29,8 @@ test("what was played before is not played again", () => {
     ["1 quorate-tuned A,A-DC", "2 quorate-tuned C,A,A-DC", "2 keepalived-tuned C,A"],
   );
 });
+
+test("the long rest is played only when it is named", () => {
+  assert.ok(!readOrder([]).letters.includes("I"));
+  assert.deepEqual(readOrder(["--only", "I"]).letters, ["I"]);
+});
