@@ -4,6 +4,7 @@
  * version of it made on the same processor.
  */
 import { writeFileSync } from "node:fs";
+import { setFlagsFromString } from "node:v8";
 import { currentBundle } from "../bin/command.js";
 import { keepCompiled, SAMPLES } from "./samples.js";
 
@@ -11,7 +12,15 @@ const [command, ...args] = process.argv.slice(2);
 if (command === undefined) {
   await keepCompiled(Object.keys(SAMPLES).filter((each) => currentBundle(each)));
 } else {
-  const bundle = currentBundle(command);
+  const bundle = command === "quorated" ? compiledWhole(command) : currentBundle(command);
   await bundle.run(args);
   writeFileSync(`${bundle.file}.compiled`, bundle.compiled());
+}
+
+/** No sample fences a node, and a failover is no moment to compile that. V8 takes only what was kept under the flags that it has itself. */
+function compiledWhole(command) {
+  setFlagsFromString("--no-lazy");
+  const bundle = currentBundle(command);
+  setFlagsFromString("--lazy");
+  return bundle;
 }
