@@ -142,6 +142,7 @@ export namespace quorate {
         time: number;
         comment: string;
         configuration?: (quorate.Configuration.$Properties|null);
+        featureLevel?: (number|null);
         parent?: (quorate.RevisionVersion.$Properties|null);
         layout?: (quorate.Layout.$Properties|null);
         layoutBefore?: (quorate.Layout.$Properties|null);
@@ -157,6 +158,7 @@ export namespace quorate {
             time?: (number|null);
             comment?: (string|null);
             configuration?: (quorate.Configuration.$Properties|null);
+            featureLevel?: (number|null);
             parent?: (quorate.RevisionVersion.$Properties|null);
             layout?: (quorate.Layout.$Properties|null);
             layoutBefore?: (quorate.Layout.$Properties|null);
@@ -169,6 +171,7 @@ export namespace quorate {
           time?: number|null;
           comment?: string|null;
           configuration?: quorate.Configuration.$Shape|null;
+          featureLevel?: number|null;
           parent?: quorate.RevisionVersion.$Shape|null;
           layout?: quorate.Layout.$Shape|null;
           layoutBefore?: quorate.Layout.$Shape|null;
@@ -4810,6 +4813,8 @@ export namespace quorate {
         $unknowns?: Uint8Array[];
         version: string;
         clock: number;
+        featureLevel?: (number|null);
+        requiredLevel?: (number|null);
         static encode(message: quorate.MachineWord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MachineWord & quorate.MachineWord.$Shape;
     }
@@ -4818,6 +4823,8 @@ export namespace quorate {
         interface $Properties {
             version?: (string|null);
             clock?: (number|null);
+            featureLevel?: (number|null);
+            requiredLevel?: (number|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.MachineWord.$Properties;

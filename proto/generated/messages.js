@@ -598,12 +598,19 @@ export const quorate = $root.quorate = (() => {
         Revision.prototype.time = 0;
         Revision.prototype.comment = "";
         Revision.prototype.configuration = null;
+        Revision.prototype.featureLevel = null;
         Revision.prototype.parent = null;
         Revision.prototype.layout = null;
         Revision.prototype.layoutBefore = null;
         Revision.prototype.secrets = null;
 
         let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Revision.prototype, "_featureLevel", {
+            get: $util.oneOfGetter($oneOfFields = ["featureLevel"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
 
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(Revision.prototype, "_parent", {
@@ -654,6 +661,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.Layout.encode(message.layoutBefore, writer.uint32(66).fork(), _depth + 1).ldelim();
             if (message.secrets != null && $Object.hasOwnProperty.call(message, "secrets"))
                 $root.quorate.Secrets.encode(message.secrets, writer.uint32(74).fork(), _depth + 1).ldelim();
+            if (message.featureLevel != null && $Object.hasOwnProperty.call(message, "featureLevel"))
+                writer.uint32(120).uint32(message.featureLevel);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -724,6 +733,13 @@ export const quorate = $root.quorate = (() => {
                         if (wireType !== 2)
                             break;
                         message.configuration = $root.quorate.Configuration.decode(reader, reader.size(), $undefined, _depth + 1, message.configuration);
+                        continue;
+                    }
+                case 15: {
+                        if (wireType !== 0)
+                            break;
+                        message.featureLevel = reader.uint32();
+                        message._featureLevel = "featureLevel";
                         continue;
                     }
                 case 6: {
@@ -20477,6 +20493,22 @@ export const quorate = $root.quorate = (() => {
 
         MachineWord.prototype.version = "";
         MachineWord.prototype.clock = 0;
+        MachineWord.prototype.featureLevel = null;
+        MachineWord.prototype.requiredLevel = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(MachineWord.prototype, "_featureLevel", {
+            get: $util.oneOfGetter($oneOfFields = ["featureLevel"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(MachineWord.prototype, "_requiredLevel", {
+            get: $util.oneOfGetter($oneOfFields = ["requiredLevel"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
 
         MachineWord.encode = function (message, writer, _depth) {
             if (!writer)
@@ -20489,6 +20521,10 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(10).string(message.version);
             if (message.clock != null && $Object.hasOwnProperty.call(message, "clock") && !$Object.is(message.clock, 0))
                 writer.uint32(17).double(message.clock);
+            if (message.featureLevel != null && $Object.hasOwnProperty.call(message, "featureLevel"))
+                writer.uint32(24).uint32(message.featureLevel);
+            if (message.requiredLevel != null && $Object.hasOwnProperty.call(message, "requiredLevel"))
+                writer.uint32(32).uint32(message.requiredLevel);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -20538,6 +20574,20 @@ export const quorate = $root.quorate = (() => {
                             message.clock = value;
                         else
                             delete message.clock;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        message.featureLevel = reader.uint32();
+                        message._featureLevel = "featureLevel";
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        message.requiredLevel = reader.uint32();
+                        message._requiredLevel = "requiredLevel";
                         continue;
                     }
                 }

@@ -181,6 +181,7 @@ export class Invariants {
         this.#promised.set(node, Math.max(message.view.epoch, this.#promised.get(node) ?? 0));
         return;
       case "refuse":
+      case "unreadable-revision":
       case "tell-revision":
       case "tell-fenced":
       case "bequest":

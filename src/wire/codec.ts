@@ -2,6 +2,7 @@
  * Bytes and back, for each kind of thing that travels. Writing is exact: reading what was written gives an equal value.
  * Reading never throws: it gives the value or the reason for its refusal, and the caller says where it came from.
  */
+import protobuf from "protobufjs/minimal.js";
 import { quorate } from "#messages";
 import type { Heartbeat, PeerMessage } from "../core/node/messages.js";
 import { type ClientFrame, clientFrame, type PeerFrame, peerFrame, type ServerFrame, serverFrame } from "./frames.js";
@@ -9,6 +10,9 @@ import { type JoinFrame, type JoinToken, joinFrame, joinToken } from "./join-sha
 import { heartbeat, peerMessage } from "./peer-shapes.js";
 import { type Shape, WireRefusal } from "./shape.js";
 import { type WitnessFrame, witnessFrame } from "./witness-shapes.js";
+
+// Strict shapes need to see unknown fields in order to refuse them.
+protobuf.Reader.discardUnknown = false;
 
 export type Decoded<T> =
   | { readonly ok: true; readonly value: T }

@@ -69,6 +69,7 @@ import {
   optionally,
   record,
   type Shape,
+  strict,
   table,
   text,
   union,
@@ -365,17 +366,20 @@ export const layout = record<Layout>({
   standing: optional(record<QuorumStanding>({ voters: optional(nameList), tieBreaker: optional(text) })),
 });
 
-export const revision = record<Revision>({
-  version: revisionVersion,
-  author: text,
-  time: number,
-  comment: text,
-  configuration,
-  parent: optional(revisionVersion),
-  layout: optional(layout),
-  layoutBefore: optional(layout),
-  secrets: optionally(table(values)),
-});
+export const revision = strict(
+  record<Revision>({
+    featureLevel: optional(count),
+    version: revisionVersion,
+    author: text,
+    time: number,
+    comment: text,
+    configuration,
+    parent: optional(revisionVersion),
+    layout: optional(layout),
+    layoutBefore: optional(layout),
+    secrets: optionally(table(values)),
+  }),
+);
 
 export const operationOutcome = choice<OperationOutcome>({ pending: 1, complete: 2, "timed-out": 3, "not-run": 4 });
 

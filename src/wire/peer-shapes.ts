@@ -1,4 +1,6 @@
 /** What nodes say to each other, as it travels: proto/heartbeat.proto and the messages of proto/peer.proto. */
+import type { RevisionVersion } from "../core/cib/revision.js";
+import type { ViewId } from "../core/membership/view.js";
 import type {
   DeafLinks,
   EndingReport,
@@ -32,7 +34,20 @@ import {
   wish,
 } from "./model-shapes.js";
 import { request, response } from "./request-shapes.js";
-import { choice, count, flag, list, name, number, optional, record, text, union } from "./shape.js";
+import {
+  choice,
+  count,
+  flag,
+  list,
+  name,
+  number,
+  optional,
+  record,
+  type Shape,
+  text,
+  union,
+  WireRefusal,
+} from "./shape.js";
 
 const stall = record<Stall>({ lateMs: number, time: number });
 
@@ -50,7 +65,9 @@ export const heartbeat = record<Heartbeat>({
   stall: optional(stall),
   watch: optional(record<Watch>({ fed: flag, quorate: flag, numbers: list(count), quorateMs: optional(number) })),
   deafOn: list(record<DeafLinks>({ node: name, links: list(count) })),
-  machine: optional(record<MachineWord>({ version: text, clock: count })),
+  machine: optional(
+    record<MachineWord>({ version: text, clock: count, featureLevel: optional(count), requiredLevel: optional(count) }),
+  ),
 });
 
 const memberReport = record<MemberReport>({
@@ -79,7 +96,10 @@ const statusChange = union<StatusChange>({
   leases: { word: optional(leaseWord) },
 });
 
-export const peerMessage = union<PeerMessage>({
+/** The messages that peers really send; see `peerMessage` for the others. */
+export type SentMessage = Exclude<PeerMessage, { kind: "unreadable-revision" | "unreadable-request" }>;
+
+const sentMessage = union<SentMessage>({
   propose: { view: viewId, members: list(member) },
   promise: { view: viewId, allSeen: flag },
   refuse: { view: viewId, promised: count },
@@ -114,3 +134,44 @@ export const peerMessage = union<PeerMessage>({
   "request-shutdown": { view: viewId },
   "grant-shutdown": { view: viewId },
 });
+
+const revisionHeader = record<{ version: RevisionVersion }>({ version: revisionVersion });
+
+/** Enough of a message to answer it when its revision or request cannot be decoded. */
+type Envelope =
+  | { kind: "write-revision"; view: ViewId; number: number; revision: { version: RevisionVersion } }
+  | { kind: "revision"; view: ViewId; revision: { version: RevisionVersion } }
+  | { kind: "tell-revision"; revision: { version: RevisionVersion } }
+  | { kind: "request"; view: ViewId; id: number };
+
+const envelope = union<Envelope>({
+  "write-revision": { view: viewId, number: count, revision: revisionHeader },
+  revision: { view: viewId, revision: revisionHeader },
+  "tell-revision": { revision: revisionHeader },
+  request: { view: viewId, id: count },
+});
+
+/** A revision or request from a newer version is decoded as `unreadable-...`, so that its sender gets an answer. */
+export const peerMessage: Shape<PeerMessage> = {
+  toWire: (message) => sentMessage.toWire(message as SentMessage),
+  fromWire: (wire) => {
+    try {
+      return sentMessage.fromWire(wire);
+    } catch (error) {
+      if (error instanceof WireRefusal) return unreadable(wire, error);
+      throw error;
+    }
+  },
+};
+
+/** Throws the original refusal if the message has no readable envelope. */
+function unreadable(wire: unknown, refusal: WireRefusal): PeerMessage {
+  try {
+    const [message, reason] = [envelope.fromWire(wire), refusal.message];
+    if (message.kind === "request") return { ...message, kind: "unreadable-request", reason };
+    const { revision: header, ...rest } = message;
+    return { ...rest, kind: "unreadable-revision", version: header.version, reason };
+  } catch {
+    throw refusal;
+  }
+}

@@ -22,7 +22,7 @@ import {
   values,
   view,
 } from "./model-shapes.js";
-import { choice, count, flag, list, number, optional, record, text, union } from "./shape.js";
+import { choice, count, flag, list, number, optional, record, strict, text, union } from "./shape.js";
 
 const promoted = choice<"Promoted">({ Promoted: 4 });
 
@@ -45,7 +45,7 @@ const layoutEdit = union<LayoutEdit>({
   quorum: { set: values, remove: list(text) },
 });
 
-export const request = union<Request>({
+const anyRequest = union<Request>({
   "get-state": {},
   "get-history": {},
   "get-journal": { since: optional(number), limit: optional(number) },
@@ -76,6 +76,8 @@ export const request = union<Request>({
     node: optional(text),
   },
 });
+
+export const request = strict(anyRequest);
 
 export const clusterState = record<ClusterState>({
   cluster: text,

@@ -129,6 +129,7 @@ export function record<T extends object>(fields: Fields<T>): Shape<T> {
     },
     fromWire: (wire) => {
       const source = expect(wire, isObject, "a message");
+      if (refusesUnknownFields) checkKnown(source, fields);
       const value: Record<string, unknown> = {};
       for (const [field, shape] of shapes) {
         const read = readField(source, field, shape);
@@ -137,6 +138,35 @@ export function record<T extends object>(fields: Fields<T>): Shape<T> {
       return value as T;
     },
   };
+}
+
+/** Set while a `strict` shape is decoding. Decoding is synchronous, so the flag cannot leak into another message. */
+let refusesUnknownFields = false;
+
+/** Refuses unknown fields at any depth. For data that is stored or executed, where dropping a field changes its meaning. */
+export function strict<T>(shape: Shape<T>): Shape<T> {
+  return {
+    toWire: shape.toWire,
+    fromWire: (wire) => {
+      const before = refusesUnknownFields;
+      refusesUnknownFields = true;
+      try {
+        return shape.fromWire(wire);
+      } finally {
+        refusesUnknownFields = before;
+      }
+    },
+  };
+}
+
+/** protobufjs collects fields with unknown numbers in `$unknowns`, and gives absent repeated fields as empty arrays. */
+function checkKnown(source: Wire, fields: object): void {
+  if (source.$unknowns !== undefined) throw new WireRefusal("unknown field");
+  for (const field of Object.keys(source)) {
+    if (Object.hasOwn(fields, field)) continue;
+    const value = source[field];
+    if (!Array.isArray(value) || value.length > 0) throw new WireRefusal("unknown field").within(field);
+  }
 }
 
 type Members<T extends { kind: string }> = {

@@ -20,6 +20,8 @@ export interface Revision {
   /** Milliseconds since 1970, of the DC that wrote it. */
   readonly time: number;
   readonly comment: string;
+  /** The lowest feature level that can store this revision (feature-level.ts). Absent means level 1. */
+  readonly featureLevel?: number;
   readonly configuration: Configuration;
   /** Values that are kept out of the configuration (secret-values.ts). */
   readonly secrets?: SecretValues;

@@ -21,6 +21,7 @@ import { OcfRc } from "../model/ocf.js";
 import { currentView, instanceViews, placesOf, type ResourceView } from "../scheduler/current.js";
 import { failCountAttributes } from "../transition/forgetting.js";
 import { answer, type Refusal } from "./answers.js";
+import { featureObstacle } from "./compatibility.js";
 import { holdBack, overtakeHeld } from "./dampening.js";
 import { driveFencer, markFenced } from "./fencing.js";
 import { forgettingChanges } from "./forgetting.js";
@@ -194,6 +195,8 @@ function write(
     layout,
     layoutBefore,
   };
+  const tooNew = featureObstacle(turn, draft);
+  if (tooNew) return { code: "invalid", message: tooNew };
   propose(turn, draft, (revision) => ({ kind: "adopt", to, revision, message }));
   return undefined;
 }

@@ -6,8 +6,10 @@
  * - arms one timer for `nextDeadline(state)` and then hands in `time`;
  * - answers every `persist`, `run-operation`, `run-fence-agent` and `think` exactly once, later, with an input of the same ticket.
  */
+
 import type { AlertRun } from "../alerts/alert-runs.js";
 import type { AgentName, Values } from "../cib/configuration.js";
+import type { Feature } from "../cib/feature-level.js";
 import type { Layout, WitnessOptions } from "../cib/layout.js";
 import type { Revision } from "../cib/revision.js";
 import type { Trace } from "../cib/tracing.js";
@@ -204,6 +206,8 @@ export interface NodeSettings {
   readonly self: NodeName;
   /** Of the program, for people. */
   readonly version: string;
+  /** Replaces the features of this build, so that simulations can mix versions. */
+  readonly features?: readonly Feature[];
   /** That of quorate.yaml, in force until a revision has one. This node is in it. */
   readonly layout: Layout;
   /** Greater than that of any daemon that ran on this node before. */

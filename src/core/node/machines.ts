@@ -1,16 +1,17 @@
 /**
  * What the nodes' machines are like: the version of the program, and whether their clocks agree.
  *
- * In: each heartbeat, with its sender's version and clock.   Out: a report for people; nothing is decided by it.
+ * In: each heartbeat, with its sender's version and clock.   Out: a report, and feature levels for compatibility.ts.
  * A heartbeat that was long under way looks like a clock that is behind. So clocks are said to be apart only when every heartbeat
  * of some time has said so: one that comes in time ends it.
  */
+import { BASE_FEATURE_LEVEL, supportedLevel } from "../cib/feature-level.js";
 import type { Millis } from "../model/duration.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { Heartbeat, MachineWord } from "./messages.js";
 import type { MachineReport } from "./requests.js";
 import type { NodeState } from "./state.js";
-import type { Turn } from "./turn.js";
+import { newestRevision, type Turn } from "./turn.js";
 
 /** Logs of two nodes that are further apart are read in the wrong order. */
 const APART_MS: Millis = 1000;
@@ -18,6 +19,7 @@ const LASTS_MS: Millis = 10_000;
 
 export interface Machine {
   readonly version: string;
+  readonly featureLevel: number;
   readonly apart?: {
     readonly aheadMs: Millis;
     /** Monotonic. */
@@ -26,7 +28,12 @@ export interface Machine {
 }
 
 export function machineWord({ state, now }: Turn): MachineWord {
-  return { version: state.settings.version, clock: Math.max(0, Math.round(now.wall)) };
+  return {
+    version: state.settings.version,
+    clock: Math.max(0, Math.round(now.wall)),
+    featureLevel: supportedLevel(state.settings.features),
+    requiredLevel: newestRevision(state).featureLevel ?? BASE_FEATURE_LEVEL,
+  };
 }
 
 export function hearMachine(turn: Turn, from: NodeName, { machine }: Heartbeat): void {
@@ -36,9 +43,11 @@ export function hearMachine(turn: Turn, from: NodeName, { machine }: Heartbeat):
   const aheadMs = machine.clock - turn.now.wall;
   const isApart = Math.abs(aheadMs) >= APART_MS;
   const isNews = known?.apart ? Math.abs(known.apart.aheadMs - aheadMs) >= APART_MS : isApart;
-  if (known?.version === machine.version && isApart === (known.apart !== undefined) && !isNews) return;
+  const { version, featureLevel = BASE_FEATURE_LEVEL } = machine;
+  const sameBuild = known?.version === version && known.featureLevel === featureLevel;
+  if (sameBuild && isApart === (known.apart !== undefined) && !isNews) return;
   const apart = isApart ? { apart: { aheadMs, since: known?.apart?.since ?? turn.now.mono } } : {};
-  turn.update({ machines: { ...machines, [from]: { version: machine.version, ...apart } } });
+  turn.update({ machines: { ...machines, [from]: { version, featureLevel, ...apart } } });
 }
 
 /** Of the peers that were heard, by name. */

@@ -54,12 +54,16 @@ export interface Heartbeat {
   readonly machine?: MachineWord;
 }
 
-/** For people (machines.ts). */
+/** The version and clock of a peer (machines.ts, compatibility.ts). */
 export interface MachineWord {
   /** Of the program. */
   readonly version: string;
   /** The sender's clock: milliseconds since 1970. */
   readonly clock: number;
+  /** The feature level of the sender's build. Absent means level 1. */
+  readonly featureLevel?: number;
+  /** The feature level that the sender's newest revision requires. Absent means level 1. */
+  readonly requiredLevel?: number;
 }
 
 /** What proves to a node that it is wanted (vouching.ts). */
@@ -162,6 +166,17 @@ export type PeerMessage =
       readonly ticket: number;
       readonly result: FenceAgentResult;
     }
+
+  // Never sent: the codec substitutes these for a message whose revision or request it cannot decode completely.
+  | {
+      readonly kind: "unreadable-revision";
+      readonly view?: ViewId;
+      /** Present if the original message was `write-revision`. */
+      readonly number?: number;
+      readonly version: RevisionVersion;
+      readonly reason: string;
+    }
+  | { readonly kind: "unreadable-request"; readonly view: ViewId; readonly id: number; readonly reason: string }
 
   // the journal
   /** New entries, from the DC to all members. */

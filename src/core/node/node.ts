@@ -5,6 +5,7 @@
  * Pure: a host, daemon or simulator, keeps the world; the same state and input give the same step everywhere.
  * A node that was not run for longer than half a token learns that first of all, before it judges anybody's silence.
  */
+
 import { nodeIdsOf } from "../cib/layout.js";
 import { retire } from "../fencing/fencer.js";
 import { newFencer } from "../fencing/fencer-state.js";
@@ -32,6 +33,7 @@ import { answer } from "./answers.js";
 import { inherit, leave, leaveAnew } from "./bequests.js";
 import { ranByHand, runByHand } from "./by-hand.js";
 import { moveJudged, takeQueued, takeRequest } from "./commands.js";
+import { checkRequiredLevel, rejectRequest, rejectRevision } from "./compatibility.js";
 import { dampeningDeadline, dampeningTime } from "./dampening.js";
 import { becomeDc, gather, synchronised, takeReport, takeRevision, takeTable } from "./dc.js";
 import { decisionDeadline, decisionTime, orderCalls, proceed, takeDecision } from "./decision.js";
@@ -147,6 +149,7 @@ export function createNode(settings: NodeSettings, disk: DiskState, now: Now): S
     clients: [],
     alertsTold: 0,
     stopping: false,
+    outdated: undefined,
     fenced: false,
     nextTicket: 1,
     settled: false,
@@ -370,6 +373,7 @@ function takeThought(turn: Turn, ticket: number, thought: Answer): void {
 /** Who is not in the list of nodes, not yet or no longer, is not heard. */
 function takeHeartbeat(turn: Turn, input: Extract<NodeInput, { kind: "heartbeat" }>): void {
   if (!Object.hasOwn(turn.state.nodeIds, input.from) || !hearOnLink(turn, input)) return;
+  if (exitIfOutdated(turn, checkRequiredLevel(turn, input.heartbeat))) return;
   hearStall(turn, input.from, input.heartbeat);
   hearMachine(turn, input.from, input.heartbeat);
   hearWatch(turn, input.from, input.heartbeat);
@@ -592,6 +596,9 @@ function takeMessage(turn: Turn, from: NodeName, incarnation: number, message: P
     case "tell-revision":
       takeTold(turn, message.revision);
       return;
+    case "unreadable-revision":
+      exitIfOutdated(turn, rejectRevision(turn, message));
+      return;
     case "tell-fenced":
       if (isFencedHere(turn, message.incarnation)) endFenced(turn, from);
       return;
@@ -612,7 +619,18 @@ function takeMessage(turn: Turn, from: NodeName, incarnation: number, message: P
 
 type ViewMessage = Exclude<
   PeerMessage,
-  { kind: "propose" | "promise" | "refuse" | "install" | "leave" | "tell-revision" | "tell-fenced" | "bequest" }
+  {
+    kind:
+      | "propose"
+      | "promise"
+      | "refuse"
+      | "install"
+      | "leave"
+      | "tell-revision"
+      | "unreadable-revision"
+      | "tell-fenced"
+      | "bequest";
+  }
 >;
 
 /** A message of the view in which this node acts. */
@@ -660,6 +678,7 @@ type DcMessage = Extract<
       | "executed"
       | "executed-fence"
       | "request"
+      | "unreadable-request"
       | "request-shutdown"
       | "guarded";
   }
@@ -689,6 +708,9 @@ function takeAsDc(turn: Turn, from: NodeName, message: DcMessage): void {
       return;
     case "request":
       takeRequest(turn, { from, id: message.id, author: message.author, request: message.request });
+      return;
+    case "unreadable-request":
+      rejectRequest(turn, from, message);
       return;
     case "request-shutdown":
       prepareShutdown(turn, from);
@@ -772,6 +794,19 @@ function beginShutdown(turn: Turn): void {
   if (view) turn.send([view.id.node], { kind: "request-shutdown", view: view.id });
 }
 
+/**
+ * Stops a node that cannot store the cluster's configuration. A follower lets its DC move the resources away first. Any
+ * other node would have to schedule from a stale configuration, so it exits at once; then the result is true.
+ */
+function exitIfOutdated(turn: Turn, why: string | undefined): boolean {
+  if (why === undefined) return false;
+  const isFollower = actingView(turn.state.membership) !== undefined && !turn.state.dc;
+  turn.update({ outdated: why });
+  if (isFollower) beginShutdown(turn);
+  else turn.emit({ kind: "exit", why, final: true });
+  return !isFollower;
+}
+
 /** The node becomes a place where nothing may run; when nothing does, it is told to go. */
 function prepareShutdown(turn: Turn, node: NodeName): void {
   if (turn.dc.phase !== "ready") {
@@ -797,5 +832,6 @@ function takeLeave(turn: Turn): void {
   writeJournal(turn);
   turn.trace("node", "info", "has taken leave");
   disarm(turn);
-  turn.emit({ kind: "exit", why: "stopped as asked" });
+  const { outdated } = turn.state;
+  turn.emit(outdated ? { kind: "exit", why: outdated, final: true } : { kind: "exit", why: "stopped as asked" });
 }

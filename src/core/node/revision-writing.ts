@@ -5,7 +5,9 @@
  * One that a member could not write is on the disks of the others, and whoever has it after a crash would bring it back as
  * the newest. So it is not taken off, but followed by one that says the same as before.
  */
+
 import type { Configuration } from "../cib/configuration.js";
+import { newestFeatureUsed } from "../cib/feature-level.js";
 import type { Layout } from "../cib/layout.js";
 import { formatVersion, type Revision } from "../cib/revision.js";
 import { type SecretValues, secretsFor } from "../cib/secret-values.js";
@@ -50,6 +52,7 @@ export function propose(turn: Turn, draft: Draft, then: (revision: Revision) => 
   const secrets = secretsOf(turn, draft);
   const { version: parent } = turn.dc.revision;
   const number = Math.max(parent.number, turn.dc.lastProposed) + 1;
+  const feature = newestFeatureUsed(draft, turn.state.settings.features);
   const revision: Revision = {
     version: { epoch: turn.dc.view.id.epoch, number },
     parent,
@@ -57,6 +60,7 @@ export function propose(turn: Turn, draft: Draft, then: (revision: Revision) => 
     ...(layoutBefore ? { layoutBefore } : {}),
     ...rest,
     ...(secrets ? { secrets } : {}),
+    ...(feature ? { featureLevel: feature.level } : {}),
     time: turn.now.wall,
   };
   turn.updateDc({ writing: true, lastProposed: number });

@@ -95,6 +95,8 @@ export interface NodeState {
   /** How many alerts this node has issued. */
   readonly alertsTold: number;
   readonly stopping: boolean;
+  /** Why this node is too old for the cluster's configuration, if that is the reason for stopping. */
+  readonly outdated: string | undefined;
   /** It knows that it was fenced, and ends (own-fencing.ts). */
   readonly fenced: boolean;
   readonly nextTicket: number;
@@ -151,6 +153,7 @@ export function draftOfNode(state: NodeState): Draft<NodeState> {
     clients: state.clients,
     alertsTold: state.alertsTold,
     stopping: state.stopping,
+    outdated: state.outdated,
     fenced: state.fenced,
     nextTicket: state.nextTicket,
     settled: state.settled,

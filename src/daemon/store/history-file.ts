@@ -7,14 +7,16 @@
  * Bounded: when it holds twice as many revisions as a history keeps (core/cib/history.ts), it is written anew with the
  * newest of them, beside the old one and then in its place: a power cut or a full disk on the way loses nothing.
  */
+
 import { link } from "node:fs/promises";
+import { BASE_FEATURE_LEVEL, supportedLevel } from "../../core/cib/feature-level.js";
 import { HISTORY_LIMIT, historyOf, isEmpty } from "../../core/cib/history.js";
 import { compareVersions, type Revision, type RevisionVersion } from "../../core/cib/revision.js";
 import { revision as revisionShape } from "../../wire/model-shapes.js";
 import { AppendedFile } from "./appended-file.js";
 import { formatLine, type Line, splitLines } from "./checked-line.js";
 import { readOrSetAside, replaceFile } from "./durable-file.js";
-import { checkOwner, type Owner } from "./state-refused.js";
+import { checkOwner, type Owner, StateRefused } from "./state-refused.js";
 
 /** A kept revision, as it is on disk. */
 interface Entry {
@@ -48,6 +50,7 @@ export class HistoryFile {
     const header = formatHeader(owner);
     const begins = readHeader(path, owner, lines);
     const entries = lines.slice(begins ? 1 : 0).map((line) => ({ line, revision: readRevision(line.record) }));
+    for (const { line, revision } of entries) if (!revision) refuseNewerFormat(path, line);
     const revisions = entries.flatMap(({ revision }) => revision ?? []);
     const damage = [
       ...(replaced ? [replaced] : []),
@@ -131,8 +134,19 @@ function formatRevision(revision: Revision): Buffer {
 function readRevision(record: unknown): Revision | undefined {
   const { revision } = (record ?? {}) as { revision?: unknown };
   try {
-    return revision === undefined ? undefined : revisionShape.fromWire(revision);
+    const read = revisionShape.fromWire(revision);
+    return (read.featureLevel ?? BASE_FEATURE_LEVEL) <= supportedLevel() ? read : undefined;
   } catch {
     return undefined;
   }
+}
+
+/** An unreadable revision with a valid checksum is not damage. Discarding it would lose an acknowledged change. */
+function refuseNewerFormat(path: string, { record, at }: Line): void {
+  if (typeof record !== "object" || record === null || !("revision" in record)) return;
+  throw new StateRefused(
+    `${path}: the revision at byte ${at} was written by a newer version of Quorate. Install that version again. ` +
+      "To downgrade, remove the newer features from the configuration on another node, then move this state " +
+      "directory away; the node will fetch the configuration from its peers",
+  );
 }

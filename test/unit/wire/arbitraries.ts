@@ -1,4 +1,5 @@
 /** Any value of each type that travels, for the round-trip tests: one arbitrary a member of every union. */
+
 import fc from "fast-check";
 import type {
   Condition,
@@ -24,11 +25,12 @@ import type {
 import type { JournalEntry, JournalNote } from "../../../src/core/journal/entry.js";
 import type { JournalEvent } from "../../../src/core/journal/event.js";
 import type { FenceAgentResult, FenceAgentSpec, OperationSpec } from "../../../src/core/node/io.js";
-import type { Heartbeat, PeerMessage, StatusChange } from "../../../src/core/node/messages.js";
+import type { Heartbeat, StatusChange } from "../../../src/core/node/messages.js";
 import type { ClusterState, Edit, LayoutEdit, Request, Response } from "../../../src/core/node/requests.js";
 import type { Reason } from "../../../src/core/scheduler/reason.js";
 import type { ClientFrame, PeerFrame, ServerFrame } from "../../../src/wire/frames.js";
 import type { JoinFrame } from "../../../src/wire/join-shapes.js";
+import type { SentMessage } from "../../../src/wire/peer-shapes.js";
 import type { WitnessFrame } from "../../../src/wire/witness-shapes.js";
 
 type ByKind<T extends { kind: string }> = {
@@ -632,7 +634,7 @@ const report = some(
   { tableView: viewId },
 );
 
-export const peerMessage = oneOf<PeerMessage>({
+export const peerMessage = oneOf<SentMessage>({
   propose: fc.record({ view: viewId, members }),
   promise: fc.record({ view: viewId, allSeen: fc.boolean() }),
   refuse: fc.record({ view: viewId, promised: count }),

@@ -1,6 +1,8 @@
 /** Every file of the state directory, and what may befall it: what its node starts with then, and what it says. */
+
 import assert from "node:assert/strict";
 import {
+  appendFileSync,
   cpSync,
   mkdirSync,
   readdirSync,
@@ -14,7 +16,9 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { formatVersion, type Revision, type RevisionVersion } from "../../../../src/core/cib/revision.js";
+import { formatLine } from "../../../../src/daemon/store/checked-line.js";
 import { Store } from "../../../../src/daemon/store/store.js";
+import { revision as revisionShape } from "../../../../src/wire/model-shapes.js";
 import { logLines } from "../log-lines.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
@@ -169,3 +173,16 @@ test("all but the incarnation gone: this node ran here before", async (context) 
   for (const file of ["epoch", "history"]) rmSync(join(directory, file));
   assert.equal(await outcome(directory), "damaged 0 : epoch is gone; history is gone");
 });
+
+for (const addition of [{ futureField: "x" }, { featureLevel: 1000 }]) {
+  test(`a history with ${JSON.stringify(addition)} is refused and left unchanged`, async (t) => {
+    const directory = join(temporaryDirectory(t), "state");
+    await writeState(directory, `${directory}.older`);
+    const path = join(directory, "history");
+    const stored = revisionShape.toWire(revision({ epoch: 12, number: 2 })) as object;
+    appendFileSync(path, formatLine({ revision: { ...stored, ...addition } }));
+    const before = readFileSync(path);
+    await assert.rejects(open(directory), /written by a newer version of Quorate/);
+    assert.deepEqual(readFileSync(path), before);
+  });
+}

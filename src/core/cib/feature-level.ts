@@ -1,0 +1,34 @@
+/**
+ * Feature levels: what a build of Quorate can store in a revision.
+ *
+ * Level 1 is the format of the first release. A later release that adds a field or an option appends an entry to
+ * `FEATURES`, with the next level. core/node/compatibility.ts uses the levels during a rolling upgrade.
+ */
+export const BASE_FEATURE_LEVEL = 1;
+
+export interface Feature {
+  readonly level: number;
+  /** Shown in error messages. */
+  readonly name: string;
+  /** Keys that lead from the root of a revision to the new field. `*` matches every key or array index. */
+  readonly path: readonly string[];
+}
+
+/** The features added since level 1, in ascending order of level. */
+export const FEATURES: readonly Feature[] = [];
+
+/** The level of a build that has these features. */
+export function supportedLevel(features: readonly Feature[] = FEATURES): number {
+  return features.at(-1)?.level ?? BASE_FEATURE_LEVEL;
+}
+
+/** The feature with the highest level that a revision, or a draft of one, uses. Undefined if level 1 suffices. */
+export function newestFeatureUsed(revision: object, features: readonly Feature[] = FEATURES): Feature | undefined {
+  return features.findLast(({ path }) => hasValueAt(revision, path));
+}
+
+function hasValueAt(value: unknown, [key, ...rest]: readonly string[]): boolean {
+  if (key === undefined) return value !== undefined;
+  if (typeof value !== "object" || value === null) return false;
+  return Object.entries(value).some(([name, child]) => (key === "*" || key === name) && hasValueAt(child, rest));
+}
