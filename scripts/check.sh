@@ -5,7 +5,7 @@ set -eu
 cd "$(dirname "$0")/.."
 scripts/setup.sh --test
 
-npx --no-install tsc -p tsconfig.json --noEmit
+npm run --silent compile
 npx --no-install biome ci --colors=off --reporter=summary .
 scripts/generate.sh --check
 if command -v shellcheck >/dev/null 2>&1; then
@@ -14,7 +14,4 @@ if command -v shellcheck >/dev/null 2>&1; then
   done
 fi
 
-build=$(mktemp -d)
-trap 'rm -rf "$build"' EXIT
-npx --no-install tsc -p tsconfig.json --outDir "$build"
-QUORATE_ROOT=$PWD node --test "$build/test/unit/project/layers.test.js"
+node --test dist/test/unit/project/layers.test.js
