@@ -2,14 +2,11 @@
  * Runs a command: from its bundle, one file made of all its modules (scripts/bundle.js), or from the modules themselves
  * (dist/src) when there is no bundle or one of them is newer. What runs is always what was built last.
  *
- * Why: Node takes longer to load two hundred modules than a small cluster takes to be decided on. V8 is handed the code
- * that it compiled for the bundle before; it refuses what another version of it made, and compiles anew. For the same reason
- * bin/package.json makes the launchers CommonJS: Node sets up its loader of ES modules only when that is needed.
+ * Node.js takes longer to load two hundred modules than most commands take to run. For the same reason
+ * bin/package.json makes the launchers CommonJS, which avoids setting up the ES module loader.
  */
-const { readFileSync, statSync } = require("node:fs");
+const { existsSync, readFileSync, statSync } = require("node:fs");
 const { join } = require("node:path");
-const { pathToFileURL } = require("node:url");
-const { Script } = require("node:vm");
 
 const ROOT = join(__dirname, "..");
 const BUNDLES = join(ROOT, "dist", "bundles");
@@ -49,79 +46,23 @@ const NEVER_SETTLED = 13;
 
 async function runCommand(command, args = process.argv.slice(2)) {
   process.exitCode = NEVER_SETTLED;
-  process.exitCode = await (currentBundle(command)?.run(args) ?? runModules(command, args));
-}
-
-async function runModules(command, args) {
   const { module, name } = COMMANDS[command];
-  return (await import(join(ROOT, module)))[name](args);
+  const bundle = currentBundle(command);
+  const exports = bundle ? require(bundle) : await import(join(ROOT, module));
+  process.exitCode = await exports[name](args);
 }
 
-/** Undefined when there is none, or it is older than something that it was made of. */
+/** The path of the command's bundle, or undefined if there is none or one of its inputs is newer. */
 function currentBundle(command) {
-  const about = readOrNothing(join(BUNDLES, `${command}.json`), "utf8");
-  if (about === undefined) return undefined;
-  const { file, made, inputs } = JSON.parse(about);
-  if (inputs.some((input) => !(modified(`${ROOT}/${input}`) <= made))) return undefined;
-  const source = readOrNothing(join(BUNDLES, file), "latin1");
-  return source === undefined ? undefined : new Bundle(command, join(BUNDLES, file), source);
-}
-
-class Bundle {
-  constructor(command, file, source) {
-    this.command = COMMANDS[command];
-    this.file = file;
-    this.script = new Script(source, { filename: file, cachedData: readOrNothing(`${file}.compiled`) });
-  }
-
-  async run(args) {
-    nameSourcesInTraces(this.file);
-    const module = { exports: {} };
-    this.script.runInThisContext()(module, require, pathToFileURL(join(ROOT, this.command.module)).href);
-    const { [this.command.name]: command } = module.exports;
-    return command(args);
-  }
-
-  /** What V8 has compiled of it so far. */
-  compiled() {
-    return this.script.createCachedData();
-  }
-}
-
-/** Traces name the sources (.ts), not the bundle. Its map, as large as that, is read only for a trace that leads through it. */
-function nameSourcesInTraces(file) {
-  let map;
-  Error.prepareStackTrace = (error, frames) => {
-    if (frames.some((frame) => frame.getFileName() === file)) map ??= readMap(file);
-    return [String(error), ...frames.map((frame) => `    at ${inSources(frame, file, map)}`)].join("\n");
-  };
-}
-
-function readMap(file) {
-  const { SourceMap } = require("node:module");
-  return new SourceMap(JSON.parse(readFileSync(`${file}.map`, "utf8")));
-}
-
-function inSources(frame, file, map) {
-  if (frame.getFileName() !== file) return String(frame);
-  const [line, column] = [frame.getLineNumber(), frame.getColumnNumber()];
-  const { originalSource, originalLine, originalColumn } = map.findEntry(line - 1, column - 1);
-  if (originalSource === undefined) return String(frame);
-  const source = join(BUNDLES, originalSource);
-  return String(frame).replace(`${file}:${line}:${column}`, `${source}:${originalLine + 1}:${originalColumn + 1}`);
+  const manifest = join(BUNDLES, `${command}.json`);
+  const bundle = join(BUNDLES, `${command}.cjs`);
+  if (!existsSync(manifest) || !existsSync(bundle)) return undefined;
+  const { made, inputs } = JSON.parse(readFileSync(manifest, "utf8"));
+  return inputs.every((input) => modified(`${ROOT}/${input}`) <= made) ? bundle : undefined;
 }
 
 function modified(file) {
   return statSync(file, { throwIfNoEntry: false })?.mtimeMs;
-}
-
-function readOrNothing(file, encoding) {
-  try {
-    return readFileSync(file, encoding);
-  } catch (error) {
-    if (error.code === "ENOENT") return undefined;
-    throw error;
-  }
 }
 
 module.exports = { BUNDLES, COMMANDS, ROOT, currentBundle, runCommand };

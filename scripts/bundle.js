@@ -1,18 +1,31 @@
 /**
  * Makes the bundles that the commands start from (bin/command.js) out of what tsc has compiled: node scripts/bundle.js.
  *
- * For each command, in dist/bundles: COMMAND.json (which file it is, what it was made of, and when), COMMAND-HASH.js, its
- * source map, and what V8 compiled of it while a sample of its work was done. The hash of its content in the name keeps
- * those together, also while another build goes on.
+ * For each command, dist/bundles gets COMMAND.cjs and a manifest, COMMAND.json, with its inputs and build time. Bundles
+ * are not minified, so stack traces are readable without a source map.
  */
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { basename, join, relative } from "node:path";
 import { build } from "esbuild";
 import { BUNDLES, COMMANDS, currentBundle, ROOT } from "../bin/command.js";
-import { PICTURE, takePicture } from "./sample-cluster.js";
-import { keepCompiled, SAMPLES } from "./samples.js";
 
-const BUNDLED = Object.entries(COMMANDS).filter(([command]) => command in SAMPLES);
+/** The programs whose start-up time matters. The others start from their modules. */
+const BUNDLED = [
+  "quorated",
+  "crm",
+  "crm_mon",
+  "stonith_admin",
+  "crm_simulate",
+  "crm_attribute",
+  "crm_master",
+  "attrd_updater",
+  "crm_node",
+  "crm_failcount",
+  "crm_resource",
+  "cibadmin",
+  "corosync-cfgtool",
+  "corosync-quorumtool",
+];
 
 /** The first two find their own parts by names that no bundler can follow; the last is large, and only asked about units of systemd. */
 const NOT_BUNDLED = ["blessed", "pino", "dbus-native"];
@@ -28,51 +41,48 @@ const withoutPrograms = {
   },
 };
 
+/** Keeps `import.meta.url` pointing at each module's own file, which is how modules find the project's other files. */
+const moduleUrls = {
+  name: "import.meta.url",
+  setup({ onLoad }) {
+    onLoad({ filter: /\/dist\/src\/.*\.js$/ }, ({ path }) => {
+      const url = `require("node:url").pathToFileURL(__dirname + ${JSON.stringify(`/${relative(BUNDLES, path)}`)}).href`;
+      return { contents: readFileSync(path, "utf8").replaceAll("import.meta.url", url) };
+    });
+  },
+};
+
 const made = Date.now();
-const { outputs } = await bundle();
-const kept = BUNDLED.flatMap(([command, { module }]) => {
-  const [output, { inputs }] = Object.entries(outputs).find(([, { entryPoint }]) => entryPoint === module);
-  const file = basename(output);
-  writeWhole(`${command}.json`, JSON.stringify({ file, made, inputs: whatCanChange(Object.keys(inputs)) }));
-  return [`${command}.json`, file, `${file}.map`, `${file}.compiled`];
+mkdirSync(BUNDLES, { recursive: true });
+const { metafile, outputFiles } = await bundle();
+const kept = outputFiles.flatMap(({ path, contents }) => {
+  const command = basename(path, ".js");
+  const { inputs } = metafile.outputs[relative(ROOT, path)];
+  writeWhole(`${command}.cjs`, contents);
+  writeWhole(`${command}.json`, JSON.stringify({ made, inputs: whatCanChange(Object.keys(inputs)) }));
+  if (!currentBundle(command))
+    console.error(`${command} starts from its modules: some of them are dated later than now`);
+  return [`${command}.cjs`, `${command}.json`];
 });
 for (const file of readdirSync(BUNDLES)) if (!kept.includes(file)) rmSync(join(BUNDLES, file));
-const picture = await takePicture();
-if (picture) writeWhole(PICTURE, picture);
-const [current, dated] = [true, false].map((is) =>
-  Object.keys(SAMPLES).filter((each) => (currentBundle(each) !== undefined) === is),
-);
-for (const command of dated) console.error(`${command} starts from its modules: some of them are dated later than now`);
-await keepCompiled(current);
 
-/** `import.meta.url` is that of the command's first module: what lies beside the compiled code is found from there. */
-async function bundle() {
-  mkdirSync(BUNDLES, { recursive: true });
-  const { metafile } = await build({
+function bundle() {
+  return build({
     absWorkingDir: ROOT,
-    entryPoints: Object.fromEntries(BUNDLED.map(([command, { module }]) => [command, module])),
-    entryNames: "[name]-[hash]",
+    entryPoints: Object.fromEntries(BUNDLED.map((command) => [command, COMMANDS[command].module])),
+    write: false,
     outdir: BUNDLES,
     bundle: true,
     platform: "node",
     target: "node20",
     format: "cjs",
     external: NOT_BUNDLED,
-    banner: { js: "(function (module, require, entryUrl) {" },
-    footer: { js: "})" },
-    define: { "import.meta.url": "entryUrl" },
-    // What is left of them asks for modules of Node.js, which a script of V8 cannot import.
+    // A dynamic import would start the ES module loader.
     supported: { "dynamic-import": false },
-    minifyWhitespace: true,
-    lineLimit: 120,
-    charset: "ascii",
-    sourcemap: true,
-    sourcesContent: false,
     metafile: true,
-    plugins: [withoutPrograms],
+    plugins: [withoutPrograms, moduleUrls],
     logLevel: "warning",
   });
-  return metafile;
 }
 
 /** Packages change all at once, when npm installs; and their files keep the date of their packing. */

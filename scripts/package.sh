@@ -12,12 +12,12 @@ home=$root/usr/lib/quorate doc=$root/usr/share/doc/quorate
 mkdir -p "$home" "$doc" "$root"/{DEBIAN,etc/quorate,usr/sbin,usr/lib/systemd/system,var/lib/quorate}
 
 copy_programs() {
-  cp -a --parents package.json bin scripts/{samples,sample-cluster,keep-compiled}.js test/fixtures/cib/{two-nodes,web}.xml dist/{src,bundles} proto/generated resource-agents alert-agents node_modules/.package-lock.json "$home"
+  cp -a --parents package.json bin dist/{src,bundles} proto/generated resource-agents alert-agents node_modules/.package-lock.json "$home"
   # Nothing changes there by itself, so no command needs to look whether its bundle is current.
   sed -i 's/"inputs":\[[^]]*\]/"inputs":[]/' "$home"/dist/bundles/*.json
   production_packages | xargs cp -a --parents -t "$home"
-  # The lab and the simulator are for developers. What V8 has compiled is made anew where it is installed (scripts/keep-compiled.js).
-  rm -rf "$home"/dist/src/{lab,sim} "$home"/resource-agents/fence_lab "$home"/dist/bundles/*.compiled "$home"/node_modules/*/.[a-z]*
+  # The lab and the simulator are for developers.
+  rm -rf "$home"/dist/src/{lab,sim} "$home"/resource-agents/fence_lab "$home"/node_modules/*/.[a-z]*
 }
 
 production_packages() {
@@ -36,7 +36,6 @@ cp -r README.md NOTICE examples deploy/debian/copyright "$doc"
 gzip -9n <CHANGELOG.md >"$doc/changelog.gz"
 sed "s/@VERSION@/$version/" deploy/debian/control >"$root/DEBIAN/control"
 install deploy/debian/{postinst,prerm,postrm} "$root/DEBIAN"
-install -m 644 deploy/debian/triggers "$root/DEBIAN"
 chmod -R u=rwX,go=rX "$root"
 chmod 750 "$root/var/lib/quorate"
 dpkg-deb --root-owner-group --build "$root" "${1:-dist}/quorate_${version}_all.deb"

@@ -27,7 +27,6 @@ import { PeerLinks } from "./links/peer-links.js";
 import type { Logger } from "./log.js";
 import { Loop, type World } from "./loop.js";
 import { rebootMachine } from "./reboot.js";
-import { Rehearsal } from "./rehearsal.js";
 import { Store } from "./store/store.js";
 import { Thinker } from "./thinker.js";
 import { WatchdogDevice } from "./watchdog-device.js";
@@ -115,8 +114,6 @@ export class Daemon {
     this.closers.unshift(() => executor.close());
     const thinker = new Thinker(this.logger);
     this.closers.unshift(() => thinker.close());
-    const rehearsal = new Rehearsal(() => loop.state());
-    this.closers.unshift(() => rehearsal.close());
     const decisions = DecisionFiles.open(config.stateDir, config.runDir, (why) => this.logger.warn(why));
     const host: IpcHost = {
       request: (id, author, request) => loop.input({ kind: "request", id, author, request }),

@@ -42,7 +42,7 @@ async function live(machine: Machine, likeTree: string): Promise<void> {
   const before = await sh(FILES);
   await sh("apt-get install -qy --no-install-recommends /tmp/quorate.deb");
   assert.match(await sh("crm --version"), /^crm \d+\.\d+\.\d+/);
-  assert.match(await sh("ls /usr/lib/quorate/dist/bundles"), /^crm-\w+\.js\.compiled$/m, "commands start fast");
+  assert.match(await sh("ls /usr/lib/quorate/dist/bundles"), /^crm\.cjs$/m, "commands start fast");
   assert.equal(await sh(CHECK_UNITS), "");
   assert.equal(await runningDaemon(machine), "", "it has no configuration yet");
 

@@ -12,24 +12,17 @@ const root = process.env.QUORATE_ROOT ?? process.cwd();
 const LONG_AGO = new Date("2001-01-01");
 const FAR_AHEAD = new Date("2101-01-01");
 
-/** `crm` prints a word of another module; `crm_mon` fails in the second line of its source. */
+/** `crm` prints a word of another module; `crm_mon` fails with its own URL. */
 const MODULES: Readonly<Record<string, string>> = {
   "core/word.js": wordModule("first"),
   "cli/crm.js":
     'import { word } from "../core/word.js";\nexport async function crm() { console.log(word); return 3; }\n',
   "cli/crm-mon.js": [
     "export async function crmMon([word]) {",
-    'if (word === "fail") throw new Error("as asked");',
+    'if (word === "fail") throw new Error(import.meta.url);',
     "}",
-    "//# sourceMappingURL=crm-mon.js.map",
     "",
   ].join("\n"),
-  "cli/crm-mon.js.map": JSON.stringify({
-    version: 3,
-    sources: ["../../../src/cli/crm-mon.ts"],
-    names: [],
-    mappings: "AAAA;AACA;AACA",
-  }),
 };
 
 function wordModule(word: string): string {
@@ -111,15 +104,6 @@ test("the next build replaces a bundle whole", (context) => {
   assert.equal(readdirSync(place.at("dist/bundles")).length, before.length);
 });
 
-test("compiled code that is not this V8's is no hindrance", (context) => {
-  const place = project(context);
-  place.bundle();
-  const compiled = readdirSync(place.at("dist/bundles")).find((file) => /^crm-.*\.compiled$/.test(file));
-  place.write(`dist/bundles/${compiled}`, "made by another version");
-  place.write("dist/src/core/word.js", wordModule("second"), LONG_AGO);
-  assert.equal(place.run("crm").stdout, "first");
-});
-
 test("where a clock was set back, a command is built and runs from its modules", (context) => {
   const place = project(context);
   place.write("dist/src/core/word.js", wordModule("second"), FAR_AHEAD);
@@ -127,10 +111,10 @@ test("where a clock was set back, a command is built and runs from its modules",
   assert.equal(place.run("crm").stdout, "second");
 });
 
-test("a trace out of a bundle names the source", (context) => {
+test("a bundled module keeps its URL, and stack traces keep function names", (context) => {
   const place = project(context);
   place.bundle();
   const { status, stderr } = place.run("crm_mon", "fail");
   assert.equal(status, 1);
-  assert.match(stderr, /Error: as asked\n {4}at crmMon \(\S*\/src\/cli\/crm-mon\.ts:2:\d+\)/);
+  assert.match(stderr, /Error: file:\S*\/dist\/src\/cli\/crm-mon\.js\n {4}at \S*crmMon \(\S*\/crm_mon\.cjs:/);
 });
