@@ -45,7 +45,7 @@ import { takeWritten } from "./revisions.js";
 import type { Client, DcState, QueuedRequest } from "./state.js";
 import { layoutInForce, newestRevision, nodesToRemove, type Turn } from "./turn.js";
 import { want } from "./under-way.js";
-import { isQuorate, judge, judgeBy } from "./verdict.js";
+import { isQuorate, judge, judgeBy, quorumWord } from "./verdict.js";
 import { replacesWitness } from "./witness.js";
 
 /** After a member could not write a step. */
@@ -343,9 +343,9 @@ export function tellOutsider(turn: Turn, node: NodeName, heartbeat: Heartbeat): 
   turn.send([node], { kind: "tell-revision", revision: newestRevision(turn.state) });
 }
 
-/** What it has is what its view has agreed upon. */
+/** Whether this node is synchronised with its view. Quorum is not required: it may depend on the outsider's vote. */
 function mayTell(turn: Turn): boolean {
-  return turn.state.dc ? turn.state.dc.phase === "ready" : isQuorate(turn.state);
+  return turn.state.dc ? turn.state.dc.phase === "ready" : quorumWord(turn.state) !== undefined;
 }
 
 /**
