@@ -2679,6 +2679,7 @@ export namespace quorate {
         activity: string;
         links: quorate.LinkStatus.$Properties[];
         stalls: quorate.StallReport.$Properties[];
+        faults?: (quorate.FaultReports.$Properties|null);
         witness?: (quorate.WitnessStatus.$Properties|null);
         machines: quorate.MachineReport.$Properties[];
         static encode(message: quorate.ClusterState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
@@ -2700,6 +2701,7 @@ export namespace quorate {
             activity?: (string|null);
             links?: (quorate.LinkStatus.$Properties[]|null);
             stalls?: (quorate.StallReport.$Properties[]|null);
+            faults?: (quorate.FaultReports.$Properties|null);
             witness?: (quorate.WitnessStatus.$Properties|null);
             machines?: (quorate.MachineReport.$Properties[]|null);
             $unknowns?: Uint8Array[];
@@ -2718,10 +2720,51 @@ export namespace quorate {
           activity?: string|null;
           links?: quorate.LinkStatus.$Shape[]|null;
           stalls?: quorate.StallReport.$Shape[]|null;
+          faults?: quorate.FaultReports.$Shape|null;
           witness?: quorate.WitnessStatus.$Shape|null;
           machines?: quorate.MachineReport.$Shape[]|null;
           $unknowns?: Uint8Array[];
         };
+    }
+
+    interface IFaultReports extends quorate.FaultReports.$Properties {
+    }
+
+    class FaultReports {
+        constructor(properties?: quorate.FaultReports.$Properties);
+        $unknowns?: Uint8Array[];
+        items: quorate.FaultReport.$Properties[];
+        static encode(message: quorate.FaultReports.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FaultReports & quorate.FaultReports.$Shape;
+    }
+
+    namespace FaultReports {
+        interface $Properties {
+            items?: (quorate.FaultReport.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.FaultReports.$Properties;
+    }
+
+    interface IFaultReport extends quorate.FaultReport.$Properties {
+    }
+
+    class FaultReport {
+        constructor(properties?: quorate.FaultReport.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        message: string;
+        static encode(message: quorate.FaultReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FaultReport & quorate.FaultReport.$Shape;
+    }
+
+    namespace FaultReport {
+        interface $Properties {
+            node?: (string|null);
+            message?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.FaultReport.$Properties;
     }
 
     interface IMachineReport extends quorate.MachineReport.$Properties {
@@ -4025,7 +4068,8 @@ export namespace quorate {
         stopping?: (quorate.StoppingEvent.$Properties|null);
         awaited?: (quorate.AwaitedEvent.$Properties|null);
         repair?: (quorate.RepairEvent.$Properties|null);
-        kind?: ("view"|"quorum"|"decided"|"ordered"|"operation"|"transitionEnded"|"revision"|"fencing"|"command"|"stall"|"disk"|"link"|"stopping"|"awaited"|"repair");
+        fault?: (quorate.FaultEvent.$Properties|null);
+        kind?: ("view"|"quorum"|"decided"|"ordered"|"operation"|"transitionEnded"|"revision"|"fencing"|"command"|"stall"|"disk"|"link"|"stopping"|"awaited"|"repair"|"fault");
         static encode(message: quorate.JournalEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalEvent & quorate.JournalEvent.$Shape;
     }
@@ -4047,7 +4091,8 @@ export namespace quorate {
             stopping?: (quorate.StoppingEvent.$Properties|null);
             awaited?: (quorate.AwaitedEvent.$Properties|null);
             repair?: (quorate.RepairEvent.$Properties|null);
-            kind?: ("view"|"quorum"|"decided"|"ordered"|"operation"|"transitionEnded"|"revision"|"fencing"|"command"|"stall"|"disk"|"link"|"stopping"|"awaited"|"repair");
+            fault?: (quorate.FaultEvent.$Properties|null);
+            kind?: ("view"|"quorum"|"decided"|"ordered"|"operation"|"transitionEnded"|"revision"|"fencing"|"command"|"stall"|"disk"|"link"|"stopping"|"awaited"|"repair"|"fault");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -4066,9 +4111,10 @@ export namespace quorate {
           stopping?: quorate.StoppingEvent.$Shape|null;
           awaited?: quorate.AwaitedEvent.$Shape|null;
           repair?: quorate.RepairEvent.$Shape|null;
+          fault?: quorate.FaultEvent.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null }|{ kind?: "view"; view: quorate.ViewEvent.$Shape; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null }|{ kind?: "quorum"; view?: null; quorum: quorate.QuorumEvent.$Shape; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null }|{ kind?: "decided"; view?: null; quorum?: null; decided: quorate.DecidedEvent.$Shape; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null }|{ kind?: "ordered"; view?: null; quorum?: null; decided?: null; ordered: quorate.OrderedEvent.$Shape; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null }|{ kind?: "operation"; view?: null; quorum?: null; decided?: null; ordered?: null; operation: quorate.OperationEvent.$Shape; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null }|{ kind?: "transitionEnded"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded: quorate.TransitionEndedEvent.$Shape; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null }|{ kind?: "revision"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision: quorate.RevisionEvent.$Shape; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null }|{ kind?: "fencing"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing: quorate.FencingEvent.$Shape; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null }|{ kind?: "command"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command: quorate.CommandEvent.$Shape; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null }|{ kind?: "stall"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall: quorate.StallEvent.$Shape; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null }|{ kind?: "disk"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk: quorate.DiskEvent.$Shape; link?: null; stopping?: null; awaited?: null; repair?: null }|{ kind?: "link"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link: quorate.LinkEvent.$Shape; stopping?: null; awaited?: null; repair?: null }|{ kind?: "stopping"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping: quorate.StoppingEvent.$Shape; awaited?: null; repair?: null }|{ kind?: "awaited"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited: quorate.AwaitedEvent.$Shape; repair?: null }|{ kind?: "repair"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair: quorate.RepairEvent.$Shape })
+          ({ kind?: undefined; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "view"; view: quorate.ViewEvent.$Shape; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "quorum"; view?: null; quorum: quorate.QuorumEvent.$Shape; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "decided"; view?: null; quorum?: null; decided: quorate.DecidedEvent.$Shape; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "ordered"; view?: null; quorum?: null; decided?: null; ordered: quorate.OrderedEvent.$Shape; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "operation"; view?: null; quorum?: null; decided?: null; ordered?: null; operation: quorate.OperationEvent.$Shape; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "transitionEnded"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded: quorate.TransitionEndedEvent.$Shape; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "revision"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision: quorate.RevisionEvent.$Shape; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "fencing"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing: quorate.FencingEvent.$Shape; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "command"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command: quorate.CommandEvent.$Shape; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "stall"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall: quorate.StallEvent.$Shape; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "disk"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk: quorate.DiskEvent.$Shape; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "link"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link: quorate.LinkEvent.$Shape; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "stopping"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping: quorate.StoppingEvent.$Shape; awaited?: null; repair?: null; fault?: null }|{ kind?: "awaited"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited: quorate.AwaitedEvent.$Shape; repair?: null; fault?: null }|{ kind?: "repair"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair: quorate.RepairEvent.$Shape; fault?: null }|{ kind?: "fault"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault: quorate.FaultEvent.$Shape })
         );
     }
 
@@ -4705,6 +4751,27 @@ export namespace quorate {
         type $Shape = quorate.StoppingEvent.$Properties;
     }
 
+    interface IFaultEvent extends quorate.FaultEvent.$Properties {
+    }
+
+    class FaultEvent {
+        constructor(properties?: quorate.FaultEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        peer: string;
+        message: string;
+        static encode(message: quorate.FaultEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FaultEvent & quorate.FaultEvent.$Shape;
+    }
+
+    namespace FaultEvent {
+        interface $Properties {
+            peer?: (string|null);
+            message?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.FaultEvent.$Properties;
+    }
+
     interface IAwaitedEvent extends quorate.AwaitedEvent.$Properties {
     }
 
@@ -4780,6 +4847,7 @@ export namespace quorate {
         stall?: (quorate.Stall.$Properties|null);
         watch?: (quorate.Watch.$Properties|null);
         machine?: (quorate.MachineWord.$Properties|null);
+        faults?: (quorate.NodeFaults.$Properties|null);
         static encode(message: quorate.Heartbeat.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Heartbeat & quorate.Heartbeat.$Shape;
     }
@@ -4800,6 +4868,7 @@ export namespace quorate {
             stall?: (quorate.Stall.$Properties|null);
             watch?: (quorate.Watch.$Properties|null);
             machine?: (quorate.MachineWord.$Properties|null);
+            faults?: (quorate.NodeFaults.$Properties|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.Heartbeat.$Properties;
@@ -4895,6 +4964,55 @@ export namespace quorate {
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.Overdue.$Properties;
+    }
+
+    interface INodeFaults extends quorate.NodeFaults.$Properties {
+    }
+
+    class NodeFaults {
+        constructor(properties?: quorate.NodeFaults.$Properties);
+        $unknowns?: Uint8Array[];
+        items: quorate.NodeFault.$Properties[];
+        static encode(message: quorate.NodeFaults.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeFaults & quorate.NodeFaults.$Shape;
+    }
+
+    namespace NodeFaults {
+        interface $Properties {
+            items?: (quorate.NodeFault.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.NodeFaults.$Properties;
+    }
+
+    interface INodeFault extends quorate.NodeFault.$Properties {
+    }
+
+    class NodeFault {
+        constructor(properties?: quorate.NodeFault.$Properties);
+        $unknowns?: Uint8Array[];
+        kind: quorate.NodeFault.Kind;
+        subject: string;
+        static encode(message: quorate.NodeFault.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeFault & quorate.NodeFault.$Shape;
+    }
+
+    namespace NodeFault {
+        interface $Properties {
+            kind?: (quorate.NodeFault.Kind|null);
+            subject?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.NodeFault.$Properties;
+
+        enum Kind {
+            KIND_UNSPECIFIED = 0,
+            CONNECTION = 1,
+            UNRESPONSIVE = 2,
+            DISK = 3,
+            EXECUTOR = 4,
+            LEASE = 5
+        }
     }
 
     interface IClientFrame extends quorate.ClientFrame.$Properties {
@@ -5319,6 +5437,7 @@ export namespace quorate {
         peerIncarnation: number;
         peerStream: number;
         received: number;
+        padding?: (Uint8Array|null);
         static encode(message: quorate.PeerHello.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.PeerHello & quorate.PeerHello.$Shape;
     }
@@ -5334,6 +5453,7 @@ export namespace quorate {
             peerIncarnation?: (number|null);
             peerStream?: (number|null);
             received?: (number|null);
+            padding?: (Uint8Array|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.PeerHello.$Properties;
@@ -5367,6 +5487,7 @@ export namespace quorate {
         constructor(properties?: quorate.PeerReceived.$Properties);
         $unknowns?: Uint8Array[];
         number: number;
+        padding?: (Uint8Array|null);
         static encode(message: quorate.PeerReceived.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.PeerReceived & quorate.PeerReceived.$Shape;
     }
@@ -5374,6 +5495,7 @@ export namespace quorate {
     namespace PeerReceived {
         interface $Properties {
             number?: (number|null);
+            padding?: (Uint8Array|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.PeerReceived.$Properties;

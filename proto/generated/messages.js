@@ -11480,6 +11480,7 @@ export const quorate = $root.quorate = (() => {
         ClusterState.prototype.activity = "";
         ClusterState.prototype.links = $util.emptyArray;
         ClusterState.prototype.stalls = $util.emptyArray;
+        ClusterState.prototype.faults = null;
         ClusterState.prototype.witness = null;
         ClusterState.prototype.machines = $util.emptyArray;
 
@@ -11494,6 +11495,12 @@ export const quorate = $root.quorate = (() => {
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(ClusterState.prototype, "_dc", {
             get: $util.oneOfGetter($oneOfFields = ["dc"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ClusterState.prototype, "_faults", {
+            get: $util.oneOfGetter($oneOfFields = ["faults"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -11543,6 +11550,8 @@ export const quorate = $root.quorate = (() => {
             if (message.machines != null && message.machines.length)
                 for (let i = 0; i < message.machines.length; ++i)
                     $root.quorate.MachineReport.encode(message.machines[i], writer.uint32(122).fork(), _depth + 1).ldelim();
+            if (message.faults != null && $Object.hasOwnProperty.call(message, "faults"))
+                $root.quorate.FaultReports.encode(message.faults, writer.uint32(162).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -11678,6 +11687,13 @@ export const quorate = $root.quorate = (() => {
                         message.stalls.push($root.quorate.StallReport.decode(reader, reader.size(), $undefined, _depth + 1));
                         continue;
                     }
+                case 20: {
+                        if (wireType !== 2)
+                            break;
+                        message.faults = $root.quorate.FaultReports.decode(reader, reader.size(), $undefined, _depth + 1, message.faults);
+                        message._faults = "faults";
+                        continue;
+                    }
                 case 14: {
                         if (wireType !== 2)
                             break;
@@ -11711,6 +11727,183 @@ export const quorate = $root.quorate = (() => {
         };
 
         return ClusterState;
+    })();
+
+    quorate.FaultReports = (function() {
+
+        const FaultReports = function (properties) {
+            this.items = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        FaultReports.prototype.items = $util.emptyArray;
+
+        FaultReports.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.items != null && message.items.length)
+                for (let i = 0; i < message.items.length; ++i)
+                    $root.quorate.FaultReport.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        FaultReports.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.FaultReports();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.items && message.items.length))
+                            message.items = [];
+                        message.items.push($root.quorate.FaultReport.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return FaultReports;
+    })();
+
+    quorate.FaultReport = (function() {
+
+        const FaultReport = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        FaultReport.prototype.node = "";
+        FaultReport.prototype.message = "";
+
+        FaultReport.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
+                writer.uint32(10).string(message.node);
+            if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                writer.uint32(18).string(message.message);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        FaultReport.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.FaultReport();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.node = value;
+                        else
+                            delete message.node;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.message = value;
+                        else
+                            delete message.message;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return FaultReport;
     })();
 
     quorate.MachineReport = (function() {
@@ -17146,11 +17339,12 @@ export const quorate = $root.quorate = (() => {
         JournalEvent.prototype.stopping = null;
         JournalEvent.prototype.awaited = null;
         JournalEvent.prototype.repair = null;
+        JournalEvent.prototype.fault = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(JournalEvent.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["view", "quorum", "decided", "ordered", "operation", "transitionEnded", "revision", "fencing", "command", "stall", "disk", "link", "stopping", "awaited", "repair"]),
+            get: $util.oneOfGetter($oneOfFields = ["view", "quorum", "decided", "ordered", "operation", "transitionEnded", "revision", "fencing", "command", "stall", "disk", "link", "stopping", "awaited", "repair", "fault"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -17191,6 +17385,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.AwaitedEvent.encode(message.awaited, writer.uint32(114).fork(), _depth + 1).ldelim();
             if (message.repair != null && $Object.hasOwnProperty.call(message, "repair"))
                 $root.quorate.RepairEvent.encode(message.repair, writer.uint32(122).fork(), _depth + 1).ldelim();
+            if (message.fault != null && $Object.hasOwnProperty.call(message, "fault"))
+                $root.quorate.FaultEvent.encode(message.fault, writer.uint32(162).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -17327,6 +17523,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.repair = $root.quorate.RepairEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.repair);
                         message.kind = "repair";
+                        continue;
+                    }
+                case 20: {
+                        if (wireType !== 2)
+                            break;
+                        message.fault = $root.quorate.FaultEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.fault);
+                        message.kind = "fault";
                         continue;
                     }
                 }
@@ -19992,6 +20195,100 @@ export const quorate = $root.quorate = (() => {
         return StoppingEvent;
     })();
 
+    quorate.FaultEvent = (function() {
+
+        const FaultEvent = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        FaultEvent.prototype.peer = "";
+        FaultEvent.prototype.message = "";
+
+        FaultEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.peer != null && $Object.hasOwnProperty.call(message, "peer") && message.peer !== "")
+                writer.uint32(10).string(message.peer);
+            if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                writer.uint32(18).string(message.message);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        FaultEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.FaultEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.peer = value;
+                        else
+                            delete message.peer;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.message = value;
+                        else
+                            delete message.message;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return FaultEvent;
+    })();
+
     quorate.AwaitedEvent = (function() {
 
         const AwaitedEvent = function (properties) {
@@ -20252,6 +20549,7 @@ export const quorate = $root.quorate = (() => {
         Heartbeat.prototype.stall = null;
         Heartbeat.prototype.watch = null;
         Heartbeat.prototype.machine = null;
+        Heartbeat.prototype.faults = null;
 
         let $oneOfFields;
 
@@ -20276,6 +20574,12 @@ export const quorate = $root.quorate = (() => {
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(Heartbeat.prototype, "_machine", {
             get: $util.oneOfGetter($oneOfFields = ["machine"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Heartbeat.prototype, "_faults", {
+            get: $util.oneOfGetter($oneOfFields = ["faults"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -20318,6 +20622,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.Watch.encode(message.watch, writer.uint32(106).fork(), _depth + 1).ldelim();
             if (message.machine != null && $Object.hasOwnProperty.call(message, "machine"))
                 $root.quorate.MachineWord.encode(message.machine, writer.uint32(114).fork(), _depth + 1).ldelim();
+            if (message.faults != null && $Object.hasOwnProperty.call(message, "faults"))
+                $root.quorate.NodeFaults.encode(message.faults, writer.uint32(162).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -20460,6 +20766,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.machine = $root.quorate.MachineWord.decode(reader, reader.size(), $undefined, _depth + 1, message.machine);
                         message._machine = "machine";
+                        continue;
+                    }
+                case 20: {
+                        if (wireType !== 2)
+                            break;
+                        message.faults = $root.quorate.NodeFaults.decode(reader, reader.size(), $undefined, _depth + 1, message.faults);
+                        message._faults = "faults";
                         continue;
                     }
                 }
@@ -20932,6 +21245,194 @@ export const quorate = $root.quorate = (() => {
         };
 
         return Overdue;
+    })();
+
+    quorate.NodeFaults = (function() {
+
+        const NodeFaults = function (properties) {
+            this.items = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        NodeFaults.prototype.items = $util.emptyArray;
+
+        NodeFaults.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.items != null && message.items.length)
+                for (let i = 0; i < message.items.length; ++i)
+                    $root.quorate.NodeFault.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        NodeFaults.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.NodeFaults();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.items && message.items.length))
+                            message.items = [];
+                        message.items.push($root.quorate.NodeFault.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return NodeFaults;
+    })();
+
+    quorate.NodeFault = (function() {
+
+        const NodeFault = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        NodeFault.prototype.kind = 0;
+        NodeFault.prototype.subject = "";
+
+        NodeFault.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== 0)
+                writer.uint32(8).int32(message.kind);
+            if (message.subject != null && $Object.hasOwnProperty.call(message, "subject") && message.subject !== "")
+                writer.uint32(18).string(message.subject);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        NodeFault.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.NodeFault();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.int32())
+                            message.kind = value;
+                        else
+                            delete message.kind;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.subject = value;
+                        else
+                            delete message.subject;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        NodeFault.Kind = (function() {
+            const valuesById = $Object.create(null), values = $Object.create(valuesById);
+            values[valuesById[0] = "KIND_UNSPECIFIED"] = 0;
+            values[valuesById[1] = "CONNECTION"] = 1;
+            values[valuesById[2] = "UNRESPONSIVE"] = 2;
+            values[valuesById[3] = "DISK"] = 3;
+            values[valuesById[4] = "EXECUTOR"] = 4;
+            values[valuesById[5] = "LEASE"] = 5;
+            return values;
+        })();
+
+        return NodeFault;
     })();
 
     quorate.ClientFrame = (function() {
@@ -22528,6 +23029,15 @@ export const quorate = $root.quorate = (() => {
         PeerHello.prototype.peerIncarnation = 0;
         PeerHello.prototype.peerStream = 0;
         PeerHello.prototype.received = 0;
+        PeerHello.prototype.padding = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(PeerHello.prototype, "_padding", {
+            get: $util.oneOfGetter($oneOfFields = ["padding"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
 
         PeerHello.encode = function (message, writer, _depth) {
             if (!writer)
@@ -22554,6 +23064,8 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(65).double(message.peerStream);
             if (message.received != null && $Object.hasOwnProperty.call(message, "received") && !$Object.is(message.received, 0))
                 writer.uint32(73).double(message.received);
+            if (message.padding != null && $Object.hasOwnProperty.call(message, "padding"))
+                writer.uint32(122).bytes(message.padding);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -22666,6 +23178,13 @@ export const quorate = $root.quorate = (() => {
                             message.received = value;
                         else
                             delete message.received;
+                        continue;
+                    }
+                case 15: {
+                        if (wireType !== 2)
+                            break;
+                        message.padding = reader.bytes();
+                        message._padding = "padding";
                         continue;
                     }
                 }
@@ -22792,6 +23311,15 @@ export const quorate = $root.quorate = (() => {
         };
 
         PeerReceived.prototype.number = 0;
+        PeerReceived.prototype.padding = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(PeerReceived.prototype, "_padding", {
+            get: $util.oneOfGetter($oneOfFields = ["padding"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
 
         PeerReceived.encode = function (message, writer, _depth) {
             if (!writer)
@@ -22802,6 +23330,8 @@ export const quorate = $root.quorate = (() => {
                 throw $Error("max depth exceeded");
             if (message.number != null && $Object.hasOwnProperty.call(message, "number") && !$Object.is(message.number, 0))
                 writer.uint32(9).double(message.number);
+            if (message.padding != null && $Object.hasOwnProperty.call(message, "padding"))
+                writer.uint32(18).bytes(message.padding);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -22842,6 +23372,13 @@ export const quorate = $root.quorate = (() => {
                             message.number = value;
                         else
                             delete message.number;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.padding = reader.bytes();
+                        message._padding = "padding";
                         continue;
                     }
                 }

@@ -33,6 +33,7 @@ export function statusJson(picture: StatusPicture) {
     quorum: quorumJson(state),
     nodes: view.nodes.map((node) => nodeJson(node, picture)),
     witness: state.witness ?? null,
+    ...(state.faults ? { faults: state.faults } : {}),
     stalls: state.stalls.map((stall) => ({ ...stall, time: iso(stall.time) })),
     links: state.links.map((link) => ({ ...link, since: iso(link.since) })),
     resources: view.resources.map(resourceJson),

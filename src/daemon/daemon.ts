@@ -188,7 +188,7 @@ export class Daemon {
     const heartbeats = await this.opened(
       HeartbeatLinks.open(common, this.logger, (from, link, heartbeat) => {
         messages.notice(from, heartbeat.incarnation);
-        loop.input({ kind: "heartbeat", from, link, heartbeat });
+        loop.input({ kind: "heartbeat", from, link, heartbeat, connection: messages.sample(from) });
       }),
     );
     const carriers = new CarrierWatch(self, places, (lostOn) => loop.input({ kind: "carrier", lostOn }));

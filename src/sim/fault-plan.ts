@@ -99,6 +99,7 @@ const DRAWERS: readonly Drawer[] = [
   [1, interfaceDown],
   [1, ({ random, nodes }) => lasting(random, 20_000, { kind: "torn-network", broken: torn(nodes, random) })],
   [1, flappingLink],
+  [3, ({ random, node, nodes, links }) => lasting(random, 40_000, partialFailure(node, nodes, links, random))],
   [2, ({ random, node }) => lasting(random, 10_000, badDisk(node, random))],
   [1, clockDrift],
   [1, wallJump],
@@ -178,6 +179,22 @@ function badLink({ nodes, tokenMs, links }: Omit<Drawing, "random">, random: Ran
   const [from, to] = pair(nodes, random);
   const link = random.chance(0.5) ? { cut: true } : weather(tokenMs, random);
   return { kind: "bad-link", from, to, ...someLink(links, random), link };
+}
+
+/** A fault that leaves the heartbeats of `node` intact. */
+export function partialFailure(
+  node: NodeName,
+  nodes: readonly NodeName[],
+  links: number,
+  random: Random,
+): Extract<Fault, { kind: "hang" | "bad-tcp" }> {
+  if (random.chance(0.3)) return { kind: "hang", node, part: random.pick(["disk", "executor"] as const) };
+  const others = nodes.filter((other) => other !== node);
+  const peers = random.chance(0.3) ? [random.pick(others)] : others;
+  const outbound = peers.map((peer) => [node, peer] as const);
+  const inbound = peers.map((peer) => [peer, node] as const);
+  const pairs = random.pick([outbound, inbound, [...outbound, ...inbound]]);
+  return { kind: "bad-tcp", pairs, ...someLink(links, random), tcp: random.pick(["drop", "reset", "mtu"] as const) };
 }
 
 function badNetwork({ random, tokenMs, links }: Drawing): Drawn {

@@ -4,12 +4,14 @@
  * Agents may say "running" of what is not, and "failed" of what is well; none says "not running" of what it has left
  * running: against that no cluster can do anything.
  */
+
 import type { Values } from "../core/cib/configuration.js";
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName, ResourceId } from "../core/model/names.js";
 import type { DamagedFile } from "./disk.js";
 import type { DeviceManner } from "./fence-devices.js";
-import type { Link } from "./network.js";
+import type { HangingPart } from "./gate.js";
+import type { Link, TcpCondition } from "./network.js";
 import type { Misbehaviour } from "./resources.js";
 
 export type Fault =
@@ -36,6 +38,7 @@ export type DiskSpoiled =
 
 export type DaemonFault =
   | { readonly kind: "daemon-killed"; readonly node: NodeName }
+  | { readonly kind: "hang"; readonly node: NodeName; readonly part: HangingPart }
   | { readonly kind: "frozen"; readonly node: NodeName }
   | { readonly kind: "slow-loop"; readonly node: NodeName; readonly lagMs: Millis }
   | { readonly kind: "clean-stop"; readonly node: NodeName };
@@ -51,6 +54,13 @@ export type NetworkFault =
       readonly link: Partial<Link>;
     }
   | { readonly kind: "bad-network"; readonly number?: number; readonly link: Partial<Link> }
+  /** Heartbeats pass between these directed pairs, but TCP does not; on one link, or on all. */
+  | {
+      readonly kind: "bad-tcp";
+      readonly pairs: readonly (readonly [from: NodeName, to: NodeName])[];
+      readonly number?: number;
+      readonly tcp: TcpCondition;
+    }
   /** The interface of one node: one link to everybody, both ways. */
   | { readonly kind: "interface-down"; readonly node: NodeName; readonly number: number }
   /** These directed pairs are broken, on all links, and no other. */

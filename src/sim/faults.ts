@@ -37,6 +37,9 @@ export class Faults<State> {
       case "daemon-killed":
         if (world.machine(fault.node).daemon) world.killDaemon(fault.node);
         return;
+      case "hang":
+        world.machine(fault.node).daemon?.gates[fault.part].hang();
+        return;
       case "frozen":
         if (world.machine(fault.node).daemon) world.freeze(fault.node);
         return;
@@ -52,6 +55,7 @@ export class Faults<State> {
       case "interface-down":
       case "torn-network":
       case "flapping-link":
+      case "bad-tcp":
         this.#disturb(fault);
         return;
       case "bad-disk":
@@ -127,6 +131,9 @@ export class Faults<State> {
       case "clean-stop":
         this.#restart(fault.node);
         return;
+      case "hang":
+        world.machine(fault.node).daemon?.gates[fault.part].release();
+        return;
       case "frozen":
         if (world.machine(fault.node).daemon) world.thaw(fault.node);
         return;
@@ -139,6 +146,7 @@ export class Faults<State> {
       case "interface-down":
       case "torn-network":
       case "flapping-link":
+      case "bad-tcp":
         this.#network = this.#network.filter((lasting) => lasting.fault !== fault);
         this.#applyNetwork();
         return;
@@ -200,6 +208,7 @@ export class Faults<State> {
       if (!machine.daemon) continue;
       world.slowDown(machine.name, 0);
       world.thaw(machine.name);
+      for (const gate of Object.values(machine.daemon?.gates ?? {})) gate.release();
     }
   }
 
@@ -276,6 +285,8 @@ export class Faults<State> {
       }
       case "bad-link":
         return on([[fault.from, fault.to]], fault.link, fault.number);
+      case "bad-tcp":
+        return on(fault.pairs, { tcp: fault.tcp }, fault.number);
       case "bad-network":
         return on(pairs, fault.link, fault.number);
       case "interface-down":

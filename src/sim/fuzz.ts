@@ -2,6 +2,7 @@
  * One seed: a world, faults by the seed's plan, and after each minute of them healing, and proof that the cluster settles as its scheduler
  * says, with every confirmed write in force. The same seed gives the same trace, byte for byte.
  */
+
 import type { Configuration } from "../core/cib/configuration.js";
 import type { Millis } from "../core/model/duration.js";
 import { type PlannedFault, planFaults } from "./fault-plan.js";
@@ -9,6 +10,7 @@ import { Faults } from "./faults.js";
 import { FUZZ_DEVICES, FUZZ_RESOURCES } from "./fuzz-configuration.js";
 import { type FuzzOptions, fuzzWorld } from "./fuzz-world.js";
 import type { NodeCore } from "./host.js";
+import { checkLiveness } from "./liveness.js";
 import { coordinators, differingHistories, differingJournals, notTogether, unsettled } from "./settled.js";
 import { formatTrace } from "./trace-log.js";
 import { Violation, violationOf } from "./violation.js";
@@ -66,6 +68,25 @@ export function fuzz<State>(
       proveSettled(world, faults);
     }
   });
+  const liveness = violation || options.nodes < 3 ? undefined : fuzzLiveness(options, core);
+  return liveness?.violation ? liveness : resultOf(world, violation, plan);
+}
+
+/** Uses a world of its own: after the plan's changes to votes and quorum options, there may be no healthy majority. */
+export function fuzzLiveness<State>(options: FuzzOptions, core: NodeCore<State>): FuzzResult {
+  const world = newWorld(options, core);
+  return resultOf(
+    world,
+    violationOf(() => checkLiveness(world)),
+    [],
+  );
+}
+
+function resultOf<State>(
+  world: World<State>,
+  violation: Violation | undefined,
+  plan: readonly PlannedFault[],
+): FuzzResult {
   const trace = () => world.trace.map((line) => formatTrace(line, 0, 3));
   return { violation, plan, simulatedMs: world.now, trace };
 }

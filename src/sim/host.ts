@@ -12,7 +12,10 @@ export interface NodeCore<State> {
   create(settings: NodeSettings, disk: DiskState, now: Now): Step<State, NodeEffect>;
   step(state: State, input: NodeInput, now: Now): Step<State, NodeEffect>;
   nextDeadline(state: State): number;
+  /** With the replicated status, on which decisions rest. */
   look(state: State): ClusterState;
+  /** What clients are told, if that differs. */
+  report?(state: State): ClusterState;
   journal(state: State): readonly JournalEntry[];
 }
 
@@ -20,6 +23,7 @@ export const productionCore: NodeCore<NodeState> = {
   create: createNode,
   step: stepNode,
   nextDeadline,
-  look: clusterState,
+  look: (state) => ({ ...clusterState(state), status: state.table }),
+  report: clusterState,
   journal: ({ journal }) => journal.entries,
 };

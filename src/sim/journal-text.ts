@@ -42,6 +42,8 @@ function facts(event: JournalEvent): string {
       return `${event.what} ${event.condition} ${event.detail}`.trimEnd();
     case "link":
       return `${event.link} to ${event.peer} ${event.up ? "up" : "down"}`;
+    case "fault":
+      return event.message;
     case "awaited":
       return `${event.peer} for ${(event.forMs / 1000).toFixed(1)} s`;
     case "repair":

@@ -5,12 +5,14 @@
  * arrives waits, up to what a socket buffers, and is handed over late, in order. One with a slow loop gets one thing after
  * another, each so much later.
  */
+
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName } from "../core/model/names.js";
 import type { Now } from "../core/model/step.js";
 import type { NodeInput } from "../core/node/io.js";
 import type { Disk } from "./disk.js";
 import { type EventQueue, onGrid } from "./event-queue.js";
+import { Gate, type HangingPart } from "./gate.js";
 import type { Endpoint } from "./network.js";
 import type { Resources } from "./resources.js";
 import type { Watchdog } from "./watchdog.js";
@@ -37,6 +39,11 @@ export class Daemon<State> implements Endpoint {
   readonly requests = new Map<number, string>();
   /** Of agents that it runs, each with what happens when it is answered. */
   readonly agentRequests = new Map<number, () => void>();
+  readonly gates: Readonly<Record<HangingPart, Gate>> = {
+    disk: new Gate(),
+    executor: new Gate(),
+    messages: new Gate(),
+  };
   /** What its core said of the links to each peer. */
   readonly routes = new Map<NodeName, readonly number[]>();
   #waiting: NodeInput[] = [];

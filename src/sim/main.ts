@@ -7,7 +7,7 @@
  *         --disturbed 20   plays each so often with a fault or two more, and looks only for broken promises; --from 1: the first seed
  *
  *     npm run sim -- --seeds 100               that many worlds, each with faults of its own; stops at the first broken promise
- *         --from 1         the first seed
+ *         --from 1         the first seed; by default it is drawn at random and printed
  *         --nodes 3        how many nodes each world has
  *         --minutes 2      simulated time in which faults begin; after each of them all is healed, and it is proved that the cluster settles
  *         --token 1s       by default each seed draws its own: 250, 500 or 1000 ms
@@ -29,6 +29,7 @@
  * Exit code 0: all stories print what they should, no promise was broken, all mutants were caught. 1: not so. 2: asked for
  * wrongly.
  */
+import { randomInt } from "node:crypto";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { hunt } from "./hunt.js";
@@ -62,7 +63,7 @@ async function run(argv: readonly string[]): Promise<number> {
       trace: { type: "boolean", default: false },
       disturbed: { type: "string" },
       seeds: { type: "string" },
-      from: { type: "string", default: "1" },
+      from: { type: "string" },
       nodes: { type: "string" },
       minutes: { type: "string", default: "2" },
       token: { type: "string" },
@@ -80,7 +81,7 @@ async function run(argv: readonly string[]): Promise<number> {
     },
   });
   if (positionals.length > 0 && values.disturbed !== undefined) {
-    const seeds = { from: whole("from", values.from), count: whole("disturbed", values.disturbed) };
+    const seeds = seedRange(values.from, whole("disturbed", values.disturbed));
     return disturbStories(positionals, seeds, values.trace);
   }
   if (positionals.length > 0) return playStories(positionals, values.rewrite, values.trace);
@@ -100,9 +101,17 @@ async function run(argv: readonly string[]): Promise<number> {
   }
   if (values.mutants) return hunt(kind, whole("bound", values.bound), workers);
   if (values.seeds !== undefined) {
-    return search({ from: whole("from", values.from), count: whole("seeds", values.seeds) }, kind, workers);
+    return search(seedRange(values.from, whole("seeds", values.seeds)), kind, workers);
   }
   throw new RangeError("give it stories (FILE.scn...), --seeds COUNT, --seed SEED or --mutants");
+}
+
+/** A fixed default would test the same few worlds for ever. */
+function seedRange(first: string | undefined, count: number): { readonly from: number; readonly count: number } {
+  if (first !== undefined) return { from: whole("from", first), count };
+  const from = randomInt(1, 2 ** 30);
+  console.log(`seeds ${from} to ${from + count - 1} (repeat with --from ${from})`);
+  return { from, count };
 }
 
 function quorumWords(quorum: string | undefined, algorithm: string | undefined): { readonly quorum?: string } {

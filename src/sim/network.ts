@@ -13,9 +13,14 @@ import { compareNames, type NodeName } from "../core/model/names.js";
 import type { EventQueue } from "./event-queue.js";
 import type { Random } from "./random.js";
 
+export const TCP_CONDITIONS = ["open", "drop", "reset", "mtu"] as const;
+export type TcpCondition = (typeof TCP_CONDITIONS)[number];
+
 /** One direction of one link between two nodes. */
 export interface Link {
   cut: boolean;
+  /** Faults that spare heartbeats. `mtu` drops large packets, which include every hello and keepalive. */
+  tcp: TcpCondition;
   /** 0 to 1. */
   loss: number;
   /** 0 to 1. */
@@ -48,20 +53,33 @@ interface Session {
   scheduled: boolean;
 }
 
+/** One direction of the connection between two daemons. */
+interface Stream {
+  keepalives: number;
+  keepaliveAt: Millis;
+  /** Since when TCP has not worked on the preferred link. */
+  brokenSince?: Millis;
+}
+
+/** The daemon replaces a silent connection after this many tokens. */
+const RECONNECT_TOKENS = 3;
+
 /** What a lost segment costs a session: about the least that Linux waits before it sends one again. */
 const RETRANSMISSION_MS = 200;
-const HEALTHY: Link = { cut: false, loss: 0, duplication: 0, delayMs: 0.25, jitterMs: 0.25 };
+const HEALTHY: Link = { cut: false, tcp: "open", loss: 0, duplication: 0, delayMs: 0.25, jitterMs: 0.25 };
 
 export class Network {
   /** By sender, by receiver, by number. */
   readonly #links: ReadonlyMap<NodeName, ReadonlyMap<NodeName, readonly Link[]>>;
   readonly #sessions = new Map<Endpoint, Map<Endpoint, Session>>();
+  readonly #streams = new WeakMap<Endpoint, WeakMap<Endpoint, Stream>>();
 
   constructor(
     private readonly queue: EventQueue,
     private readonly random: Random,
     nodes: readonly NodeName[],
     readonly linkCount = 1,
+    private readonly tokenMs: Millis = 1000,
   ) {
     const links = () => Array.from({ length: linkCount }, () => ({ ...HEALTHY }));
     const others = (from: NodeName) => nodes.filter((to) => to !== from);
@@ -123,6 +141,22 @@ export class Network {
     if (link.cut || this.random.chance(link.loss)) return;
     this.#fly(link, deliver);
     if (this.random.chance(link.duplication)) this.#fly(link, deliver);
+  }
+
+  /** How many keepalives have arrived, one per token while the connection works. Computed on demand, without events. */
+  keepalives(from: Endpoint, to: Endpoint): number {
+    const stream = this.#stream(from, to);
+    if (this.#carrier(from, to) === undefined || this.queue.now < stream.keepaliveAt) return stream.keepalives;
+    stream.keepaliveAt = this.queue.now + this.tokenMs;
+    return ++stream.keepalives;
+  }
+
+  #stream(from: Endpoint, to: Endpoint): Stream {
+    const known = this.#streams.get(from)?.get(to);
+    if (known) return known;
+    const stream: Stream = { keepalives: 0, keepaliveAt: 0 };
+    this.#streams.set(from, (this.#streams.get(from) ?? new WeakMap()).set(to, stream));
+    return stream;
   }
 
   /** Ordered and at most once; `deliver` is called only while the receiver still runs. */
@@ -196,12 +230,36 @@ export class Network {
     return this.#carrier(from, to) === undefined;
   }
 
-  /** The best link by the one that dials (of two nodes the one whose name sorts first); none while that is not whole. */
+  /**
+   * The best link by the one that dials (of two nodes the one whose name sorts first); none while it is cut.
+   * If only TCP fails on it, the dialer tries the other links.
+   */
   #carrier(from: Endpoint, to: Endpoint): number | undefined {
     const [dialer, dialled] = compareNames(from.node, to.node) < 0 ? [from, to] : [to, from];
-    const [best = 0] = dialer.route(dialled.node);
-    const whole = !this.link(from.node, to.node, best).cut && !this.link(to.node, from.node, best).cut;
-    return whole ? best : undefined;
+    const route = dialer.route(dialled.node);
+    const [best = 0] = route;
+    const ends = (number: number) =>
+      [this.link(from.node, to.node, number), this.link(to.node, from.node, number)] as const;
+    const works = (number: number) => ends(number).every(({ cut, tcp }) => !cut && tcp === "open");
+    const [out, back] = ends(best);
+    if (out.cut || back.cut) return undefined;
+    const stream = this.#stream(from, to);
+    if (out.tcp === "open" && back.tcp === "open") {
+      stream.brokenSince = undefined;
+      return best;
+    }
+    if (out.tcp === "reset" || back.tcp === "reset" || this.#hasTimedOut(stream)) return route.find(works);
+    // TCP's acknowledgements are small, so an established connection still works towards an MTU black hole.
+    return out.tcp === "open" && back.tcp === "mtu" && stream.keepalives > 0 ? best : undefined;
+  }
+
+  #hasTimedOut(stream: Stream): boolean {
+    const timeoutMs = RECONNECT_TOKENS * this.tokenMs;
+    if (stream.brokenSince === undefined) {
+      stream.brokenSince = this.queue.now;
+      this.queue.after(timeoutMs, () => this.resume());
+    }
+    return this.queue.now >= stream.brokenSince + timeoutMs;
   }
 
   #fly(link: Link, deliver: () => void): void {

@@ -14,6 +14,9 @@
  * partition a b | c      heal      cut a->b   (a<->b: both ways)      mend a->b
  * loss 30% [a->b]   duplicate 30% [a->b]   delay 50ms [a->b]   jitter 50ms [a->b]
  *                                             cut, mend and these four take link=1: on no other link than that
+ * tcp drop|reset|mtu|open [a->b] [link=1]     heartbeats still pass
+ * hang NODE disk|executor|messages            until `release NODE PART`, or until the daemon ends
+ * shown NODE                                  the faults and running resources that status reports there
  * link-down NODE LINK     link-up NODE LINK   the interface of one node
  * disk NODE full | disk NODE ok | disk NODE sync=500ms
  * disk NODE lost | restored=60s | damaged=history|epoch     while no daemon runs there
@@ -44,10 +47,12 @@ import { admit, quorumForSize } from "../core/joining/admission.js";
 import { memberNames } from "../core/membership/view.js";
 import { type NodeName, sortedKeys, sortedNames } from "../core/model/names.js";
 import { QUORUM_OPTIONS, readQuorumOptions } from "../core/quorum/options.js";
+import { currentView, instanceViews } from "../core/scheduler/current.js";
 import { commandRequest } from "./commands.js";
 import { directions } from "./faults.js";
+import { type Gate, HANGING_PARTS } from "./gate.js";
 import { entryText } from "./journal-text.js";
-import type { Link } from "./network.js";
+import { type Link, TCP_CONDITIONS } from "./network.js";
 import type { Misbehaviour } from "./resources.js";
 import { coordinators } from "./settled.js";
 import { duration, type Story } from "./story.js";
@@ -123,6 +128,10 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   duplicate: (story, args) => setLinks(story, args, args.bare[1], { duplication: share(args.bare[0]) }),
   delay: (story, args) => setLinks(story, args, args.bare[1], { delayMs: duration(word(args.bare, 0)) }),
   jitter: (story, args) => setLinks(story, args, args.bare[1], { jitterMs: duration(word(args.bare, 0)) }),
+  tcp: (story, args) => setLinks(story, args, args.bare[1], { tcp: oneOf(TCP_CONDITIONS, word(args.bare, 0)) }),
+  hang: (story, { bare }) => silently(() => gateOf(story, bare).hang()),
+  release: (story, { bare }) => silently(() => gateOf(story, bare).release()),
+  shown: (story, { bare }) => shown(story, word(bare, 0)),
   "link-down": (story, { bare }) =>
     silently(() => story.world.setInterface(word(bare, 0), Number(word(bare, 1)), "down")),
   "link-up": (story, { bare }) => silently(() => story.world.setInterface(word(bare, 0), Number(word(bare, 1)), "up")),
@@ -424,6 +433,32 @@ function fencing<State>(story: Story<State>, node: NodeName): readonly string[] 
     },
   );
   return records.reverse();
+}
+
+function gateOf<State>(story: Story<State>, words: readonly string[]): Gate {
+  const { daemon, name } = story.world.machine(word(words, 0));
+  if (!daemon) throw new RangeError(`${name} has no running daemon`);
+  return daemon.gates[oneOf(HANGING_PARTS, word(words, 1))];
+}
+
+function shown<State>(story: Story<State>, node: NodeName): readonly string[] {
+  const state = story.world.reportOf(node);
+  if (!state) throw new RangeError(`${node} has no running daemon`);
+  const { revision, status, layout, quorate, faults = [] } = state;
+  const facts = { configuration: revision.configuration, status, nodeIds: nodeIdsOf(layout), quorate, now: 0 };
+  const instances = currentView(facts).resources.flatMap(instanceViews);
+  return [
+    ...faults.map(({ message }) => message),
+    ...instances.map(
+      ({ id, on }) => `${id}: ${on.map((place) => `${place.role} ${place.node}`).join(", ") || "Stopped"}`,
+    ),
+  ];
+}
+
+function oneOf<Choice extends string>(choices: readonly Choice[], text: string): Choice {
+  const choice = choices.find((each) => each === text);
+  if (!choice) throw new RangeError(`${text}: expected one of ${choices.join(", ")}`);
+  return choice;
 }
 
 function silently(act: () => void): readonly string[] {

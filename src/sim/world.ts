@@ -97,7 +97,7 @@ export class World<State> {
     this.#random = new Random(seed, "world");
     this.#wholeLayout = newLayout(options);
     this.layout = withNodes(this.#wholeLayout, options.founders ?? nodes);
-    this.network = new Network(this.queue, new Random(seed, "network"), nodes, options.links);
+    this.network = new Network(this.queue, new Random(seed, "network"), nodes, options.links, options.tokenMs);
     this.devices = new FenceDevices(this.queue, {
       nodes,
       powered: (node) => this.machine(node).powered,
@@ -139,6 +139,12 @@ export class World<State> {
   stateOf(node: NodeName): ClusterState | undefined {
     const daemon = this.machine(node).daemon;
     return daemon && this.core.look(daemon.state);
+  }
+
+  /** What the daemon on that node tells its clients; undefined when none runs. */
+  reportOf(node: NodeName): ClusterState | undefined {
+    const daemon = this.machine(node).daemon;
+    return (daemon && this.core.report?.(daemon.state)) ?? this.stateOf(node);
   }
 
   /** What the daemon on that node has of the journal. */
@@ -512,7 +518,7 @@ export class World<State> {
         for (const to of effect.to) this.#message(daemon, to, effect.message);
         return;
       case "persist":
-        this.#persist(machine, daemon, effect.ticket, effect.record);
+        daemon.gates.disk.pass(() => this.#persist(machine, daemon, effect.ticket, effect.record));
         return;
       case "run-operation":
         this.#runOperation(machine, daemon, effect.ticket, effect.operation);
@@ -563,9 +569,13 @@ export class World<State> {
   #heartbeat(daemon: Daemon<State>, to: NodeName, heartbeat: Heartbeat): void {
     const peer = this.machine(to);
     for (let link = 0; link < this.network.linkCount; link++) {
-      const input: NodeInput = { kind: "heartbeat", from: daemon.node, link, heartbeat };
       this.network.datagram(daemon.node, to, link, () => {
-        if (peer.daemon) this.#hand(peer.daemon, input);
+        if (!peer.daemon) return;
+        const connection = {
+          receivedBytes: this.network.keepalives(daemon, peer.daemon),
+          diagnosis: "TCP does not answer",
+        };
+        this.#hand(peer.daemon, { kind: "heartbeat", from: daemon.node, link, heartbeat, connection });
       });
     }
   }
@@ -574,7 +584,9 @@ export class World<State> {
     const peer = this.machine(to).daemon;
     if (!peer) return;
     const { node: from, incarnation } = daemon;
-    this.network.message(daemon, peer, () => this.#hand(peer, { kind: "message", from, incarnation, message }));
+    this.network.message(daemon, peer, () =>
+      peer.gates.messages.pass(() => this.#hand(peer, { kind: "message", from, incarnation, message })),
+    );
   }
 
   #persist(machine: Machine<State>, daemon: Daemon<State>, ticket: number, record: DiskRecord): void {
@@ -594,7 +606,7 @@ export class World<State> {
     }
     machine.resources.run(operation, (result) => {
       if (operation.interval === 0) this.#stir();
-      this.#hand(daemon, { kind: "operation-finished", ticket, result });
+      daemon.gates.executor.pass(() => this.#hand(daemon, { kind: "operation-finished", ticket, result }));
     });
   }
 
@@ -615,7 +627,8 @@ export class World<State> {
     const alive = () => machine.powerCycle === cycle;
     this.devices.run(run, alive, (result) => {
       this.#pending--;
-      if (result) this.#hand(daemon, { kind: "fence-agent-finished", ticket, result });
+      if (result)
+        daemon.gates.executor.pass(() => this.#hand(daemon, { kind: "fence-agent-finished", ticket, result }));
     });
   }
 

@@ -62,6 +62,8 @@ export function tell(entry: JournalEntry, find: FindEntry): Told {
       return plain(diskText(event), event.condition === "works" ? undefined : "bad");
     case "link":
       return plain(`link ${event.link} from ${node} to ${event.peer} is ${event.up ? "up again" : "down"}`, "warning");
+    case "fault":
+      return plain(event.message, "bad");
     case "awaited":
       return plain(awaitedText(event), "warning");
     case "repair":

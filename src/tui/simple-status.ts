@@ -69,6 +69,7 @@ function warnings(picture: StatusPicture): Trouble[] {
   return [
     ...(state.dc === undefined ? [plain("No DC")] : []),
     ...offline.map(({ name, pending }) => aboutNode(`${pending ? "pending" : "offline"} node: ${name}`, name)),
+    ...(state.faults ?? []).map(({ node, message }) => aboutNode(message, node)),
     ...failedLinks(state).map(({ link, peer }) => aboutNode(`failed link: ${link} to ${peer}`, peer)),
     ...stoppedResources(view).filter(({ critical }) => !critical),
     ...handsTied(picture),

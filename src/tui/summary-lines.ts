@@ -93,5 +93,6 @@ function warningLines(picture: StatusPicture): Line[] {
     ...(state.quorate ? [] : [item(1, "Quorum: ", styled(`no, ${state.quorumNote}`, "bad"))]),
     ...(fencing === undefined ? [] : [item(1, "Fencing: ", styled(fencing.text, fencing.style))]),
     ...stallLines(picture),
+    ...(picture.state.faults ?? []).map(({ message }) => item(1, styled(message, "bad"))),
   ];
 }

@@ -4,7 +4,7 @@
  */
 import type { ClusterState, Request, Response } from "../core/node/requests.js";
 import { clusterState, request, response } from "./request-shapes.js";
-import { bytes, count, name, text, union } from "./shape.js";
+import { bytes, count, name, optional, text, union } from "./shape.js";
 
 /** Of everything here and of the heartbeats. Another major is refused, and a minor further away than one. */
 export const PROTOCOL = { major: 1, minor: 0 } as const;
@@ -34,9 +34,9 @@ export interface PeerHello extends ProtocolVersion {
 }
 
 export type PeerFrame =
-  | ({ readonly kind: "hello" } & PeerHello)
+  | ({ readonly kind: "hello"; readonly padding?: Uint8Array } & PeerHello)
   | { readonly kind: "data"; readonly number: number; readonly message: Uint8Array }
-  | { readonly kind: "received"; readonly number: number }
+  | { readonly kind: "received"; readonly number: number; readonly padding?: Uint8Array }
   | { readonly kind: "goodbye"; readonly reason: string };
 
 /** Beside the sockets: where a client shows who it is (daemon/ipc/client-names.ts), in the first that it may write to. */
@@ -69,9 +69,10 @@ export const peerFrame = union<PeerFrame>({
     peerIncarnation: count,
     peerStream: count,
     received: count,
+    padding: optional(bytes),
   },
   data: { number: count, message: bytes },
-  received: { number: count },
+  received: { number: count, padding: optional(bytes) },
   goodbye: { reason: text },
 });
 

@@ -134,6 +134,7 @@ const event = union<JournalEvent>({
     detail: text,
   },
   link: { peer: text, link: count, up: flag },
+  fault: { peer: text, message: text },
   awaited: { peer: text, forMs: number },
   repair: {
     resource: text,

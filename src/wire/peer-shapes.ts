@@ -1,6 +1,8 @@
 /** What nodes say to each other, as it travels: proto/heartbeat.proto and the messages of proto/peer.proto. */
+
 import type { RevisionVersion } from "../core/cib/revision.js";
 import type { ViewId } from "../core/membership/view.js";
+import type { NodeFault } from "../core/node/faults.js";
 import type {
   DeafLinks,
   EndingReport,
@@ -42,6 +44,7 @@ import {
   name,
   number,
   optional,
+  optionally,
   record,
   type Shape,
   text,
@@ -50,6 +53,11 @@ import {
 } from "./shape.js";
 
 const stall = record<Stall>({ lateMs: number, time: number });
+
+const nodeFault = record<NodeFault>({
+  kind: choice({ connection: 1, unresponsive: 2, disk: 3, executor: 4, lease: 5 }),
+  subject: text,
+});
 
 export const heartbeat = record<Heartbeat>({
   incarnation: count,
@@ -63,6 +71,7 @@ export const heartbeat = record<Heartbeat>({
   epoch: count,
   revision: revisionVersion,
   stall: optional(stall),
+  faults: optionally(list(nodeFault)),
   watch: optional(record<Watch>({ fed: flag, quorate: flag, numbers: list(count), quorateMs: optional(number) })),
   deafOn: list(record<DeafLinks>({ node: name, links: list(count) })),
   machine: optional(

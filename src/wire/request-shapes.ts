@@ -1,4 +1,5 @@
 /** What commands ask and what they are answered, as it travels: the second half of proto/cluster.proto. */
+import type { FaultReport } from "../core/node/faults.js";
 import type {
   ClusterState,
   Edit,
@@ -22,7 +23,7 @@ import {
   values,
   view,
 } from "./model-shapes.js";
-import { choice, count, flag, list, number, optional, record, strict, text, union } from "./shape.js";
+import { choice, count, flag, list, number, optional, optionally, record, strict, text, union } from "./shape.js";
 
 const promoted = choice<"Promoted">({ Promoted: 4 });
 
@@ -93,6 +94,7 @@ export const clusterState = record<ClusterState>({
   activity: text,
   links: list(record<LinkStatus>({ peer: text, link: count, address: text, up: flag, since: number })),
   machines: list(record<MachineReport>({ node: text, version: text, clockAheadMs: number })),
+  faults: optionally(list(record<FaultReport>({ node: text, message: text }))),
   stalls: list(
     record<StallReport>({ node: text, lateMs: number, time: number, tokenMs: number, suggestedTokenMs: number }),
   ),

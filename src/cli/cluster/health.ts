@@ -55,11 +55,12 @@ export function healthFindings(state: ClusterState, facts: MachineFacts): readon
   ];
 }
 
-function nodeTroubles({ layout, status, quorate, quorumNote }: ClusterState): readonly string[] {
+function nodeTroubles({ layout, status, quorate, quorumNote, faults = [] }: ClusterState): readonly string[] {
   const away = sortedKeys(layout.nodes).filter((node) => status.nodes[node]?.state !== "member");
   const start = `start them (crm cluster start), or take them out (crm cluster remove ${away.join(" ")})`;
   return [
     ...(quorate ? [] : [`no quorum: ${quorumNote}`]),
+    ...faults.map(({ message }) => message),
     ...(away.length > 0 ? [`not here: ${away.join(" ")}; ${start}`] : []),
   ];
 }

@@ -98,6 +98,8 @@ export type JournalEvent =
     }
   /** That daemon has ended, and its machine lives: it is given so long to come back before it counts as lost. */
   | { readonly kind: "awaited"; readonly peer: NodeName; readonly forMs: Millis }
+  /** A partial failure that concerns `peer`, which may be the node of the entry (node/faults.ts). */
+  | { readonly kind: "fault"; readonly peer: NodeName; readonly message: string }
   /** The node of the entry wishes to stop. */
   | { readonly kind: "stopping" };
 

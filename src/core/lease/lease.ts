@@ -26,12 +26,16 @@ const CLOCKS_DIFFER = 1.01;
 /** From a decision to the kernel's clock being set, and from the end of a lifetime to the address being gone (measured: 10 to 50 ms). */
 const MARGIN_MS: Millis = 100;
 
+/** However short the token, a proof of this age still allows a renewal: it is two heartbeats and a round trip old. */
+const PROOF_AGE_MS: Millis = 200;
+
 /**
- * The shortest that outlives a change of the view: for a token and the agreement nobody vouches for the holder. One second of it is what
- * the kernel is told.
+ * The length of a lease. It must outlive a view change, during which nobody vouches for the holder for over a token. It
+ * must also leave the kernel's shortest lifetime after the margin and the age of the proof, or it could never be renewed.
+ * Safety does not depend on the length, only on all nodes using the same one.
  */
 export function leaseMs(tokenMs: Millis): Millis {
-  return Math.max(SECOND + tokenMs, 2 * tokenMs);
+  return Math.max(SECOND + MARGIN_MS + PROOF_AGE_MS, SECOND + tokenMs, 2 * tokenMs);
 }
 
 /** Whole seconds for which the kernel may keep an address that is to be gone at `until`; 0: it is not to be renewed. */

@@ -15,6 +15,7 @@ import {
   BEATS,
   beatInterval,
   changed,
+  isExcluded,
   type MembershipMessage,
   type MembershipSettings,
   type MembershipState,
@@ -134,7 +135,12 @@ function me({ settings }: MembershipState): Member {
 
 export function considerProposal(state: MembershipState, from: NodeName, view: View, now: number): Result {
   const next = changed(state, { highestEpoch: Math.max(state.highestEpoch, view.id.epoch) });
-  if (view.id.epoch <= state.promised || !isIn(view, state.settings) || deserts(state, view, now)) {
+  if (
+    view.id.epoch <= state.promised ||
+    !isIn(view, state.settings) ||
+    isExcluded(state, from) ||
+    deserts(state, view, now)
+  ) {
     const message: MembershipMessage = { kind: "refuse", view: view.id, promised: state.promised };
     return { state: next, effects: [{ kind: "send", to: [from], message }] };
   }

@@ -17,6 +17,7 @@ import { has, type NodeSet, placed, setOf } from "./node-set.js";
 import {
   BEATS,
   changed,
+  isExcluded,
   type MembershipEffect,
   type MembershipState,
   NEVER,
@@ -235,7 +236,7 @@ export function heardWithin(state: MembershipState, now: number, silence: number
 }
 
 function isAlive(state: MembershipState, node: NodeName, peer: Peer, now: number): boolean {
-  if (!peer.fit || peer.gone) return false;
+  if (!peer.fit || peer.gone || isExcluded(state, node)) return false;
   const silence = silenceOf(state, node, now);
   const { tokenMs } = state.settings;
   if (silence < tokenMs) return true;

@@ -31,6 +31,7 @@ import { incarnationPersisted, isOutdated, mindIncarnation } from "./own-incarna
 import {
   beatInterval,
   changed,
+  type Exclusions,
   type MembershipEffect,
   type MembershipInput,
   type MembershipSettings,
@@ -95,6 +96,7 @@ export function createMembership(settings: MembershipSettings, epoch: number, no
     view: undefined,
     acting: false,
     fit: true,
+    exclusions: { unreachable: [], unconnected: [], withdrawal: "none" },
     installedAt: now,
     allSeen: Object.keys(settings.nodeIds).length === 1,
     attempt: { kind: "none" },
@@ -140,6 +142,8 @@ export function stepMembership(state: MembershipState, input: MembershipInput, n
       return review(followRoster(state, input.nodeIds), now);
     case "incarnation-persisted":
       return incarnationPersisted(state, input.error, now);
+    case "exclusions":
+      return exclude(state, input.exclusions, now);
     case "stalled":
       return stalled(state, input.forMs, now);
     case "evict":
@@ -164,7 +168,7 @@ export function membershipDeadline(state: MembershipState): number {
 /** After a review. `more`: what a heartbeat says beside membership. All heartbeats are of one shape: they are read often. */
 export function heartbeatOf(
   state: MembershipState,
-  more: Pick<Heartbeat, "number" | "revision" | "deafOn" | "stall" | "watch" | "machine">,
+  more: Pick<Heartbeat, "number" | "revision" | "deafOn" | "stall" | "watch" | "machine" | "faults">,
 ): Heartbeat {
   return {
     incarnation: state.settings.incarnation,
@@ -174,13 +178,14 @@ export function heartbeatOf(
     silent: state.silent,
     view: state.view?.id,
     acting: state.acting,
-    fit: state.fit,
+    fit: state.fit && state.exclusions.withdrawal === "none",
     epoch: state.promised,
     revision: more.revision,
     deafOn: more.deafOn,
     stall: more.stall,
     watch: more.watch,
     machine: more.machine,
+    faults: more.faults,
   };
 }
 
@@ -234,6 +239,13 @@ function evict(state: MembershipState, member: Member, now: number): Result {
   return review(changed(state, { peers, blockStale: true }), now);
 }
 
+function exclude(state: MembershipState, exclusions: Exclusions, now: number): Result {
+  const next = changed(state, { exclusions });
+  if (exclusions.withdrawal === "none" || state.exclusions.withdrawal !== "none") return review(next, now);
+  const why = "withdraws from the cluster because it makes no progress";
+  return then(stopActing(changed(next, { attempt: { kind: "none" } }), why, now), (stopped) => review(stopped, now));
+}
+
 function leave(state: MembershipState): Result {
   const others = otherNodes(state);
   return {
@@ -278,7 +290,8 @@ function leaveStaleView(state: MembershipState, now: number): Result {
 }
 
 function considerProposing(watched: MembershipState, now: number): Result {
-  if (watched.attempt.kind !== "none" || isOutdated(watched)) return { state: watched, effects: [] };
+  const isPassive = watched.exclusions.withdrawal === "passive";
+  if (watched.attempt.kind !== "none" || isPassive || isOutdated(watched)) return { state: watched, effects: [] };
   const state = countStrays(watchSteadiness(watched, now), strayMembers(watched, now), now);
   if (state.leader !== state.settings.self) return waitForCoordinator(state, now);
   const { wanted, state: next } = admitted(state, now);
@@ -308,7 +321,9 @@ function admitted(
 ): { readonly wanted: readonly Member[]; readonly state: MembershipState } {
   const { self } = state.settings;
   const members = memberNames(state.view);
-  const present = (node: NodeName) => members.includes(node) || silenceOf(state, node, now) < overdueAfter(state);
+  const unconnected = state.view ? state.exclusions.unconnected : [];
+  const present = (node: NodeName) =>
+    members.includes(node) || (silenceOf(state, node, now) < overdueAfter(state) && !unconnected.includes(node));
   const answering = state.block.filter(
     ({ node }) => node === self || ((state.shunned[node] ?? NEVER) <= now && present(node)),
   );

@@ -64,6 +64,16 @@ export interface Declined {
   readonly size: number;
 }
 
+/** Who is kept out of views although heartbeats arrive (node/progress.ts). */
+export interface Exclusions {
+  /** Peers that count as not heard. */
+  readonly unreachable: readonly NodeName[];
+  /** Peers whose daemon has never connected. A working view is not interrupted to admit them. */
+  readonly unconnected: readonly NodeName[];
+  /** Whether this node is stuck and keeps away from its peers: `alone` in a view of its own, or `passive` in none. */
+  readonly withdrawal: "none" | "alone" | "passive";
+}
+
 /** Every field is there from the first, as `undefined` if need be: states of one shape are read and copied fastest. */
 export interface MembershipState {
   readonly settings: MembershipSettings;
@@ -80,6 +90,7 @@ export interface MembershipState {
   readonly acting: boolean;
   /** The last epoch could be written. */
   readonly fit: boolean;
+  readonly exclusions: Exclusions;
   readonly installedAt: number;
   /** A view of all nodes was once installed by a member of ours. */
   readonly allSeen: boolean;
@@ -137,6 +148,7 @@ export function changed(state: MembershipState, changes: Partial<MembershipState
     view: state.view,
     acting: state.acting,
     fit: state.fit,
+    exclusions: state.exclusions,
     installedAt: state.installedAt,
     allSeen: state.allSeen,
     attempt: state.attempt,
@@ -183,6 +195,7 @@ export type MembershipInput =
   /** These are the nodes of the cluster from now on. */
   | { readonly kind: "nodes"; readonly nodeIds: Readonly<Record<NodeName, number>> }
   | { readonly kind: "incarnation-persisted"; readonly error?: string }
+  | { readonly kind: "exclusions"; readonly exclusions: Exclusions }
   /** This node was not run for that long. */
   | { readonly kind: "stalled"; readonly forMs: number }
   /** That daemon is known to have ended (it was fenced): do not wait for its silence. */
@@ -242,6 +255,10 @@ export function sameMembers(a: readonly Member[], b: readonly Member[]): boolean
 
 export function memberList(members: readonly Member[]): string {
   return members.map((member) => member.node).join(" ");
+}
+
+export function isExcluded({ exclusions }: MembershipState, node: NodeName): boolean {
+  return exclusions.withdrawal !== "none" || exclusions.unreachable.includes(node);
 }
 
 export function otherNodes(state: MembershipState): readonly NodeName[] {

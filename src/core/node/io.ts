@@ -27,7 +27,13 @@ export type NodeInput =
   /** The deadline has come (or some of it: hosts may call early or late). */
   | { readonly kind: "time" }
   /** An authentic datagram of a peer in the node list. */
-  | { readonly kind: "heartbeat"; readonly from: NodeName; readonly link: number; readonly heartbeat: Heartbeat }
+  | {
+      readonly kind: "heartbeat";
+      readonly from: NodeName;
+      readonly link: number;
+      readonly heartbeat: Heartbeat;
+      readonly connection?: ConnectionSample;
+    }
   /** A message of a peer's daemon of that incarnation; in order and at most once within it. */
   | { readonly kind: "message"; readonly from: NodeName; readonly incarnation: number; readonly message: PeerMessage }
   /** The other side has closed the last connection with that daemon, without a goodbye (restart-grace.ts). */
@@ -104,6 +110,14 @@ export type NodeEffect =
       /** It is not to be started again before somebody has looked. */
       readonly final?: true;
     };
+
+/** The state of the message connections with a peer, at the moment when one of its heartbeats arrives. */
+export interface ConnectionSample {
+  /** From the peer's current daemon, without handshakes. Keepalives make it grow at least once per token. */
+  readonly receivedBytes: number;
+  /** The likely cause if it stops growing. Continues the sentence "heartbeats arrive but ...". */
+  readonly diagnosis: string;
+}
 
 export type AskOutcome =
   | { readonly kind: "answered"; readonly answer: WitnessAnswer }

@@ -22,6 +22,7 @@ import type { JournalSpan } from "../journal/span.js";
 import type { Member, ViewId } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
+import type { NodeFault } from "./faults.js";
 import type { FenceAgentResult, FenceAgentSpec, Memory, OperationSpec } from "./io.js";
 import type { Request, Response } from "./requests.js";
 
@@ -39,7 +40,7 @@ export interface Heartbeat {
   readonly view?: ViewId;
   /** Still in that view; false from the moment in which it proposes or promises another one, or counts itself out. */
   readonly acting: boolean;
-  /** Its disk takes epochs. One whose disk does not can be in no new view, and must not keep others from one. */
+  /** False if the sender cannot write epochs or has withdrawn (progress.ts): the others form views without it. */
   readonly fit: boolean;
   /** The highest epoch that the sender has promised. */
   readonly epoch: number;
@@ -52,6 +53,8 @@ export interface Heartbeat {
   /** Where nodes are guarded by watchdogs, or hold leases. */
   readonly watch?: Watch;
   readonly machine?: MachineWord;
+  /** Absent while the sender has none. */
+  readonly faults?: readonly NodeFault[];
 }
 
 /** The version and clock of a peer (machines.ts, compatibility.ts). */

@@ -41,6 +41,7 @@ import { askDevice, deviceAnswered } from "./device-questions.js";
 import { coverEpoch, epochsWritten, reserveMore } from "./epochs.js";
 import { exchange, exchangeDeadline, exchanged, exchangeTime, fetched } from "./exchange.js";
 import { executionDeadline, lookAtOnce, operationFinished, runDue } from "./execution.js";
+import { withoutExpiredLeases } from "./faults.js";
 import { driveFencer, orderFence } from "./fencing.js";
 import { recallFencing } from "./fencing-history.js";
 import { tendForgettable } from "./forgettable.js";
@@ -81,6 +82,7 @@ import { fenceAgentFinished, obey, recoveryPersisted, reportToDc, revisionPersis
 import type { PeerMessage } from "./messages.js";
 import { newcomersDeadline } from "./newcomers.js";
 import { beginToEnd, endIfEmptied, isFencedHere, tellFenced } from "./own-fencing.js";
+import { checkProgress, faultReports, INITIAL_PROGRESS, isCheckDue, observePeer, trackAgentRuns } from "./progress.js";
 import { addressGone, repairFinished } from "./repair.js";
 import { acknowledged, changeStatus, overdueWrites, replicationDeadline } from "./replication.js";
 import type { ClusterState } from "./requests.js";
@@ -131,6 +133,7 @@ export function createNode(settings: NodeSettings, disk: DiskState, now: Now): S
     witness: NOT_ASKING,
     journal: newJournal(disk.journal ?? [], damageNotes(settings.self, disk.damage ?? [], now.wall)),
     stalls: NO_STALLS,
+    progress: INITIAL_PROGRESS,
     machines: {},
     watchdog: NO_WATCHDOG,
     vouching: NO_VOUCHERS,
@@ -174,6 +177,7 @@ export function stepNode(before: NodeState, input: NodeInput, now: Now): Step<No
   if (turn.state.witness.lease) countVotes(turn);
   take(turn, input);
   if (!isWithoutNews(turn, before)) conclude(turn, before);
+  trackAgentRuns(turn, input);
   turn.state.steppedAt = now.mono;
   return { state: turn.state, effects: turn.effects };
 }
@@ -196,6 +200,7 @@ function isWithoutNews(turn: Turn, before: NodeState): boolean {
 
 /** What follows from all that is known now. */
 function conclude(turn: Turn, before: NodeState): void {
+  if (isCheckDue(turn)) updateExclusions(turn);
   settle(turn);
   tendWatchdog(turn);
   tendLeases(turn);
@@ -239,6 +244,7 @@ export function clusterState(state: NodeState): ClusterState {
   const view = actingView(membership);
   const word = quorumWord(state);
   const witness = witnessStatus(state);
+  const faults = faultReports(state);
   return {
     cluster: settings.cluster,
     self: settings.self,
@@ -248,10 +254,11 @@ export function clusterState(state: NodeState): ClusterState {
     quorate: word?.quorate ?? false,
     quorumNote: word?.note ?? "not judged yet",
     revision: newestRevision(state),
-    status: state.table,
+    status: withoutExpiredLeases(state.table, state.progress.faults),
     activity: dc ? activityOf(state) : "",
     links: state.links.shown,
     stalls: stallReports(state),
+    ...(faults.length > 0 ? { faults } : {}),
     machines: machineReports(state),
     ...(witness ? { witness } : {}),
   };
@@ -271,6 +278,8 @@ function looksDifferent(a: NodeState, b: NodeState): boolean {
     a.layout !== b.layout ||
     a.links.shown !== b.links.shown ||
     a.stalls !== b.stalls ||
+    a.progress.faults !== b.progress.faults ||
+    a.progress.silent !== b.progress.silent ||
     a.machines !== b.machines ||
     !sameWitnessStatus(a, b) ||
     a.membership.view !== b.membership.view ||
@@ -378,6 +387,7 @@ function takeHeartbeat(turn: Turn, input: Extract<NodeInput, { kind: "heartbeat"
   hearMachine(turn, input.from, input.heartbeat);
   hearWatch(turn, input.from, input.heartbeat);
   hearAfterEnding(turn, input.from, input.heartbeat.incarnation);
+  if (observePeer(turn, input)) updateExclusions(turn);
   membership(turn, input);
   reserveMore(turn, input.heartbeat.epoch);
   tellOutsider(turn, input.from, input.heartbeat);
@@ -534,6 +544,11 @@ function membership(turn: Turn, input: MembershipInput): void {
   const { state, effects } = stepMembership(turn.state.membership, input, turn.now.mono);
   turn.state.membership = state;
   for (const effect of effects) carryOut(turn, effect);
+}
+
+function updateExclusions(turn: Turn): void {
+  const exclusions = checkProgress(turn);
+  if (exclusions) membership(turn, { kind: "exclusions", exclusions });
 }
 
 function carryOut(turn: Turn, effect: MembershipEffect): void {

@@ -32,7 +32,9 @@ export function addressGone(turn: Turn, resource: ResourceId, what: string): voi
 
 export function repair(turn: Turn, resource: ResourceId, what: string): void {
   const spec = turn.state.execution.active[resource];
-  if (!spec || isUnderWay(turn, resource) || isToBeStopped(turn, resource) || !isMonitored(turn, resource)) return;
+  if (!spec || isUnderWay(turn, resource) || isToBeStopped(turn, resource)) return;
+  // An expired lease is known without a monitor, and nothing else would restore the address.
+  if (!isMonitored(turn, resource) && !turn.state.leases.leased.includes(resource)) return;
   const why = whyNot(turn, resource);
   if (why === undefined) {
     remember(turn, resource);

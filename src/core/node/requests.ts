@@ -2,6 +2,7 @@
  * What commands ask of a cluster. A request is handed to any node; those that change something are carried to the DC
  * and answered when every member has the change, those that look are answered by the node itself from its copy.
  */
+
 import type { Configuration, Values } from "../cib/configuration.js";
 import type { Layout } from "../cib/layout.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
@@ -12,6 +13,7 @@ import type { View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
+import type { FaultReport } from "./faults.js";
 import type { Stall } from "./messages.js";
 
 export type Request =
@@ -208,6 +210,8 @@ export interface ClusterState {
   readonly witness?: WitnessStatus;
   /** Nodes that were not run in time in the last minutes, each with the worst of it, by name. */
   readonly stalls: readonly StallReport[];
+  /** Partial failures that this node knows of. Absent if there are none. */
+  readonly faults?: readonly FaultReport[];
   /** Of the peers that this node has heard, by name. */
   readonly machines: readonly MachineReport[];
 }

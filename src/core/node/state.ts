@@ -4,6 +4,7 @@
  * The fields of a node's and of a DC's state are there from the first, as `undefined` where there is nothing to say: states
  * that are all of one shape are copied several times faster, and each heartbeat makes copies.
  */
+
 import type { Layout } from "../cib/layout.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
 import type { ClusterStatus, OperationRecord } from "../cib/status.js";
@@ -23,6 +24,7 @@ import type { LeaseState } from "./leases.js";
 import type { LeftBehind } from "./left-behind.js";
 import type { Machine } from "./machines.js";
 import type { MemberReport } from "./messages.js";
+import type { ProgressState } from "./progress.js";
 import type { Request } from "./requests.js";
 import type { Endings } from "./restart-grace.js";
 import type { SecondThought } from "./second-thought.js";
@@ -67,6 +69,7 @@ export interface NodeState {
   readonly witness: AskingState;
   readonly journal: JournalState;
   readonly stalls: StallState;
+  readonly progress: ProgressState;
   /** Of peers that were heard. */
   readonly machines: Readonly<Record<NodeName, Machine>>;
   readonly watchdog: WatchdogState;
@@ -136,6 +139,7 @@ export function draftOfNode(state: NodeState): Draft<NodeState> {
     witness: state.witness,
     journal: state.journal,
     stalls: state.stalls,
+    progress: state.progress,
     machines: state.machines,
     watchdog: state.watchdog,
     vouching: state.vouching,

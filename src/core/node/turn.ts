@@ -90,12 +90,14 @@ export class Turn {
     const revision = newestRevision(this.state).version;
     const stall = worstStall(this.state, this.now.mono);
     const watch = watchWord(this, number);
+    const faults = this.state.progress.faults[this.self];
     const heartbeat = heartbeatOf(this.state.membership, {
       number,
       deafOn,
       revision,
       stall,
       watch,
+      faults: faults?.length ? faults : undefined,
       machine: machineWord(this),
     });
     this.emit({ kind: "heartbeat", to, heartbeat });

@@ -15,6 +15,12 @@ import type { PeerSession } from "./peer-session.js";
 const STRANGER_FRAME_BYTES = 16 * 1024;
 const MAX_UNSENT_BYTES = 1024 * 1024;
 const SILENT_TICKS = 3;
+/**
+ * Padding exposes a path that drops large packets before a message depends on it. The hello fills a jumbo frame, so no
+ * connection is established over such a path. Keepalives fill a standard frame, for a path that breaks later.
+ */
+const HELLO_PADDING = new Uint8Array(9000);
+const KEEPALIVE_PADDING = new Uint8Array(1500);
 /** For a goodbye to leave before the socket is torn down. */
 const LAST_WORDS_MS = 200;
 /** What a write or read is told after the other side's RST. */
@@ -36,6 +42,7 @@ export class PeerConnection {
   private silentTicks = 0;
   private closed = false;
   private ended = false;
+  private confirmed = false;
 
   constructor(
     private readonly socket: Duplex & { readonly remoteAddress?: string | undefined },
@@ -56,12 +63,17 @@ export class PeerConnection {
     return this.ended;
   }
 
+  /** The peer has accepted our hello, so the connection works in both directions. */
+  get isConfirmed(): boolean {
+    return this.confirmed;
+  }
+
   get remoteAddress(): string {
     return this.socket.remoteAddress ?? "an address that is gone";
   }
 
   sendHello(hello: PeerHello): void {
-    this.write({ kind: "hello", ...hello });
+    this.write({ kind: "hello", ...hello, padding: HELLO_PADDING });
   }
 
   /** Hands the socket what waits in the session, as far as it takes it. */
@@ -79,7 +91,7 @@ export class PeerConnection {
   tick(): void {
     this.silentTicks += 1;
     if (this.silentTicks > SILENT_TICKS) this.close("the peer is silent");
-    else if (this.session) this.acknowledge();
+    else if (this.session) this.acknowledge(KEEPALIVE_PADDING);
   }
 
   /** Says why, if the other side still listens. */
@@ -124,6 +136,7 @@ export class PeerConnection {
       if (!(error instanceof FrameTooLarge)) throw error;
       this.close(error.message);
     }
+    if (this.session && this.confirmed && !this.closed) this.session.receivedBytes += piece.length;
     if (this.session && this.session.receivedUpTo > this.acknowledgedUpTo) this.acknowledge();
   }
 
@@ -132,8 +145,17 @@ export class PeerConnection {
     else if (decoded.value.kind === "hello") this.meet(decoded.value);
     else if (decoded.value.kind === "goodbye") this.close(`the peer ended it: ${decoded.value.reason}`);
     else if (!this.session) this.close("the peer did not say who it is");
-    else if (decoded.value.kind === "data") this.take(this.session, decoded.value.number, decoded.value.message);
-    else this.session.outgoing.acknowledged(decoded.value.number);
+    else {
+      this.confirm();
+      if (decoded.value.kind === "data") this.take(this.session, decoded.value.number, decoded.value.message);
+      else this.session.outgoing.acknowledged(decoded.value.number);
+    }
+  }
+
+  private confirm(): void {
+    if (this.confirmed) return;
+    this.confirmed = true;
+    this.pump();
   }
 
   private meet(hello: PeerHello): void {
@@ -144,6 +166,7 @@ export class PeerConnection {
     }
     this.session = answer;
     this.reader.setLimit(MAX_FRAME_BYTES);
+    this.acknowledge();
     this.pump();
   }
 
@@ -153,9 +176,9 @@ export class PeerConnection {
     else if (arrival === "new") this.events.onMessage(this, message);
   }
 
-  private acknowledge(): void {
+  private acknowledge(padding?: Uint8Array): void {
     this.acknowledgedUpTo = this.session?.receivedUpTo ?? 0;
-    this.write({ kind: "received", number: this.acknowledgedUpTo });
+    this.write({ kind: "received", number: this.acknowledgedUpTo, ...(padding ? { padding } : {}) });
   }
 
   private write(message: PeerFrame): void {

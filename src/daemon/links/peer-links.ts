@@ -10,8 +10,10 @@
  * Nothing here waits for a peer or a link: `send` puts bytes into buffers with bounds, and a peer that is slow or stopped,
  * or a link that swallows everything, costs its own buffer only.
  */
+
 import { connect, type TLSSocket } from "node:tls";
 import { compareNames, type NodeName } from "../../core/model/names.js";
+import type { ConnectionSample } from "../../core/node/io.js";
 import type { PeerMessage } from "../../core/node/messages.js";
 import { peerMessageCodec } from "../../wire/codec.js";
 import { type PeerHello, PROTOCOL, versionRefusal } from "../../wire/frames.js";
@@ -155,6 +157,17 @@ export class PeerLinks {
     this.steer(peer);
   }
 
+  /** What the core needs to judge whether messages from that peer get through. Undefined for an unknown peer. */
+  sample(name: NodeName): ConnectionSample | undefined {
+    const peer = this.peers.get(name);
+    if (!peer) return undefined;
+    const connects = peer.connections.size === 0 && [...peer.dials.values()].some(({ socket }) => !socket.connecting);
+    const symptom = connects
+      ? "connects and then stalls; check the MTU"
+      : "does not answer; check the firewall and the MTU";
+    return { receivedBytes: peer.session.receivedBytes, diagnosis: `TCP port ${this.settings.port} ${symptom}` };
+  }
+
   /** The nodes and their addresses are these from now on. */
   follow(places: Places): void {
     const before = this.places;
@@ -190,10 +203,12 @@ export class PeerLinks {
     this.hangUp(peer, "it takes no messages");
   }
 
-  /** The newest connection is the one that the dialer wanted. */
+  /** The newest connection is the one that the dialer wanted, once it is known to work. */
   private carriers(peer: Peer): readonly PeerConnection[] {
     const all = [...peer.connections.values()];
-    return this.settings.mode === "active" ? all : all.slice(-1);
+    if (this.settings.mode === "active") return all;
+    const confirmed = all.filter((connection) => connection.isConfirmed);
+    return (confirmed.length > 0 ? confirmed : all).slice(-1);
   }
 
   private tick(): void {
@@ -328,6 +343,11 @@ export class PeerLinks {
     socket.once("secureConnect", () => {
       clearTimeout(timeout);
       dial.connection = this.introduce(peer, dial);
+      if (peer.route.length < 2) return;
+      // A link that drops large packets completes the handshake but loses the hello.
+      timeout = setTimeout(() => {
+        if (peer.connections.get(link) !== dial.connection) socket.destroy(new Error("the hello was not answered"));
+      }, this.patience(peer));
     });
     let why = "closed";
     socket.on("error", (error) => {

@@ -21,6 +21,8 @@ export class PeerSession {
   readonly outgoing: OutgoingStream;
   /** 0: none is known yet. */
   peerIncarnation = 0;
+  /** From that incarnation, without handshakes. */
+  receivedBytes = 0;
   private peerStream = 0;
   private received = 0;
 
@@ -55,6 +57,7 @@ export class PeerSession {
     if (incarnation <= this.peerIncarnation) return false;
     if (this.peerIncarnation !== 0) this.outgoing.restart();
     this.peerIncarnation = incarnation;
+    this.receivedBytes = 0;
     this.peerStream = 0;
     this.received = 0;
     return true;

@@ -532,6 +532,7 @@ const journalEvent = oneOf<JournalEvent>({
     detail: text,
   }),
   link: fc.record({ peer: text, link: count, up: fc.boolean() }),
+  fault: fc.record({ peer: text, message: text }),
   awaited: fc.record({ peer: text, forMs: number }),
   repair: fc.record({
     resource: text,

@@ -50,6 +50,7 @@ export function concernsNode({ event, node: where }: JournalEntry, name: string)
     case "command":
       return [event.command.node, event.command.to, event.command.from].includes(name);
     case "link":
+    case "fault":
       return where === name || event.peer === name;
     case "awaited":
       return event.peer === name;

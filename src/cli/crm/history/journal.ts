@@ -30,7 +30,7 @@ export async function readJournal(session: Session): Promise<readonly JournalEnt
 function withoutRepetition(entries: readonly JournalEntry[]): readonly JournalEntry[] {
   const seen = new Set<string>();
   return entries.filter(({ node: where, time, event }) => {
-    if (!["stall", "disk", "link", "stopping"].includes(event.kind)) return true;
+    if (!["stall", "disk", "link", "fault", "stopping"].includes(event.kind)) return true;
     const note = JSON.stringify([where, time, event.kind]);
     return !seen.has(note) && seen.add(note);
   });

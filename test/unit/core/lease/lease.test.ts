@@ -20,7 +20,13 @@ test("whoever counts from the arrival of the last heartbeat waits until the kern
 test("with a token of a second it takes two seconds", () => {
   assert.equal(leaseMs(1000), 2000);
   assert.equal(runOutAfter(0, 1000), 2120);
-  assert.equal(leaseMs(200), 1200);
+  assert.equal(leaseMs(200), 1300);
   assert.equal(lifetimeUntil(2000, 899), 1);
   assert.equal(lifetimeUntil(2000, 901), 0);
+});
+
+test("at every token, a proof that is two heartbeats and a slow round trip old allows a renewal", () => {
+  for (let tokenMs = 10; tokenMs <= 10_000; tokenMs += 10) {
+    assert.ok(lifetimeUntil(leaseMs(tokenMs), 0.4 * tokenMs + 50) >= 1, `token ${tokenMs} ms`);
+  }
 });

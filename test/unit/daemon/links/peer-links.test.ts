@@ -1,9 +1,11 @@
 /** Messages between daemons over real TLS connections, with a relay in between that can break them. */
+
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { connect as tlsConnect } from "node:tls";
 import type { PeerMessage } from "../../../../src/core/node/messages.js";
 import { type DeliverMessage, PeerLinks, type PeerLinksSettings } from "../../../../src/daemon/links/peer-links.js";
@@ -62,6 +64,8 @@ class Relay {
   breaks = 0;
   /** What comes is read and lost, and nobody is told: a firewall, a dead interface on the way. */
   swallows = false;
+  /** A larger piece, and all that follows it in its direction, is lost. */
+  mtu = Number.POSITIVE_INFINITY;
   /** Of the next connection. */
   breakAfterBytes = Number.POSITIVE_INFINITY;
 
@@ -84,11 +88,13 @@ class Relay {
       [to, from],
     ] as const) {
       this.sockets.add(source);
+      let stalled = false;
       source.on("error", tear);
       source.on("close", tear);
       source.on("data", (piece: Buffer) => {
         // What comes after the break is read and lost.
-        if (left <= 0 || this.swallows) return;
+        stalled ||= piece.length > this.mtu;
+        if (left <= 0 || this.swallows || stalled) return;
         target.write(piece.subarray(0, left));
         left -= piece.length;
         if (left > 0) return;
@@ -196,7 +202,8 @@ async function dial(port: number): Promise<{ say: (bytes: Uint8Array) => void; h
     reader.push(piece);
     for (let bytes = reader.next(); bytes; bytes = reader.next()) {
       const decoded = peerFrameCodec.decode(bytes);
-      if (decoded.ok) hear.put(decoded.value.kind === "goodbye" ? decoded.value.reason : decoded.value.kind);
+      if (decoded.ok && decoded.value.kind !== "received")
+        hear.put(decoded.value.kind === "goodbye" ? decoded.value.reason : decoded.value.kind);
     }
   });
   socket.on("error", () => undefined);
@@ -452,4 +459,22 @@ test("a peer whose address changes is dialled there", async () => {
   lb1.links.follow(on(direct));
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
   await Promise.all([lb1.links.close(), lb2.links.close()]);
+});
+
+test("a path that drops large packets shows no progress at either end until it is repaired", async (t) => {
+  const port = await freePort();
+  const relay = new Relay();
+  relay.mtu = 4000;
+  await relay.listen(port);
+  t.after(() => relay.close());
+  const lb2 = await node(settings("lb2", port, { tokenMs: 100 }));
+  const lb1 = await node(settings("lb1", port, { tokenMs: 100, places: on(relayed) }));
+  t.after(() => Promise.all([lb1.links.close(), lb2.links.close()]));
+  const received = () => [lb1.links.sample("lb2")?.receivedBytes, lb2.links.sample("lb1")?.receivedBytes];
+  const hasFailedOnce = () => JSON.stringify(lb1.lines).includes("a connection was not used");
+  while (!hasFailedOnce() && !received().some(Boolean)) await sleep(10);
+  assert.deepEqual(received(), [0, 0]);
+
+  relay.mtu = Number.POSITIVE_INFINITY;
+  while (!received().every(Boolean)) await sleep(10);
 });

@@ -1,0 +1,23 @@
+/** A part of a machine that can hang: work that reaches it waits until it is released. */
+export class Gate {
+  #held: (() => void)[] | undefined;
+
+  hang(): void {
+    this.#held ??= [];
+  }
+
+  release(): void {
+    const held = this.#held ?? [];
+    this.#held = undefined;
+    for (const work of held) work();
+  }
+
+  pass(work: () => void): void {
+    if (this.#held) this.#held.push(work);
+    else work();
+  }
+}
+
+/** `messages`: the connections work, but the daemon processes none of their messages. */
+export const HANGING_PARTS = ["disk", "executor", "messages"] as const;
+export type HangingPart = (typeof HANGING_PARTS)[number];
