@@ -1,21 +1,30 @@
 /**
- * TLS with a pre-shared key in place of certificates, for both ends of each kind of connection: always with ephemeral
- * Diffie-Hellman, so that what was recorded stays secret when a key leaks later.
+ * TLS 1.3 with a pre-shared key (PSK), used by peer, join and witness connections. The handshake proves the key in both
+ * directions, and includes an ephemeral key exchange so that recorded traffic stays secret if the key leaks later.
  */
+import { createHash } from "node:crypto";
 import type { ConnectionOptions } from "node:tls";
 
-export const PSK_TLS = {
-  /** For TLS 1.3 and then 1.2. */
-  ciphers: "TLS_AES_128_GCM_SHA256:ECDHE-PSK-CHACHA20-POLY1305",
-  minVersion: "TLSv1.2",
-} as const;
+export const PSK_TLS = { ciphers: "TLS_AES_128_GCM_SHA256", minVersion: "TLSv1.3" } as const;
 
-/** `identity` travels in clear text. */
+/**
+ * Options for `tls.connect`. `identity` is sent in clear text. Write nothing before the `secureConnect` event.
+ *
+ * TLS lets a server ignore the offered PSK and present a certificate instead. Such a server is always rejected.
+ */
 export function pskClient(identity: string, psk: Uint8Array): ConnectionOptions {
   return {
     ...PSK_TLS,
     pskCallback: () => ({ psk, identity }),
-    // There is no certificate: the key itself says who it is.
-    checkServerIdentity: () => undefined,
+    ca: [],
+    // Explicit, so that NODE_TLS_REJECT_UNAUTHORIZED has no effect.
+    rejectUnauthorized: true,
+    // Node.js calls this only if the handshake did not use the PSK.
+    checkServerIdentity: () => new Error("the server presented a certificate instead of proving the key"),
   };
+}
+
+/** A public identifier of a random key or token secret: 12 hexadecimal digits. */
+export function keyId(key: Uint8Array): string {
+  return createHash("sha256").update("quorate key id").update(key).digest("hex").slice(0, 12);
 }
