@@ -98,6 +98,7 @@ import {
 import { takeEarlyResults, takeResult } from "./results.js";
 import { adopt, adoptRemembered, takenBack } from "./revision-writing.js";
 import { knownFromDisk, knowUnwritten, takeWritten } from "./revisions.js";
+import { isPermittedSender } from "./senders.js";
 import { hearStall, journalStall, measureStall, NO_STALLS, stallReports } from "./stall.js";
 import type { Continuation, DcState, NodeState } from "./state.js";
 import type { Answer } from "./thinking.js";
@@ -606,7 +607,7 @@ function leaveView(turn: Turn): void {
 // --- messages -------------------------------------------------------------------------------------------------------
 
 function takeMessage(turn: Turn, from: NodeName, incarnation: number, message: PeerMessage): void {
-  if (!Object.hasOwn(turn.state.nodeIds, from)) return;
+  if (!isPermittedSender(turn.state, { node: from, incarnation }, message)) return;
   switch (message.kind) {
     case "tell-revision":
       takeTold(turn, message.revision);
