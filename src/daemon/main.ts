@@ -86,15 +86,21 @@ async function run(settings: DaemonSettings): Promise<void> {
   process.on("unhandledRejection", onFatal);
   const mayBeLate = goFirst();
   if (mayBeLate) log.logger.warn(mayBeLate);
+  let stopRequested = false;
   const onExit = (why: string, final: boolean) => {
     log.logger[final ? "error" : "info"](`quorated ends: ${why}`);
     log.flush();
-    process.exit(final ? ExitCode.doNotRespawn : ExitCode.ok);
+    // The unit has Restart=on-failure, so only a requested stop may exit with 0.
+    process.exit(final ? ExitCode.doNotRespawn : stopRequested ? ExitCode.ok : ExitCode.restart);
   };
   const daemon = await Daemon.start(settings, log.logger, { onExit, onFatal }).catch((error: Error) => {
     throw startRefusal(settings.config, error);
   });
-  for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, () => daemon.shutDown());
+  const stop = () => {
+    stopRequested = true;
+    daemon.shutDown();
+  };
+  for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, stop);
   // A terminal that closes does not take the node with it.
   process.on("SIGHUP", () => undefined);
 }

@@ -18,6 +18,8 @@
  * says that the node was given everything. The newest epoch in the history stands in for a damaged one.
  * What no checksum can tell is a directory that was put back from a backup, whole: see core/node/amnesia.ts.
  */
+
+import { randomInt } from "node:crypto";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { compareVersions, formatVersion, type RevisionVersion } from "../../core/cib/revision.js";
@@ -98,7 +100,7 @@ export class Store {
     }
     const found = await HistoryFile.find(join(directory, "history"), owner);
     const known = judge(directory, epochFile, found, started);
-    const incarnation = Math.max(readIncarnation(started.record) + 1, wallMs);
+    const incarnation = nextIncarnation(readIncarnation(started.record), wallMs);
     // first of all what this disk is worth, should the power go while it is repaired
     await epochFile.file.write({ ...known.promised, ...owner });
     const history = await found.open();
@@ -244,6 +246,14 @@ function readPromised(record: object | undefined): Promised | undefined {
 
 function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0;
+}
+
+/**
+ * If the clock is behind the disk, the step is random. A fixed step would repeat an incarnation after the directory is
+ * restored from a backup, and peers would mistake the new daemon for the old one.
+ */
+function nextIncarnation(last: number, wallMs: number): number {
+  return wallMs > last ? wallMs : last + randomInt(1, 2 ** 20);
 }
 
 function readIncarnation(record: object | undefined): number {

@@ -119,7 +119,9 @@ test("each start has a greater incarnation, also when the clock went back", asyn
     incarnations.push(store.incarnation);
     await store.close();
   }
-  assert.deepEqual(incarnations, [WALL, WALL + 1, WALL + 2]);
+  const [first = 0, second = 0, third = 0] = incarnations;
+  assert.ok(first === WALL && first < second && second < third, String(incarnations));
+  assert.notEqual(third, WALL + 2, "fixed steps would repeat after a restore from backup");
 });
 
 test("a start goes above the incarnation that the cluster knew, when this disk did not", async (context) => {
@@ -127,7 +129,7 @@ test("a start goes above the incarnation that the cluster knew, when this disk d
   const { store } = await open(directory, 5);
   assert.equal(await store.persist({ kind: "incarnation", incarnation: WALL }), undefined);
   await store.close();
-  assert.equal((await open(directory, 9)).store.incarnation, WALL + 1);
+  assert.ok((await open(directory, 9)).store.incarnation > WALL);
 });
 
 test("what cannot be written is an answer, and later writes go on", async (context) => {
