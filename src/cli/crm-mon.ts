@@ -1,8 +1,10 @@
 /** `crm_mon`: the status once, again after every change, or as a live screen. */
+
 import { spawn } from "node:child_process";
 import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import type { ClusterState } from "../core/node/requests.js";
+import { refuseUnsupportedEnvironment, withoutAgentPipe } from "./cib-environment.js";
 import { asCommandError, CommandError, errorLines } from "./command-error.js";
 import { ExitCode } from "./exit-code.js";
 import { type MonOptions, readMonOptions } from "./mon-options.js";
@@ -17,6 +19,7 @@ export async function crmMon(argv: readonly string[]): Promise<number> {
   let options: MonOptions | undefined;
   try {
     options = readMonOptions(argv, canShowScreen());
+    if (options.action === "live" || options.daemonize) refuseUnsupportedEnvironment(process.env);
     if (options.daemonize && !process.env[IN_BACKGROUND]) return goIntoBackground(argv, options);
     return await run(options, terminal);
   } catch (error) {
@@ -70,7 +73,11 @@ async function printStates(options: MonOptions, terminal: Terminal): Promise<num
   const colour =
     outputTo === undefined && process.stdout.isTTY === true && !process.env.NO_COLOR && process.env.TERM !== "dumb";
   const agent = options.agent && new (await import("./mon-agent.js")).ExternalAgent(options.agent);
-  const session = new Session(terminal, { force: false, yes: false, no: false, wait: false, colour });
+  const session = new Session(
+    terminal,
+    { force: false, yes: false, no: false, wait: false, colour },
+    withoutAgentPipe(process.env),
+  );
   const print = (state: Awaited<ReturnType<Session["state"]>>) => {
     const { lines, exitCode } = statusOutput(state, Date.now(), { display, form, colour, page, refreshMs });
     if (outputTo === undefined) session.print(lines);

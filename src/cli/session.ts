@@ -4,10 +4,12 @@
  * A session turns each refusal of the daemon into a CommandError, and asks before what destroys: `--yes` and `--force` answer yes,
  * `--no` answers no, and where nobody can be asked the answer is a refusal, never a guess.
  */
+
 import type { ClusterClient } from "../client/cluster-client.js";
 import type { Revision } from "../core/cib/revision.js";
 import type { JournalEntry } from "../core/journal/entry.js";
 import type { ClusterState, Request, Response } from "../core/node/requests.js";
+import { type Environment, refuseUnsupportedEnvironment } from "./cib-environment.js";
 import { CommandError } from "./command-error.js";
 import type { Looking } from "./crm/history/journal.js";
 import { Draft } from "./draft.js";
@@ -33,7 +35,7 @@ export interface CommonOptions {
   readonly debug?: boolean;
 }
 
-export type Environment = Readonly<Record<string, string | undefined>>;
+export type { Environment };
 
 export class Session {
   private client: ClusterClient | undefined;
@@ -57,7 +59,7 @@ export class Session {
     /** Of whoever gave the command. */
     readonly environment: Environment = process.env,
   ) {
-    this.shadow = given.cib;
+    this.shadow = given.cib ?? (environment.CIB_shadow || undefined);
     this.report = given.history;
   }
 
@@ -200,6 +202,7 @@ export class Session {
   }
 
   private async connect(): Promise<ClusterClient> {
+    refuseUnsupportedEnvironment(this.environment);
     const { ClusterClient } = await import("../client/cluster-client.js");
     // A shell outlives the daemon that it spoke to.
     if (this.client?.hasEnded) this.client = undefined;

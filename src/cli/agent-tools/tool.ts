@@ -79,8 +79,7 @@ async function run(tool: Tool, { given, words, repeated }: ToolLine, caller: Cal
   if (tool.words === undefined && words[0] !== undefined) throw usageError(`Unexpected argument '${words[0]}'`);
   const { terminal, environment } = caller;
   const options = { force: given.has("force"), yes: true, no: false, wait: false, colour: false };
-  const shadow = environment.CIB_shadow ? { cib: environment.CIB_shadow } : {};
-  const session = new Session(terminal, { ...options, ...shadow }, environment);
+  const session = new Session(terminal, options, environment);
   try {
     const result = await tool.run(given, session, tool.words === undefined ? repeated : words);
     await session.draft.commit();

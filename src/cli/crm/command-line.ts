@@ -4,8 +4,10 @@
  * Options that every command has may stand before the level or behind the command. Levels and commands may be shortened
  * (see word-match.ts). Nothing here reaches a cluster: whatever is typed wrongly is refused before anything is asked.
  */
+
 import { Command as Parser } from "commander";
 import { parseBoolean } from "../../core/model/boolean.js";
+import { refuseUnsupportedEnvironment } from "../cib-environment.js";
 import { notSupported, usageError } from "../command-error.js";
 import { DISPLAYS, givePreferences, preference } from "../preferences.js";
 import type { CommonOptions } from "../session.js";
@@ -81,6 +83,8 @@ export function parseGlobalLine(argv: readonly string[]): GlobalLine {
     const advice = INSTEAD[option.flags];
     if (advice && given[option.attributeName()] !== undefined) throw notSupported(`the option ${option.long}`, advice);
   }
+  // Checked here as well as on connecting, because commands such as `cluster stop` act without the daemon's socket.
+  if (!given.help && !given.version) refuseUnsupportedEnvironment(process.env);
   givePreferences(given.opt ?? []);
   // Of the environment, as all tools of the field take it.
   const cib = given.cib ?? process.env.CIB_shadow;

@@ -1,0 +1,39 @@
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
+import { agreeable, WEB_CLUSTER } from "./support/loaded-cluster.js";
+import { runTool } from "./support/run-tool.js";
+
+let daemon: CannedDaemon;
+
+before(async () => {
+  daemon = await cannedDaemon(WEB_CLUSTER, agreeable);
+});
+
+after(() => daemon.close());
+
+function run(line: string, environment: Record<string, string>) {
+  const [tool = "", ...argv] = line.split(" ");
+  return runTool(tool, argv, daemon.socket, "", process.cwd(), environment);
+}
+
+for (const [variable, line] of [
+  ["CIB_file", "cibadmin --erase --force"],
+  ["CIB_file", "crm node standby lb1"],
+  ["CIB_file", "crm_mon -1"],
+  ["CIB_file", "crm_simulate -L"],
+  ["CIB_file", "stonith_admin -F lb2"],
+  ["CIB_server", "crm_attribute -n maintenance-mode -v true"],
+  ["CIB_user", "crm_resource -C"],
+] as const) {
+  test(`${line} refuses ${variable}`, async () => {
+    const { exitCode, stderr } = await run(line, { [variable]: "other" });
+    assert.match(stderr, new RegExp(`${variable} is not supported yet: unset it`));
+    assert.equal(exitCode, 3);
+  });
+}
+
+test("crm_mon answers an agent that pipes the live CIB into it", async () => {
+  const { stdout } = await run("crm_mon -1", { CIB_file: "/dev/fd/63", OCF_RESOURCE_INSTANCE: "redis" });
+  assert.match(stdout, /Current DC/);
+});
