@@ -17,7 +17,7 @@ import { parseRole, type Role } from "../core/model/role.js";
 import { parseScore, type Score } from "../core/model/score.js";
 import type { CrmDraft } from "./crm-draft.js";
 import { isPair, isThere, isWord, type Pair, readPair } from "./crm-pairs.js";
-import { readSets } from "./crm-resource-sets.js";
+import { detachBrackets, readSets } from "./crm-resource-sets.js";
 import { readRule } from "./crm-rules.js";
 import type { Word } from "./crm-words.js";
 import { defined } from "./defined.js";
@@ -122,7 +122,7 @@ export class ConstraintReader {
     const [id, scoreWord, ...rest] = words;
     if (!isThere(id, first, "an id", this.report) || !isThere(scoreWord, first, "a score", this.report)) return;
     const score = this.score(scoreWord);
-    const { members, options: written, lifetime } = this.ends(rest);
+    const { members, options: written, lifetime } = this.ends(rest, { lifetimeOfPair: true });
     const [from, to] = members;
     if (!isThere(from, first, "a resource", this.report)) return;
     if (!isThere(to, first, "the resource to be with", this.report)) return;
@@ -160,7 +160,7 @@ export class ConstraintReader {
     const [before, after] = members;
     if (!isThere(before, first, "a resource", this.report)) return;
     if (!isThere(after, first, "the resource that follows", this.report)) return;
-    const pairs = this.options(written, ["symmetrical", "require-all"]);
+    const pairs = this.options(written, isOfSets(members) ? ["symmetrical"] : ["symmetrical", "require-all"]);
     const [symmetry, all] = ["symmetrical", "require-all"].map((name) => pairs.find((pair) => pair.name === name));
     const symmetrical = (symmetry && this.flag(symmetry)) ?? orderKind !== "Serialize";
     const path = ["constraints", id.text];
@@ -211,15 +211,21 @@ export class ConstraintReader {
   // ---- parts of several kinds ----
 
   /** What a constraint is between, its options, and the rule while which it holds. */
-  private ends(words: readonly Word[]) {
+  private ends(words: readonly Word[], { lifetimeOfPair = false } = {}) {
     const cut = words.findIndex((word) => isWord(word, "lifetime"));
-    const before = cut < 0 ? words : words.slice(0, cut);
+    const before = (cut < 0 ? words : words.slice(0, cut)).flatMap(detachBrackets);
     const keyword = words[cut];
     const read = keyword && readRule(words, cut + 1, keyword, this.report);
     const surplus = read && words[read.next];
     if (surplus) this.report(surplus.at, `${quoted(surplus.text)} is too much: the rule ends before it`);
     const firstOption = optionsFrom(before);
-    return { members: before.slice(0, firstOption), options: before.slice(firstOption), lifetime: read?.rule };
+    const members = before.slice(0, firstOption);
+    if (keyword && (!lifetimeOfPair || isOfSets(members)))
+      this.report(
+        keyword.at,
+        "lifetime is supported only on a location, or on a colocation of two resources; remove it",
+      );
+    return { members, options: before.slice(firstOption), lifetime: read?.rule };
   }
 
   private options(words: readonly Word[], known: readonly string[]): readonly Pair[] {
@@ -268,7 +274,7 @@ export class ConstraintReader {
 
   private orderEnd(word: Word, otherwise: OrderAction) {
     const [id = "", name, ...more] = word.text.split(":");
-    const action = name === undefined ? otherwise : ORDER_ACTIONS.find((each) => each === name);
+    const action = name === undefined ? otherwise : ORDER_ACTIONS.find((each) => each === name.toLowerCase());
     if (action && more.length === 0) return { id, action };
     const message = `${quoted(word.text)} must be RESOURCE or RESOURCE:ACTION, with ${ORDER_ACTIONS.join(", ")}`;
     this.report(word.at, message, nearestName(name ?? "", ORDER_ACTIONS));
@@ -318,13 +324,18 @@ function endOfSets(words: readonly Word[]): number {
   return words.length;
 }
 
-/** Where the options of the constraint begin: the first pair that stands in no brackets. */
+/** Where the options of the constraint begin: the first pair outside brackets that is not an option of a set. */
 function optionsFrom(words: readonly Word[]): number {
   let depth = 0;
   for (const [index, word] of words.entries()) {
     if (!word.quoted && /^[([{]$/.test(word.text)) depth++;
     else if (!word.quoted && /^[)\]}]$/.test(word.text)) depth--;
-    else if (depth <= 0 && isPair(word)) return index;
+    else if (depth <= 0 && isPair(word) && !isSetOption(word, index)) return index;
   }
   return words.length;
+}
+
+/** After exactly two resources, `require-all` is an option of the order constraint itself. */
+function isSetOption({ text }: Word, index: number): boolean {
+  return text.startsWith("sequential=") || (text.startsWith("require-all=") && index > 2);
 }

@@ -100,6 +100,11 @@ export function checkTemplate(issues: Issues, path: Path, template: Template, no
 
 function checkBody(issues: Issues, path: Path, body: Primitive | Template, nodes: readonly string[]): void {
   checkAgent(issues, [...path, "agent"], body.agent);
+  if (body.agent.provider === "pacemaker" && body.agent.type === "remote")
+    issues.unsupported(
+      path,
+      `${body.id}: remote nodes (ocf:pacemaker:remote) are not supported yet; remove the resource`,
+    );
   checkParams(issues, path, body);
   if (body.agent.class === "stonith") {
     checkValuesOrSets(issues, [...path, "params"], body.params, body.paramSets, (place, params) =>

@@ -33,6 +33,7 @@ export class ConstraintReader {
 
   section(section: XmlElement | undefined): readonly Constraint[] {
     return (section?.children ?? []).flatMap((child): Constraint[] => {
+      this.checkLifetime(child);
       switch (child.tag) {
         case "rsc_location":
           return this.location(child);
@@ -46,6 +47,18 @@ export class ConstraintReader {
           return [];
       }
     });
+  }
+
+  /** Refuses lifetime rules that the model cannot hold: without them the constraint would apply at other times. */
+  private checkLifetime(element: XmlElement): void {
+    const lifetime = childOf(element, "lifetime");
+    const isPair = element.tag === "rsc_colocation" && !childOf(element, "resource_set");
+    const allowed = isPair || element.tag === "rsc_location" ? 1 : 0;
+    if (lifetime && childrenOf(lifetime, "rule").length > allowed)
+      this.problems.mistake(
+        lifetime,
+        "lifetime is supported only with one rule, on a location or a colocation of two resources",
+      );
   }
 
   private location(element: XmlElement): (LocationConstraint | LocationRuleConstraint)[] {

@@ -207,7 +207,7 @@ constraints:
     fc.assert(
       fc.property(configuration, (whole) => {
         const printed = printClusterYaml(whole);
-        const result = parseClusterYaml(printed, "c.yaml", { nodeIds: NODE_IDS });
+        const result = parseClusterYaml(printed, "c.yaml", { nodeIds: NODE_IDS, decideOnly: true });
         assert.ok(result.kind === "ok", `${JSON.stringify(result)}\n${printed}`);
         assert.deepEqual(result.configuration, whole);
         assert.equal(printClusterYaml(result.configuration), printed);

@@ -228,7 +228,11 @@ property stonth-enabled=true
       `${A}order o { a b sequental=no }`,
       /4:15: unknown option "sequental".*"sequential"/,
     ],
-    ["different roles in a set", `${A}colocation c inf: a:Started b:Stopped z`, /4:29: all resources of a set have/],
+    ["a role given in two ways", `${A}colocation c inf: ( a b:Stopped role=Started ) z`, /4:23: write either role=/],
+    ["the lifetime of an order", `${A}order o a b lifetime date lt 2030-01-01`, /4:13: lifetime is supported only/],
+    ["the lifetime of sets", `${A}colocation c 1: a b z lifetime date lt 2030-01-01`, /lifetime is supported only/],
+    ["a ticket", `${A}rsc_ticket t east: a`, /4:12: rsc_ticket t: tickets are not supported yet/],
+    ["a remote node", "primitive far ocf:pacemaker:remote", /1:11: far: remote nodes .* are not supported yet/],
     ["a rule without conditions", `${A}location l a rule -inf:`, /4:19: an expression is missing after -inf:/],
     [
       "half a rule",
@@ -311,9 +315,9 @@ rsc_defaults rsc-options: \\
 op_defaults op-options: \\
 	rule operation monitor interval=10s timeout=7s
 `;
-    const whole = read(text);
+    const withTickets = { ...CONTEXT, decideOnly: true };
+    const whole = read(text, withTickets);
     assert.equal(printCrmText(whole, CONTEXT.nodeIds), text);
-    assert.deepEqual(read(text), whole);
     const [a] = whole.resources;
     assert.deepEqual(a?.kind === "primitive" && a.agent, { class: "ocf", provider: "quorate", type: "Dummy" });
     const l1 = whole.constraints.find(({ id }) => id === "l1");
@@ -351,7 +355,7 @@ op_defaults op-options: \\
     fc.assert(
       fc.property(configuration, (whole) => {
         const printed = printCrmText(whole, NODE_IDS);
-        const result = parseCrmText(printed, "c.crm", { nodeIds: NODE_IDS, base: whole });
+        const result = parseCrmText(printed, "c.crm", { nodeIds: NODE_IDS, base: whole, decideOnly: true });
         assert.ok(result.kind === "ok", `${JSON.stringify(result)}\n${printed}`);
         assert.deepEqual(result.configuration, whole);
       }),
@@ -363,7 +367,7 @@ op_defaults op-options: \\
     fc.assert(
       fc.property(configuration, (whole) => {
         const printed = printCrmText(whole, NODE_IDS, { secrets: true });
-        const result = parseCrmText(printed, "c.crm", { nodeIds: NODE_IDS });
+        const result = parseCrmText(printed, "c.crm", { nodeIds: NODE_IDS, decideOnly: true });
         assert.ok(result.kind === "ok", `${JSON.stringify(result)}\n${printed}`);
         assert.equal(printCrmText(result.configuration, NODE_IDS, { secrets: true }), printed);
         const byId = (list: readonly { readonly id: string }[]) => new Map(list.map((each) => [each.id, each]));
@@ -419,4 +423,24 @@ primitive b Dummy \\
     const shown = printCrmText(read(`${text}primitive b Dummy operations $id-ref=ops\n`), {}, { ids: ["b"] });
     assert.equal(shown, "primitive b Dummy \\\n\top monitor interval=9s\n");
   });
+});
+
+describe("resource sets are split as crmsh splits them", () => {
+  const resources = ["a", "b", "c", "d"].map((id) => `primitive ${id} Dummy\n`).join("");
+  for (const [head, written, explicit] of [
+    ["colocation x inf:", "a b c:Master", "{ a b } { c role=Promoted }"],
+    ["colocation x inf:", "a:Master b c", "{ a role=Promoted } { b c }"],
+    ["colocation x inf:", "[ a b:Master c:Master ] d", "[ a ] [ b c role=Promoted ] { d }"],
+    ["colocation x inf:", "a b c sequential=false", "( a b c )"],
+    ["order x Mandatory:", "a:promote b:start c:Start", "{ a action=promote } { b c action=start }"],
+    ["order x Mandatory:", "a b:stop c", "{ a } { b action=stop } { c }"],
+    ["order x Mandatory:", "( a b require-all=false c:stop ) d", "[ a b ] [ c action=stop ] { d }"],
+    ["order x Mandatory:", "a b c require-all=false", "{ a b c require-all=false }"],
+    ["order x Mandatory:", "(a b) [c d]", "( a b ) [ c d ]"],
+    ["location x", "{ a b:Master c } 10: lb1", "{ a } { b role=Promoted } { c } 10: lb1"],
+  ]) {
+    it(`${head} ${written}`, () => {
+      assert.deepEqual(read(`${resources}${head} ${written}`), read(`${resources}${head} ${explicit}`));
+    });
+  }
 });
