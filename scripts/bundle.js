@@ -52,6 +52,19 @@ const moduleUrls = {
   },
 };
 
+/** Loading re2js takes about 10 ms and few commands compile a pattern, so bundles load it on first use. */
+const lazyRe2 = {
+  name: "re2js on first use",
+  setup({ onLoad, onResolve }) {
+    onResolve({ filter: /^re2js$/ }, ({ path, namespace }) =>
+      namespace === "lazy" ? { path, external: true } : { path, namespace: "lazy" },
+    );
+    onLoad({ filter: /./, namespace: "lazy" }, () => ({
+      contents: 'export const RE2JS = { compile: (source) => require("re2js").RE2JS.compile(source) };',
+    }));
+  },
+};
+
 const made = Date.now();
 mkdirSync(BUNDLES, { recursive: true });
 const { metafile, outputFiles } = await bundle();
@@ -80,14 +93,14 @@ function bundle() {
     // A dynamic import would start the ES module loader.
     supported: { "dynamic-import": false },
     metafile: true,
-    plugins: [withoutPrograms, moduleUrls],
+    plugins: [lazyRe2, withoutPrograms, moduleUrls],
     logLevel: "warning",
   });
 }
 
 /** Packages change all at once, when npm installs; and their files keep the date of their packing. */
 function whatCanChange(inputs) {
-  const own = inputs.filter((input) => !input.split("/").includes("node_modules") && !input.startsWith("none:"));
+  const own = inputs.filter((input) => !input.split("/").includes("node_modules") && !/^(none|lazy):/.test(input));
   const packages = "node_modules/.package-lock.json";
   return ["bin/command.js", ...own, ...(existsSync(join(ROOT, packages)) ? [packages] : [])];
 }

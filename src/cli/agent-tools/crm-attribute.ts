@@ -7,7 +7,7 @@
 import { effectiveProperty } from "../../core/cib/option-tables.js";
 import { plainProperties, plainValues } from "../../core/cib/plain-values.js";
 import { sortedKeys } from "../../core/model/names.js";
-import { asRegExp } from "../../core/model/pattern.js";
+import { compilePattern, type Pattern } from "../../core/model/pattern.js";
 import type { ClusterState } from "../../core/node/requests.js";
 import { element } from "../../formats/cib-xml/xml-element.js";
 import type { Answer } from "../answer.js";
@@ -82,7 +82,7 @@ export function crmMaster(argv: readonly string[], caller?: Caller): Promise<num
 type Subject =
   | { readonly kind: "node"; readonly name: string; readonly lifetime: Lifetime }
   /** All attributes of a node whose names match. */
-  | { readonly kind: "pattern"; readonly name: string; readonly pattern: RegExp; readonly lifetime: Lifetime }
+  | { readonly kind: "pattern"; readonly name: string; readonly pattern: Pattern; readonly lifetime: Lifetime }
   | { readonly kind: "capacity"; readonly name: string }
   | { readonly kind: "option"; readonly name: string; readonly set?: string }
   | { readonly kind: "default"; readonly name: string; readonly section: "rsc_defaults" | "op_defaults" };
@@ -114,7 +114,7 @@ function readSubject(given: Given, environment: Environment): Subject {
   }
   const counts = readLifetime(lifetime ?? (type === "status" ? "reboot" : "forever"));
   if (given.has("name")) return { kind: "node", name, lifetime: counts };
-  const pattern = asRegExp(name);
+  const pattern = compilePattern(name);
   if (!pattern) throw usageError(`--pattern: '${name}' is no regular expression`);
   return { kind: "pattern", name, pattern, lifetime: counts };
 }

@@ -5,6 +5,7 @@
  * is looked at can be given with each command.
  */
 import type { JournalEvent } from "../../core/journal/event.js";
+import { compilePattern, type Pattern } from "../../core/model/pattern.js";
 import { formatDate } from "../../tui/date.js";
 import { usageError } from "../command-error.js";
 import { ExitCode } from "../exit-code.js";
@@ -172,12 +173,10 @@ async function exclude(call: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-function asPattern(text: string): RegExp {
-  try {
-    return new RegExp(text);
-  } catch {
-    throw usageError(`'${text}' is no regular expression`);
-  }
+function asPattern(text: string): Pattern {
+  const pattern = compilePattern(text);
+  if (!pattern) throw usageError(`'${text}' is no regular expression`);
+  return pattern;
 }
 
 async function source(call: Call): Promise<number> {

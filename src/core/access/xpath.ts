@@ -40,15 +40,17 @@ function conditionsIn(predicates: string): Step["conditions"] {
 
 /** Whether it selects the last of these elements, each of which is the child of the one before; the first is the root. */
 export function selects(xpath: XPath, chain: readonly CibElement[]): boolean {
-  return endsAt(xpath, xpath.length - 1, chain, chain.length - 1);
-}
-
-function endsAt(xpath: XPath, step: number, chain: readonly CibElement[], at: number): boolean {
-  const [wanted, element] = [xpath[step], chain[at]];
-  if (!wanted || !element || !fits(wanted, element)) return false;
-  if (step === 0) return wanted.deep || at === 0;
-  const above = wanted.deep ? chain.slice(0, at).keys() : [at - 1];
-  return [...above].some((place) => endsAt(xpath, step - 1, chain, place));
+  const [last, target] = [xpath.at(-1), chain.at(-1)];
+  if (!last || !target || !fits(last, target)) return false;
+  // All positions at which the steps so far can end. Backtracking would be exponential in the number of `//` steps.
+  let ends = [-1];
+  for (const step of xpath) {
+    const [first] = ends;
+    if (first === undefined) return false;
+    const reachable = (at: number) => (step.deep ? at > first : ends.includes(at - 1));
+    ends = chain.flatMap((element, at) => (reachable(at) && fits(step, element) ? [at] : []));
+  }
+  return ends.includes(chain.length - 1);
 }
 
 function fits({ tag, conditions }: Step, element: CibElement): boolean {

@@ -5,7 +5,7 @@
 import { assertNever } from "../model/invariant.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { nearestName } from "../model/nearest-name.js";
-import { asRegExp } from "../model/pattern.js";
+import { patternError } from "../model/pattern.js";
 import {
   allResources,
   type ColocationConstraint,
@@ -115,7 +115,8 @@ function checkLocationRule(issues: Issues, path: Path, constraint: LocationRuleC
   const subject = [...path, "location"];
   if (of.kind === "resource") checkReference(issues, subject, of.id, known);
   if (of.kind === "sets") checkResourceSets(issues, subject, of.sets, known);
-  if (of.kind === "pattern") checkText(issues, subject, "pattern", of.pattern);
+  if (of.kind === "pattern" && checkText(issues, subject, "pattern", of.pattern))
+    checkPattern(issues, subject, of.pattern.replace(/^!/, ""));
   if (node !== undefined && !known.nodes.includes(node))
     unknownName(issues, [...path, "node"], "value", "node", node, known.nodes);
   if (rules.length === 0 && (node === undefined || score === undefined))
@@ -128,6 +129,11 @@ function checkTicket(issues: Issues, path: Path, { resource, sets }: TicketConst
   if (resource !== undefined) checkReference(issues, [...path, "resource"], resource, known);
   else if (!sets) issues.error(path, "a ticket constraint needs a resource or sets");
   checkResourceSets(issues, path, sets ?? [], known);
+}
+
+function checkPattern(issues: Issues, path: Path, pattern: string): void {
+  const error = patternError(pattern);
+  if (error) issues.keyError(path, `${shown(pattern)} is not a valid regular expression: ${error}`);
 }
 
 function checkResourceSets(issues: Issues, path: Path, sets: readonly ResourceSet[], known: Known): void {
@@ -175,8 +181,7 @@ export function checkTopology(issues: Issues, levels: readonly FencingLevel[], k
   );
   for (const level of levels) {
     const { targetPattern: pattern } = level;
-    if (pattern === undefined || asRegExp(pattern)) continue;
-    issues.keyError(["fencing_topology", targetName(level)], `${shown(pattern)} is no regular expression`);
+    if (pattern !== undefined) checkPattern(issues, ["fencing_topology", targetName(level)], pattern);
   }
   for (const target of new Set(levels.map(targetName))) {
     const path = ["fencing_topology", target];

@@ -11,7 +11,7 @@ import { type Configuration, type FencingLevel, targetName } from "../cib/config
 import { plainValues } from "../cib/plain-values.js";
 import type { FencingAction } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
-import { asRegExp } from "../model/pattern.js";
+import { compilePattern } from "../model/pattern.js";
 import { type FenceDevice, leavesOff } from "./device.js";
 
 /** One command to one device. */
@@ -31,7 +31,7 @@ export function topologyOf(configuration: Configuration, target: NodeName): read
   const levels = configuration.fencingTopology;
   const first =
     levels.find((level) => level.target === target) ??
-    levels.find((level) => level.targetPattern !== undefined && asRegExp(level.targetPattern)?.test(target)) ??
+    levels.find((level) => level.targetPattern !== undefined && compilePattern(level.targetPattern)?.test(target)) ??
     levels.find((level) => hasAttribute(configuration, target, level));
   if (!first) return undefined;
   const own = levels.filter((level) => targetName(level) === targetName(first));

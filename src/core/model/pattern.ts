@@ -1,23 +1,59 @@
-/** POSIX extended regular expressions, as constraints are written with them, as our own: only the names of classes differ. */
+/**
+ * User-supplied regular expressions: POSIX extended syntax, matched by RE2 in time linear in the subject.
+ *
+ * Never pass such a pattern to `RegExp`, whose backtracking can take exponential time. RE2 has no backreferences or
+ * lookaround, and neither has POSIX extended syntax.
+ */
+import { RE2JS } from "re2js";
 
-const CLASSES: Readonly<Record<string, string>> = {
-  alnum: "A-Za-z0-9",
-  alpha: "A-Za-z",
-  blank: " \\t",
-  digit: "0-9",
-  lower: "a-z",
-  punct: "!-\\/:-@\\[-`{-~",
-  space: "\\s",
-  upper: "A-Z",
-  xdigit: "0-9A-Fa-f",
-};
+/** Compiling and matching also take time linear in `patternSize`. */
+const MAX_PATTERN_SIZE = 2000;
 
-/** Undefined where it is none. */
-export function asRegExp(pattern: string): RegExp | undefined {
-  const known = pattern.replace(/\[:([a-z]+):\]/g, (whole, name: string) => CLASSES[name] ?? whole);
+export interface Pattern {
+  readonly source: string;
+  /** Whether the pattern matches anywhere in `text`. */
+  test(text: string): boolean;
+  /** The first match followed by its groups, or null. */
+  exec(text: string): readonly (string | undefined)[] | null;
+}
+
+/** Undefined if the pattern is invalid; `patternError` gives the reason. */
+export function compilePattern(source: string): Pattern | undefined {
+  const result = compile(source);
+  return typeof result === "string" ? undefined : result;
+}
+
+/** Why a pattern cannot be used, or undefined if it can. */
+export function patternError(source: string): string | undefined {
+  const result = compile(source);
+  return typeof result === "string" ? result : undefined;
+}
+
+function compile(source: string): Pattern | string {
+  if (patternSize(source) > MAX_PATTERN_SIZE)
+    return `it is longer than ${MAX_PATTERN_SIZE} characters, counting repetitions; use * or + instead of large counts`;
   try {
-    return new RegExp(known);
-  } catch {
-    return undefined;
+    const compiled = RE2JS.compile(source);
+    return { source, test: (text) => compiled.test(text), exec: (text) => compiled.exec(text) };
+  } catch (error) {
+    return (error as Error).message.replace("error parsing regexp: ", "");
   }
+}
+
+/** A counted repetition, quoted text, an escape, a bracket expression, or a single character. */
+const TOKEN = /\{(\d+)(?:,(\d*))?\}|\\Q.*?(?:\\E|$)|\\.|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]])*\]?|./gs;
+
+/** The length of a pattern with counted repetitions written out: `(ab){100}` is about 300. Does not compile it. */
+export function patternSize(source: string): number {
+  if (source.length > MAX_PATTERN_SIZE) return source.length;
+  const groupStarts: number[] = [];
+  let [size, atomStart] = [0, 0];
+  for (const [token, min, max] of source.matchAll(TOKEN)) {
+    if (token === "(") groupStarts.push(size++);
+    else if (token === ")") atomStart = groupStarts.pop() ?? 0;
+    else if (min !== undefined) size += Math.max(1, size - atomStart) * Math.max(0, Number(max || min) - 1);
+    else [atomStart, size] = [size, size + (token.startsWith("\\Q") ? token.length : 1)];
+    if (size > MAX_PATTERN_SIZE) break;
+  }
+  return size;
 }

@@ -14,7 +14,7 @@ const sources = join(root, "src");
 
 /** Which folders of `src` (or packages) each folder may import, beside itself. */
 const ALLOWED: Readonly<Record<string, { folders: readonly string[]; packages: readonly string[] }>> = {
-  core: { folders: [], packages: [] },
+  core: { folders: [], packages: ["re2js"] },
   formats: { folders: ["core"], packages: ["yaml"] },
   agents: { folders: ["core"], packages: ["dbus-native", "fast-xml-parser"] },
   wire: { folders: ["core"], packages: ["#messages", "protobufjs"] },

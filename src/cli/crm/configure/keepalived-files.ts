@@ -1,6 +1,7 @@
 /** Files that a keepalived.conf names: others of its kind, and the scripts that it runs. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { compilePattern } from "../../../core/model/pattern.js";
 import type { TextFile } from "../../../formats/keepalived/statements.js";
 
 const LARGEST_BYTES = 1024 * 1024;
@@ -24,10 +25,10 @@ function matching(pattern: string): readonly string[] {
 
 function entriesLike(folder: string, part: string): readonly string[] {
   const plain = part.replace(/[.+^${}()|\\]/g, "\\$&");
-  const name = new RegExp(`^(?!\\.)${plain.replace(/\[!/g, "[^").replace(/\*/g, ".*").replace(/\?/g, ".")}$`);
+  const name = compilePattern(`^${plain.replace(/\[!/g, "[^").replace(/\*/g, ".*").replace(/\?/g, ".")}$`);
   try {
     return readdirSync(folder || "/")
-      .filter((entry) => name.test(entry))
+      .filter((entry) => !entry.startsWith(".") && name?.test(entry))
       .sort()
       .map((entry) => `${folder}/${entry}`);
   } catch {

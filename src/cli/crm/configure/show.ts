@@ -8,6 +8,7 @@ import {
 } from "../../../core/cib/configuration.js";
 import { nodeIdsOf } from "../../../core/cib/layout.js";
 import { isSecretName, obscureSecrets } from "../../../core/cib/secrets.js";
+import { compilePattern, type Pattern } from "../../../core/model/pattern.js";
 import type { ClusterState } from "../../../core/node/requests.js";
 import { CommandError, usageError } from "../../command-error.js";
 import { ExitCode } from "../../exit-code.js";
@@ -94,8 +95,9 @@ function below(resource: Resource): readonly Resource[] {
   return allResources({ ...EMPTY_CONFIGURATION, resources: [resource] }).slice(1);
 }
 
-function globPattern(glob: string): RegExp {
-  if (glob === "") throw usageError("expected: obscure:NAME, as in obscure:*key*");
+function globPattern(glob: string): Pattern {
   const escaped = glob.replace(/[.+^${}()|[\]\\]/g, "\\$&");
-  return new RegExp(`^${escaped.replace(/\*/g, ".*").replace(/\?/g, ".")}$`);
+  const pattern = compilePattern(`^${escaped.replace(/\*/g, ".*").replace(/\?/g, ".")}$`);
+  if (glob === "" || !pattern) throw usageError("expected: obscure:NAME, as in obscure:*key*");
+  return pattern;
 }

@@ -3,6 +3,7 @@
  * `detail`, `exclude` and `source` say holds until the shell ends.
  */
 import { type EntryId, entryKey, type JournalEntry } from "../../../core/journal/entry.js";
+import type { Pattern } from "../../../core/model/pattern.js";
 import { formatDate } from "../../../tui/date.js";
 import type { FindEntry } from "../../../tui/journal-words.js";
 import { ExitCode } from "../../exit-code.js";
@@ -17,7 +18,7 @@ export interface Looking {
   readonly to?: string;
   readonly detail?: boolean;
   /** Lines that match it are left out. */
-  readonly exclude?: RegExp;
+  readonly exclude?: Pattern;
 }
 
 const HOUR_MS = 3_600_000;

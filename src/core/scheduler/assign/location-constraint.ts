@@ -6,7 +6,7 @@
  * for which it is true; where the score is an attribute that a node lacks, the node is banned.
  */
 import type { LocationConstraint, LocationRuleConstraint, ResourceDiscovery, Rule } from "../../cib/configuration.js";
-import { asRegExp } from "../../model/pattern.js";
+import { compilePattern } from "../../model/pattern.js";
 import type { Role } from "../../model/role.js";
 import { INFINITY, parseScore, type Score } from "../../model/score.js";
 import type { Cluster } from "../cluster/cluster.js";
@@ -102,7 +102,7 @@ function subjectsOf(cluster: Cluster, { id, of }: LocationRuleConstraint): reado
 /** Only top-level resources are matched; with `!` in front those that the pattern does not match. */
 function matching(cluster: Cluster, pattern: string, constraint: string): readonly Subject[] {
   const isNegated = pattern.startsWith("!");
-  const expression = asRegExp(isNegated ? pattern.slice(1) : pattern);
+  const expression = compilePattern(isNegated ? pattern.slice(1) : pattern);
   if (!expression) {
     cluster.warnings.push(`Ignoring constraint '${constraint}' because its pattern '${pattern}' cannot be read`);
     return [];

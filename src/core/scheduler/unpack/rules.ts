@@ -155,7 +155,7 @@ function specHolds(spec: Readonly<Record<string, string>>, now: number, facts: R
   return Object.entries(spec).every(([name, range]) => {
     const actual = fields[name as CalendarField];
     if (actual === undefined) return true;
-    const match = /^\s*(\d+)?\s*(-)?\s*(\d+)?\s*$/.exec(range);
+    const match = /^(\d+)?\s*(?:(-)\s*(\d+)?)?$/.exec(range.trim());
     if (!match) return false;
     const low = match[1] === undefined ? 0 : Number(match[1]);
     const high = match[3] === undefined ? (match[2] ? Number.POSITIVE_INFINITY : low) : Number(match[3]);
