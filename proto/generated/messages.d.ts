@@ -147,6 +147,8 @@ export namespace quorate {
         layout?: (quorate.Layout.$Properties|null);
         layoutBefore?: (quorate.Layout.$Properties|null);
         secrets?: (quorate.Secrets.$Properties|null);
+        requestId?: (string|null);
+        revertsParent?: (boolean|null);
         static encode(message: quorate.Revision.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Revision & quorate.Revision.$Shape;
     }
@@ -163,6 +165,8 @@ export namespace quorate {
             layout?: (quorate.Layout.$Properties|null);
             layoutBefore?: (quorate.Layout.$Properties|null);
             secrets?: (quorate.Secrets.$Properties|null);
+            requestId?: (string|null);
+            revertsParent?: (boolean|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -176,6 +180,8 @@ export namespace quorate {
           layout?: quorate.Layout.$Shape|null;
           layoutBefore?: quorate.Layout.$Shape|null;
           secrets?: quorate.Secrets.$Shape|null;
+          requestId?: string|null;
+          revertsParent?: boolean|null;
           $unknowns?: Uint8Array[];
         };
     }
@@ -2247,6 +2253,7 @@ export namespace quorate {
         nodes: quorate.NodeStatusEntry.$Properties[];
         fencing: quorate.FencingRecord.$Properties[];
         wishes: quorate.Wish.$Properties[];
+        requestIds?: (quorate.RequestIds.$Properties|null);
         quorum?: (quorate.QuorumWord.$Properties|null);
         leases?: (quorate.LeaseWord.$Properties|null);
         static encode(message: quorate.ClusterStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
@@ -2258,6 +2265,7 @@ export namespace quorate {
             nodes?: (quorate.NodeStatusEntry.$Properties[]|null);
             fencing?: (quorate.FencingRecord.$Properties[]|null);
             wishes?: (quorate.Wish.$Properties[]|null);
+            requestIds?: (quorate.RequestIds.$Properties|null);
             quorum?: (quorate.QuorumWord.$Properties|null);
             leases?: (quorate.LeaseWord.$Properties|null);
             $unknowns?: Uint8Array[];
@@ -2266,6 +2274,7 @@ export namespace quorate {
           nodes?: quorate.NodeStatusEntry.$Shape[]|null;
           fencing?: quorate.FencingRecord.$Shape[]|null;
           wishes?: quorate.Wish.$Shape[]|null;
+          requestIds?: quorate.RequestIds.$Shape|null;
           quorum?: quorate.QuorumWord.$Shape|null;
           leases?: quorate.LeaseWord.$Shape|null;
           $unknowns?: Uint8Array[];
@@ -2365,6 +2374,7 @@ export namespace quorate {
         attributes: quorate.TextEntry.$Properties[];
         operations: quorate.OperationRecordEntry.$Properties[];
         wasQuorate?: (boolean|null);
+        requestIds?: (quorate.RequestIds.$Properties|null);
         awaited?: (quorate.Awaited.$Properties|null);
         watchdogMs?: (number|null);
         static encode(message: quorate.NodeStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
@@ -2379,6 +2389,7 @@ export namespace quorate {
             attributes?: (quorate.TextEntry.$Properties[]|null);
             operations?: (quorate.OperationRecordEntry.$Properties[]|null);
             wasQuorate?: (boolean|null);
+            requestIds?: (quorate.RequestIds.$Properties|null);
             awaited?: (quorate.Awaited.$Properties|null);
             watchdogMs?: (number|null);
             $unknowns?: Uint8Array[];
@@ -2966,13 +2977,15 @@ export namespace quorate {
         setStatusAttributes?: (quorate.AttributesRequest.$Properties|null);
         changeLayout?: (quorate.ChangeLayout.$Properties|null);
         cancelWaitForAll?: (quorate.CancelWaitForAll.$Properties|null);
+        confirmConfiguration?: (quorate.ConfirmConfiguration.$Properties|null);
         getJournal?: (quorate.GetJournal.$Properties|null);
         askDevice?: (quorate.AskDevice.$Properties|null);
         changeSecret?: (quorate.ChangeSecret.$Properties|null);
         runByHand?: (quorate.RunByHand.$Properties|null);
         fail?: (quorate.FailRequest.$Properties|null);
         tidyFencing?: (quorate.TidyFencing.$Properties|null);
-        kind?: ("getState"|"getHistory"|"replaceConfiguration"|"edit"|"move"|"restart"|"cleanup"|"refresh"|"fence"|"confirmOff"|"setStatusAttributes"|"changeLayout"|"cancelWaitForAll"|"getJournal"|"askDevice"|"changeSecret"|"runByHand"|"fail"|"tidyFencing");
+        attempt?: (quorate.Attempt.$Properties|null);
+        kind?: ("getState"|"getHistory"|"replaceConfiguration"|"edit"|"move"|"restart"|"cleanup"|"refresh"|"fence"|"confirmOff"|"setStatusAttributes"|"changeLayout"|"cancelWaitForAll"|"confirmConfiguration"|"getJournal"|"askDevice"|"changeSecret"|"runByHand"|"fail"|"tidyFencing");
         static encode(message: quorate.Request.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Request & quorate.Request.$Shape;
     }
@@ -2992,13 +3005,15 @@ export namespace quorate {
             setStatusAttributes?: (quorate.AttributesRequest.$Properties|null);
             changeLayout?: (quorate.ChangeLayout.$Properties|null);
             cancelWaitForAll?: (quorate.CancelWaitForAll.$Properties|null);
+            confirmConfiguration?: (quorate.ConfirmConfiguration.$Properties|null);
             getJournal?: (quorate.GetJournal.$Properties|null);
             askDevice?: (quorate.AskDevice.$Properties|null);
             changeSecret?: (quorate.ChangeSecret.$Properties|null);
             runByHand?: (quorate.RunByHand.$Properties|null);
             fail?: (quorate.FailRequest.$Properties|null);
             tidyFencing?: (quorate.TidyFencing.$Properties|null);
-            kind?: ("getState"|"getHistory"|"replaceConfiguration"|"edit"|"move"|"restart"|"cleanup"|"refresh"|"fence"|"confirmOff"|"setStatusAttributes"|"changeLayout"|"cancelWaitForAll"|"getJournal"|"askDevice"|"changeSecret"|"runByHand"|"fail"|"tidyFencing");
+            attempt?: (quorate.Attempt.$Properties|null);
+            kind?: ("getState"|"getHistory"|"replaceConfiguration"|"edit"|"move"|"restart"|"cleanup"|"refresh"|"fence"|"confirmOff"|"setStatusAttributes"|"changeLayout"|"cancelWaitForAll"|"confirmConfiguration"|"getJournal"|"askDevice"|"changeSecret"|"runByHand"|"fail"|"tidyFencing");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -3015,16 +3030,79 @@ export namespace quorate {
           setStatusAttributes?: quorate.AttributesRequest.$Shape|null;
           changeLayout?: quorate.ChangeLayout.$Shape|null;
           cancelWaitForAll?: quorate.CancelWaitForAll.$Shape|null;
+          confirmConfiguration?: quorate.ConfirmConfiguration.$Shape|null;
           getJournal?: quorate.GetJournal.$Shape|null;
           askDevice?: quorate.AskDevice.$Shape|null;
           changeSecret?: quorate.ChangeSecret.$Shape|null;
           runByHand?: quorate.RunByHand.$Shape|null;
           fail?: quorate.FailRequest.$Shape|null;
           tidyFencing?: quorate.TidyFencing.$Shape|null;
+          attempt?: quorate.Attempt.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "getState"; getState: quorate.GetState.$Shape; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "getHistory"; getState?: null; getHistory: quorate.GetHistory.$Shape; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "replaceConfiguration"; getState?: null; getHistory?: null; replaceConfiguration: quorate.ReplaceConfiguration.$Shape; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "edit"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit: quorate.EditRequest.$Shape; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "move"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move: quorate.MoveRequest.$Shape; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "restart"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart: quorate.RestartRequest.$Shape; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "cleanup"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup: quorate.CleanupRequest.$Shape; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "refresh"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh: quorate.CleanupRequest.$Shape; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "fence"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence: quorate.ShootRequest.$Shape; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "confirmOff"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff: quorate.FenceRequest.$Shape; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "setStatusAttributes"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes: quorate.AttributesRequest.$Shape; changeLayout?: null; cancelWaitForAll?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "changeLayout"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout: quorate.ChangeLayout.$Shape; cancelWaitForAll?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "cancelWaitForAll"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll: quorate.CancelWaitForAll.$Shape; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "getJournal"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; getJournal: quorate.GetJournal.$Shape; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "askDevice"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; getJournal?: null; askDevice: quorate.AskDevice.$Shape; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "changeSecret"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; getJournal?: null; askDevice?: null; changeSecret: quorate.ChangeSecret.$Shape; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "runByHand"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand: quorate.RunByHand.$Shape; fail?: null; tidyFencing?: null }|{ kind?: "fail"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail: quorate.FailRequest.$Shape; tidyFencing?: null }|{ kind?: "tidyFencing"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing: quorate.TidyFencing.$Shape })
+          ({ kind?: undefined; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "getState"; getState: quorate.GetState.$Shape; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "getHistory"; getState?: null; getHistory: quorate.GetHistory.$Shape; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "replaceConfiguration"; getState?: null; getHistory?: null; replaceConfiguration: quorate.ReplaceConfiguration.$Shape; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "edit"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit: quorate.EditRequest.$Shape; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "move"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move: quorate.MoveRequest.$Shape; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "restart"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart: quorate.RestartRequest.$Shape; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "cleanup"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup: quorate.CleanupRequest.$Shape; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "refresh"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh: quorate.CleanupRequest.$Shape; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "fence"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence: quorate.ShootRequest.$Shape; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "confirmOff"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff: quorate.FenceRequest.$Shape; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "setStatusAttributes"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes: quorate.AttributesRequest.$Shape; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "changeLayout"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout: quorate.ChangeLayout.$Shape; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "cancelWaitForAll"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll: quorate.CancelWaitForAll.$Shape; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "confirmConfiguration"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration: quorate.ConfirmConfiguration.$Shape; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "getJournal"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal: quorate.GetJournal.$Shape; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "askDevice"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice: quorate.AskDevice.$Shape; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "changeSecret"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret: quorate.ChangeSecret.$Shape; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "runByHand"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand: quorate.RunByHand.$Shape; fail?: null; tidyFencing?: null }|{ kind?: "fail"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail: quorate.FailRequest.$Shape; tidyFencing?: null }|{ kind?: "tidyFencing"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing: quorate.TidyFencing.$Shape })
         );
+    }
+
+    interface IAttempt extends quorate.Attempt.$Properties {
+    }
+
+    class Attempt {
+        constructor(properties?: quorate.Attempt.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        retrySince?: (quorate.RevisionVersion.$Properties|null);
+        static encode(message: quorate.Attempt.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Attempt & quorate.Attempt.$Shape;
+    }
+
+    namespace Attempt {
+        interface $Properties {
+            id?: (string|null);
+            retrySince?: (quorate.RevisionVersion.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.Attempt.$Properties;
+    }
+
+    interface IRequestIds extends quorate.RequestIds.$Properties {
+    }
+
+    class RequestIds {
+        constructor(properties?: quorate.RequestIds.$Properties);
+        $unknowns?: Uint8Array[];
+        items: string[];
+        static encode(message: quorate.RequestIds.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RequestIds & quorate.RequestIds.$Shape;
+    }
+
+    namespace RequestIds {
+        interface $Properties {
+            items?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RequestIds.$Properties;
+    }
+
+    interface IConfirmConfiguration extends quorate.ConfirmConfiguration.$Properties {
+    }
+
+    class ConfirmConfiguration {
+        constructor(properties?: quorate.ConfirmConfiguration.$Properties);
+        $unknowns?: Uint8Array[];
+        version?: (quorate.RevisionVersion.$Properties|null);
+        epoch: number;
+        static encode(message: quorate.ConfirmConfiguration.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ConfirmConfiguration & quorate.ConfirmConfiguration.$Shape;
+    }
+
+    namespace ConfirmConfiguration {
+        interface $Properties {
+            version?: (quorate.RevisionVersion.$Properties|null);
+            epoch?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.ConfirmConfiguration.$Properties;
     }
 
     interface IRunByHand extends quorate.RunByHand.$Properties {
@@ -3824,9 +3902,10 @@ export namespace quorate {
         REFUSAL_CODE_CONFLICT = 5,
         REFUSAL_CODE_INVALID = 6,
         REFUSAL_CODE_NOT_CONNECTED = 7,
-        REFUSAL_CODE_TRY_AGAIN = 8,
+        REFUSAL_CODE_OUTCOME_UNKNOWN = 8,
         REFUSAL_CODE_FAILED = 9,
-        REFUSAL_CODE_NOT_PERMITTED = 10
+        REFUSAL_CODE_NOT_PERMITTED = 10,
+        REFUSAL_CODE_TRY_AGAIN = 11
     }
 
     interface IRefused extends quorate.Refused.$Properties {
@@ -6122,10 +6201,11 @@ export namespace quorate {
         node?: (quorate.NodeChange.$Properties|null);
         fencing?: (quorate.FencingChange.$Properties|null);
         wishes?: (quorate.WishesChange.$Properties|null);
+        requestApplied?: (quorate.RequestAppliedChange.$Properties|null);
         quorum?: (quorate.QuorumChange.$Properties|null);
         watchdog?: (quorate.WatchdogChange.$Properties|null);
         leases?: (quorate.LeasesChange.$Properties|null);
-        kind?: ("operation"|"forgetOperations"|"attributes"|"node"|"fencing"|"wishes"|"quorum"|"watchdog"|"leases");
+        kind?: ("operation"|"forgetOperations"|"attributes"|"node"|"fencing"|"wishes"|"requestApplied"|"quorum"|"watchdog"|"leases");
         static encode(message: quorate.StatusChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StatusChange & quorate.StatusChange.$Shape;
     }
@@ -6138,10 +6218,11 @@ export namespace quorate {
             node?: (quorate.NodeChange.$Properties|null);
             fencing?: (quorate.FencingChange.$Properties|null);
             wishes?: (quorate.WishesChange.$Properties|null);
+            requestApplied?: (quorate.RequestAppliedChange.$Properties|null);
             quorum?: (quorate.QuorumChange.$Properties|null);
             watchdog?: (quorate.WatchdogChange.$Properties|null);
             leases?: (quorate.LeasesChange.$Properties|null);
-            kind?: ("operation"|"forgetOperations"|"attributes"|"node"|"fencing"|"wishes"|"quorum"|"watchdog"|"leases");
+            kind?: ("operation"|"forgetOperations"|"attributes"|"node"|"fencing"|"wishes"|"requestApplied"|"quorum"|"watchdog"|"leases");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -6151,12 +6232,13 @@ export namespace quorate {
           node?: quorate.NodeChange.$Shape|null;
           fencing?: quorate.FencingChange.$Shape|null;
           wishes?: quorate.WishesChange.$Shape|null;
+          requestApplied?: quorate.RequestAppliedChange.$Shape|null;
           quorum?: quorate.QuorumChange.$Shape|null;
           watchdog?: quorate.WatchdogChange.$Shape|null;
           leases?: quorate.LeasesChange.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "operation"; operation: quorate.OperationChange.$Shape; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "forgetOperations"; operation?: null; forgetOperations: quorate.ForgetOperationsChange.$Shape; attributes?: null; node?: null; fencing?: null; wishes?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "attributes"; operation?: null; forgetOperations?: null; attributes: quorate.AttributesRequest.$Shape; node?: null; fencing?: null; wishes?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "node"; operation?: null; forgetOperations?: null; attributes?: null; node: quorate.NodeChange.$Shape; fencing?: null; wishes?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "fencing"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing: quorate.FencingChange.$Shape; wishes?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "wishes"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes: quorate.WishesChange.$Shape; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "quorum"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; quorum: quorate.QuorumChange.$Shape; watchdog?: null; leases?: null }|{ kind?: "watchdog"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; quorum?: null; watchdog: quorate.WatchdogChange.$Shape; leases?: null }|{ kind?: "leases"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; quorum?: null; watchdog?: null; leases: quorate.LeasesChange.$Shape })
+          ({ kind?: undefined; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "operation"; operation: quorate.OperationChange.$Shape; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "forgetOperations"; operation?: null; forgetOperations: quorate.ForgetOperationsChange.$Shape; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "attributes"; operation?: null; forgetOperations?: null; attributes: quorate.AttributesRequest.$Shape; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "node"; operation?: null; forgetOperations?: null; attributes?: null; node: quorate.NodeChange.$Shape; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "fencing"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing: quorate.FencingChange.$Shape; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "wishes"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes: quorate.WishesChange.$Shape; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "requestApplied"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied: quorate.RequestAppliedChange.$Shape; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "quorum"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum: quorate.QuorumChange.$Shape; watchdog?: null; leases?: null }|{ kind?: "watchdog"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog: quorate.WatchdogChange.$Shape; leases?: null }|{ kind?: "leases"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases: quorate.LeasesChange.$Shape })
         );
     }
 
@@ -6301,6 +6383,27 @@ export namespace quorate {
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.FencingChange.$Properties;
+    }
+
+    interface IRequestAppliedChange extends quorate.RequestAppliedChange.$Properties {
+    }
+
+    class RequestAppliedChange {
+        constructor(properties?: quorate.RequestAppliedChange.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        node?: (string|null);
+        static encode(message: quorate.RequestAppliedChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RequestAppliedChange & quorate.RequestAppliedChange.$Shape;
+    }
+
+    namespace RequestAppliedChange {
+        interface $Properties {
+            id?: (string|null);
+            node?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RequestAppliedChange.$Properties;
     }
 
     interface IWishesChange extends quorate.WishesChange.$Properties {

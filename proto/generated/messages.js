@@ -603,6 +603,8 @@ export const quorate = $root.quorate = (() => {
         Revision.prototype.layout = null;
         Revision.prototype.layoutBefore = null;
         Revision.prototype.secrets = null;
+        Revision.prototype.requestId = null;
+        Revision.prototype.revertsParent = null;
 
         let $oneOfFields;
 
@@ -636,6 +638,18 @@ export const quorate = $root.quorate = (() => {
             set: $util.oneOfSetter($oneOfFields)
         });
 
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Revision.prototype, "_requestId", {
+            get: $util.oneOfGetter($oneOfFields = ["requestId"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Revision.prototype, "_revertsParent", {
+            get: $util.oneOfGetter($oneOfFields = ["revertsParent"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
         Revision.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
@@ -663,6 +677,10 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.Secrets.encode(message.secrets, writer.uint32(74).fork(), _depth + 1).ldelim();
             if (message.featureLevel != null && $Object.hasOwnProperty.call(message, "featureLevel"))
                 writer.uint32(120).uint32(message.featureLevel);
+            if (message.requestId != null && $Object.hasOwnProperty.call(message, "requestId"))
+                writer.uint32(242).string(message.requestId);
+            if (message.revertsParent != null && $Object.hasOwnProperty.call(message, "revertsParent"))
+                writer.uint32(248).bool(message.revertsParent);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -768,6 +786,20 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.secrets = $root.quorate.Secrets.decode(reader, reader.size(), $undefined, _depth + 1, message.secrets);
                         message._secrets = "secrets";
+                        continue;
+                    }
+                case 30: {
+                        if (wireType !== 2)
+                            break;
+                        message.requestId = reader.stringVerify();
+                        message._requestId = "requestId";
+                        continue;
+                    }
+                case 31: {
+                        if (wireType !== 0)
+                            break;
+                        message.revertsParent = reader.bool();
+                        message._revertsParent = "revertsParent";
                         continue;
                     }
                 }
@@ -9566,10 +9598,17 @@ export const quorate = $root.quorate = (() => {
         ClusterStatus.prototype.nodes = $util.emptyArray;
         ClusterStatus.prototype.fencing = $util.emptyArray;
         ClusterStatus.prototype.wishes = $util.emptyArray;
+        ClusterStatus.prototype.requestIds = null;
         ClusterStatus.prototype.quorum = null;
         ClusterStatus.prototype.leases = null;
 
         let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ClusterStatus.prototype, "_requestIds", {
+            get: $util.oneOfGetter($oneOfFields = ["requestIds"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
 
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(ClusterStatus.prototype, "_quorum", {
@@ -9603,6 +9642,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.QuorumWord.encode(message.quorum, writer.uint32(34).fork(), _depth + 1).ldelim();
             if (message.leases != null && $Object.hasOwnProperty.call(message, "leases"))
                 $root.quorate.LeaseWord.encode(message.leases, writer.uint32(42).fork(), _depth + 1).ldelim();
+            if (message.requestIds != null && $Object.hasOwnProperty.call(message, "requestIds"))
+                $root.quorate.RequestIds.encode(message.requestIds, writer.uint32(242).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -9658,6 +9699,13 @@ export const quorate = $root.quorate = (() => {
                         if (!(message.wishes && message.wishes.length))
                             message.wishes = [];
                         message.wishes.push($root.quorate.Wish.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 30: {
+                        if (wireType !== 2)
+                            break;
+                        message.requestIds = $root.quorate.RequestIds.decode(reader, reader.size(), $undefined, _depth + 1, message.requestIds);
+                        message._requestIds = "requestIds";
                         continue;
                     }
                 case 4: {
@@ -10047,6 +10095,7 @@ export const quorate = $root.quorate = (() => {
         NodeStatus.prototype.attributes = $util.emptyArray;
         NodeStatus.prototype.operations = $util.emptyArray;
         NodeStatus.prototype.wasQuorate = null;
+        NodeStatus.prototype.requestIds = null;
         NodeStatus.prototype.awaited = null;
         NodeStatus.prototype.watchdogMs = null;
 
@@ -10055,6 +10104,12 @@ export const quorate = $root.quorate = (() => {
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(NodeStatus.prototype, "_wasQuorate", {
             get: $util.oneOfGetter($oneOfFields = ["wasQuorate"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(NodeStatus.prototype, "_requestIds", {
+            get: $util.oneOfGetter($oneOfFields = ["requestIds"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -10095,6 +10150,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.Awaited.encode(message.awaited, writer.uint32(58).fork(), _depth + 1).ldelim();
             if (message.watchdogMs != null && $Object.hasOwnProperty.call(message, "watchdogMs"))
                 writer.uint32(65).double(message.watchdogMs);
+            if (message.requestIds != null && $Object.hasOwnProperty.call(message, "requestIds"))
+                $root.quorate.RequestIds.encode(message.requestIds, writer.uint32(242).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -10176,6 +10233,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.wasQuorate = reader.bool();
                         message._wasQuorate = "wasQuorate";
+                        continue;
+                    }
+                case 30: {
+                        if (wireType !== 2)
+                            break;
+                        message.requestIds = $root.quorate.RequestIds.decode(reader, reader.size(), $undefined, _depth + 1, message.requestIds);
+                        message._requestIds = "requestIds";
                         continue;
                     }
                 case 7: {
@@ -12749,17 +12813,25 @@ export const quorate = $root.quorate = (() => {
         Request.prototype.setStatusAttributes = null;
         Request.prototype.changeLayout = null;
         Request.prototype.cancelWaitForAll = null;
+        Request.prototype.confirmConfiguration = null;
         Request.prototype.getJournal = null;
         Request.prototype.askDevice = null;
         Request.prototype.changeSecret = null;
         Request.prototype.runByHand = null;
         Request.prototype.fail = null;
         Request.prototype.tidyFencing = null;
+        Request.prototype.attempt = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(Request.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["getState", "getHistory", "replaceConfiguration", "edit", "move", "restart", "cleanup", "refresh", "fence", "confirmOff", "setStatusAttributes", "changeLayout", "cancelWaitForAll", "getJournal", "askDevice", "changeSecret", "runByHand", "fail", "tidyFencing"]),
+            get: $util.oneOfGetter($oneOfFields = ["getState", "getHistory", "replaceConfiguration", "edit", "move", "restart", "cleanup", "refresh", "fence", "confirmOff", "setStatusAttributes", "changeLayout", "cancelWaitForAll", "confirmConfiguration", "getJournal", "askDevice", "changeSecret", "runByHand", "fail", "tidyFencing"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Request.prototype, "_attempt", {
+            get: $util.oneOfGetter($oneOfFields = ["attempt"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -12796,6 +12868,10 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.ChangeLayout.encode(message.changeLayout, writer.uint32(98).fork(), _depth + 1).ldelim();
             if (message.cancelWaitForAll != null && $Object.hasOwnProperty.call(message, "cancelWaitForAll"))
                 $root.quorate.CancelWaitForAll.encode(message.cancelWaitForAll, writer.uint32(106).fork(), _depth + 1).ldelim();
+            if (message.confirmConfiguration != null && $Object.hasOwnProperty.call(message, "confirmConfiguration"))
+                $root.quorate.ConfirmConfiguration.encode(message.confirmConfiguration, writer.uint32(114).fork(), _depth + 1).ldelim();
+            if (message.attempt != null && $Object.hasOwnProperty.call(message, "attempt"))
+                $root.quorate.Attempt.encode(message.attempt, writer.uint32(122).fork(), _depth + 1).ldelim();
             if (message.getJournal != null && $Object.hasOwnProperty.call(message, "getJournal"))
                 $root.quorate.GetJournal.encode(message.getJournal, writer.uint32(162).fork(), _depth + 1).ldelim();
             if (message.askDevice != null && $Object.hasOwnProperty.call(message, "askDevice"))
@@ -12932,6 +13008,13 @@ export const quorate = $root.quorate = (() => {
                         message.kind = "cancelWaitForAll";
                         continue;
                     }
+                case 14: {
+                        if (wireType !== 2)
+                            break;
+                        message.confirmConfiguration = $root.quorate.ConfirmConfiguration.decode(reader, reader.size(), $undefined, _depth + 1, message.confirmConfiguration);
+                        message.kind = "confirmConfiguration";
+                        continue;
+                    }
                 case 20: {
                         if (wireType !== 2)
                             break;
@@ -12974,6 +13057,13 @@ export const quorate = $root.quorate = (() => {
                         message.kind = "tidyFencing";
                         continue;
                     }
+                case 15: {
+                        if (wireType !== 2)
+                            break;
+                        message.attempt = $root.quorate.Attempt.decode(reader, reader.size(), $undefined, _depth + 1, message.attempt);
+                        message._attempt = "attempt";
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -12992,6 +13082,280 @@ export const quorate = $root.quorate = (() => {
         };
 
         return Request;
+    })();
+
+    quorate.Attempt = (function() {
+
+        const Attempt = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Attempt.prototype.id = "";
+        Attempt.prototype.retrySince = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Attempt.prototype, "_retrySince", {
+            get: $util.oneOfGetter($oneOfFields = ["retrySince"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        Attempt.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                writer.uint32(10).string(message.id);
+            if (message.retrySince != null && $Object.hasOwnProperty.call(message, "retrySince"))
+                $root.quorate.RevisionVersion.encode(message.retrySince, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Attempt.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.Attempt();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.id = value;
+                        else
+                            delete message.id;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.retrySince = $root.quorate.RevisionVersion.decode(reader, reader.size(), $undefined, _depth + 1, message.retrySince);
+                        message._retrySince = "retrySince";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Attempt;
+    })();
+
+    quorate.RequestIds = (function() {
+
+        const RequestIds = function (properties) {
+            this.items = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        RequestIds.prototype.items = $util.emptyArray;
+
+        RequestIds.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.items != null && message.items.length)
+                for (let i = 0; i < message.items.length; ++i)
+                    writer.uint32(10).string(message.items[i]);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        RequestIds.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.RequestIds();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.items && message.items.length))
+                            message.items = [];
+                        message.items.push(reader.stringVerify());
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return RequestIds;
+    })();
+
+    quorate.ConfirmConfiguration = (function() {
+
+        const ConfirmConfiguration = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        ConfirmConfiguration.prototype.version = null;
+        ConfirmConfiguration.prototype.epoch = 0;
+
+        ConfirmConfiguration.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
+                $root.quorate.RevisionVersion.encode(message.version, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch") && !$Object.is(message.epoch, 0))
+                writer.uint32(17).double(message.epoch);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        ConfirmConfiguration.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.ConfirmConfiguration();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.version = $root.quorate.RevisionVersion.decode(reader, reader.size(), $undefined, _depth + 1, message.version);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.epoch = value;
+                        else
+                            delete message.epoch;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return ConfirmConfiguration;
     })();
 
     quorate.RunByHand = (function() {
@@ -16377,9 +16741,10 @@ export const quorate = $root.quorate = (() => {
         values[valuesById[5] = "REFUSAL_CODE_CONFLICT"] = 5;
         values[valuesById[6] = "REFUSAL_CODE_INVALID"] = 6;
         values[valuesById[7] = "REFUSAL_CODE_NOT_CONNECTED"] = 7;
-        values[valuesById[8] = "REFUSAL_CODE_TRY_AGAIN"] = 8;
+        values[valuesById[8] = "REFUSAL_CODE_OUTCOME_UNKNOWN"] = 8;
         values[valuesById[9] = "REFUSAL_CODE_FAILED"] = 9;
         values[valuesById[10] = "REFUSAL_CODE_NOT_PERMITTED"] = 10;
+        values[valuesById[11] = "REFUSAL_CODE_TRY_AGAIN"] = 11;
         return values;
     })();
 
@@ -25865,6 +26230,7 @@ export const quorate = $root.quorate = (() => {
         StatusChange.prototype.node = null;
         StatusChange.prototype.fencing = null;
         StatusChange.prototype.wishes = null;
+        StatusChange.prototype.requestApplied = null;
         StatusChange.prototype.quorum = null;
         StatusChange.prototype.watchdog = null;
         StatusChange.prototype.leases = null;
@@ -25872,7 +26238,7 @@ export const quorate = $root.quorate = (() => {
         let $oneOfFields;
 
         $Object.defineProperty(StatusChange.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["operation", "forgetOperations", "attributes", "node", "fencing", "wishes", "quorum", "watchdog", "leases"]),
+            get: $util.oneOfGetter($oneOfFields = ["operation", "forgetOperations", "attributes", "node", "fencing", "wishes", "requestApplied", "quorum", "watchdog", "leases"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -25901,6 +26267,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.WatchdogChange.encode(message.watchdog, writer.uint32(66).fork(), _depth + 1).ldelim();
             if (message.leases != null && $Object.hasOwnProperty.call(message, "leases"))
                 $root.quorate.LeasesChange.encode(message.leases, writer.uint32(74).fork(), _depth + 1).ldelim();
+            if (message.requestApplied != null && $Object.hasOwnProperty.call(message, "requestApplied"))
+                $root.quorate.RequestAppliedChange.encode(message.requestApplied, writer.uint32(242).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -25974,6 +26342,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.wishes = $root.quorate.WishesChange.decode(reader, reader.size(), $undefined, _depth + 1, message.wishes);
                         message.kind = "wishes";
+                        continue;
+                    }
+                case 30: {
+                        if (wireType !== 2)
+                            break;
+                        message.requestApplied = $root.quorate.RequestAppliedChange.decode(reader, reader.size(), $undefined, _depth + 1, message.requestApplied);
+                        message.kind = "requestApplied";
                         continue;
                     }
                 case 7: {
@@ -26644,6 +27019,106 @@ export const quorate = $root.quorate = (() => {
         };
 
         return FencingChange;
+    })();
+
+    quorate.RequestAppliedChange = (function() {
+
+        const RequestAppliedChange = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        RequestAppliedChange.prototype.id = "";
+        RequestAppliedChange.prototype.node = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(RequestAppliedChange.prototype, "_node", {
+            get: $util.oneOfGetter($oneOfFields = ["node"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        RequestAppliedChange.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                writer.uint32(10).string(message.id);
+            if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
+                writer.uint32(18).string(message.node);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        RequestAppliedChange.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.RequestAppliedChange();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.id = value;
+                        else
+                            delete message.id;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.node = reader.stringVerify();
+                        message._node = "node";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return RequestAppliedChange;
     })();
 
     quorate.WishesChange = (function() {

@@ -1,5 +1,7 @@
 /** A command that could not be done: what is said on standard error, and what the process exits with. */
-import { ExitCode } from "./exit-code.js";
+
+import type { RefusalCode } from "../core/node/requests.js";
+import { ExitCode, refusalExitCode } from "./exit-code.js";
 
 export class CommandError extends Error {
   constructor(
@@ -8,6 +10,14 @@ export class CommandError extends Error {
   ) {
     super(message);
     this.name = "CommandError";
+  }
+}
+
+/** A request that the cluster refused, or whose outcome is unknown. */
+export class RequestError extends CommandError {
+  constructor(code: RefusalCode, message: string) {
+    const advice = "check `crm configure history` or `crm status` on a node with quorum";
+    super(refusalExitCode(code), code === "outcome-unknown" ? `outcome unknown: ${message}\n${advice}` : message);
   }
 }
 

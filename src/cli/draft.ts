@@ -10,8 +10,8 @@ import type { Configuration } from "../core/cib/configuration.js";
 import { formatPath } from "../core/cib/path.js";
 import { reconcile } from "../core/cib/reconciliation.js";
 import { compareVersions, formatVersion } from "../core/cib/revision.js";
-import type { ClusterState, Request } from "../core/node/requests.js";
-import { CommandError } from "./command-error.js";
+import { type ClusterState, confirmation, type Request } from "../core/node/requests.js";
+import { CommandError, RequestError } from "./command-error.js";
 import { ExitCode } from "./exit-code.js";
 
 /** Others are never faster for ever. */
@@ -29,6 +29,10 @@ export class Draft {
   private configuration: Configuration | undefined;
   private readonly comments: string[] = [];
   private whole = false;
+  /** The state in which a command found nothing to change. */
+  private unchanged: ClusterState | undefined;
+  /** An earlier commit of this draft had an unknown outcome. */
+  private inDoubt = false;
 
   constructor(private readonly cluster: Cluster) {}
 
@@ -55,6 +59,11 @@ export class Draft {
     this.comments.push(comment);
   }
 
+  /** Records that `state` already is as requested. It may be stale or uncommitted, so `commit` has it confirmed. */
+  keep(state: ClusterState): void {
+    this.unchanged ??= state;
+  }
+
   get isChanged(): boolean {
     return (
       this.configuration !== undefined && !isDeepStrictEqual(this.configuration, this.base?.revision.configuration)
@@ -63,6 +72,25 @@ export class Draft {
 
   /** Everything at once, or nothing. Throws a CommandError when it is refused; the changes are kept then. */
   async commit(): Promise<void> {
+    try {
+      await this.write();
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error;
+      if (this.inDoubt && error.exitCode !== ExitCode.outcomeUnknown) {
+        throw new RequestError(
+          "outcome-unknown",
+          `the earlier commit may have been applied; this one failed: ${error.message}`,
+        );
+      }
+      this.inDoubt = error.exitCode === ExitCode.outcomeUnknown;
+      throw error;
+    } finally {
+      if (!this.isChanged) this.discard();
+    }
+    this.discard();
+  }
+
+  private async write(): Promise<void> {
     for (let tries = 1; this.base && this.configuration && this.isChanged; tries++) {
       const { configuration, base } = this;
       const comment = this.comments.join("; ");
@@ -73,26 +101,26 @@ export class Draft {
           base: base.revision.version,
           comment,
         });
-        break;
+        return;
       } catch (error) {
-        const overtaken = error instanceof CommandError && error.exitCode === ExitCode.older;
-        if (overtaken && (await this.isInForce(configuration))) break;
-        if (!overtaken || this.whole || tries === MOST_TRIES) throw error;
-        await this.putOnTop(configuration, base, error);
+        if (!(error instanceof CommandError) || error.exitCode !== ExitCode.older || tries === MOST_TRIES) throw error;
+        await this.rebase(configuration, base, error);
       }
     }
-    this.discard();
+    const read = this.base ?? this.unchanged;
+    if (read) await this.cluster.request(confirmation(read));
   }
 
-  /** Perhaps by the same request, which was made again when its answer was lost. */
-  private async isInForce(configuration: Configuration): Promise<boolean> {
-    return isDeepStrictEqual((await this.cluster.state()).revision.configuration, configuration);
-  }
-
-  /** Of what somebody else has made of the base meanwhile. */
-  private async putOnTop(ours: Configuration, base: ClusterState, refusal: CommandError): Promise<void> {
+  /** Moves the draft onto the newest revision, or throws if that could overwrite another change. */
+  private async rebase(ours: Configuration, base: ClusterState, refusal: CommandError): Promise<void> {
     const now = await this.cluster.state();
     if (compareVersions(now.revision.version, base.revision.version) === 0) throw refusal;
+    const isCurrent = (configuration: Configuration) => isDeepStrictEqual(now.revision.configuration, configuration);
+    if (isCurrent(ours) || isCurrent(base.revision.configuration)) {
+      this.base = now;
+      return;
+    }
+    if (this.whole) throw refusal;
     const together = reconcile(base.revision.configuration, ours, now.revision.configuration);
     if (together.kind === "conflict") {
       const { author, comment, version } = now.revision;
@@ -109,5 +137,7 @@ export class Draft {
     this.configuration = undefined;
     this.comments.length = 0;
     this.whole = false;
+    this.unchanged = undefined;
+    this.inDoubt = false;
   }
 }

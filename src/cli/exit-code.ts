@@ -22,10 +22,13 @@ export const ExitCode = {
   noQuorum: 106,
   unsafe: 107,
   alreadySo: 108,
+  /** The change may or may not take effect, in whole or in part. No other failure uses this code. */
+  outcomeUnknown: 112,
   timeout: 124,
 } as const;
 
 const OF_REFUSAL: Readonly<Record<RefusalCode, number>> = {
+  "outcome-unknown": ExitCode.outcomeUnknown,
   "no-such-object": ExitCode.noSuchObject,
   "no-quorum": ExitCode.noQuorum,
   unsafe: ExitCode.unsafe,

@@ -6,15 +6,15 @@
  */
 
 import type { ClusterClient } from "../client/cluster-client.js";
-import type { Revision } from "../core/cib/revision.js";
+import { NO_REVISION } from "../core/cib/history.js";
+import type { Revision, RevisionVersion } from "../core/cib/revision.js";
 import type { JournalEntry } from "../core/journal/entry.js";
-import type { ClusterState, Request, Response } from "../core/node/requests.js";
+import { type ClusterState, REQUEST_CLASSES, type Request, type Response } from "../core/node/requests.js";
 import { type Environment, refuseUnsupportedEnvironment } from "./cib-environment.js";
-import { CommandError } from "./command-error.js";
+import { asCommandError, CommandError, RequestError } from "./command-error.js";
 import type { Looking } from "./crm/history/journal.js";
 import { Draft } from "./draft.js";
 import { ExitCode, refusalExitCode } from "./exit-code.js";
-import { insist } from "./insistence.js";
 import type { Shadow } from "./shadow.js";
 import type { Terminal } from "./terminal.js";
 
@@ -40,6 +40,8 @@ export type { Environment };
 export class Session {
   private client: ClusterClient | undefined;
   private changed = false;
+  /** The version of the configuration that this session read last. */
+  private seen: RevisionVersion | undefined;
   /** The name of the shadow configuration that commands are about; undefined: the running cluster's. */
   shadow: string | undefined;
   /** The report, or kept session, whose journal is looked at; undefined: the daemon's. */
@@ -129,8 +131,24 @@ export class Session {
   /** What the daemon says of it when it is done. */
   async requestLive(request: Request): Promise<string> {
     const response = await this.exchange(request);
-    this.changed = true;
+    this.changed ||= REQUEST_CLASSES[request.kind] !== "read";
     return response.kind === "done" ? response.message : "";
+  }
+
+  /**
+   * Runs one command. The exit codes of refusals promise that nothing was applied, so a failure that follows a committed
+   * write is reported as an unknown outcome. Failures and timeouts of the actions that the write caused keep their codes.
+   */
+  async runCommand<T>(command: () => Promise<T>): Promise<T> {
+    try {
+      return await command();
+    } catch (error) {
+      const { exitCode, message } = asCommandError(error);
+      const isAboutAction =
+        !(error instanceof RequestError) && (exitCode === ExitCode.error || exitCode === ExitCode.timeout);
+      if (!this.changed || isAboutAction || exitCode === ExitCode.outcomeUnknown) throw error;
+      throw new RequestError("outcome-unknown", `the command failed after it had committed a change: ${message}`);
+    }
   }
 
   /** How an operation of this node's agent ended that was wanted past the cluster. */
@@ -148,9 +166,8 @@ export class Session {
 
   /** Each state of the cluster from now on, the present one first. */
   async *states(): AsyncIterable<ClusterState> {
-    const client = await this.connect();
     try {
-      yield* client.watch();
+      yield* (await this.connect()).watch();
     } catch (error) {
       throw connectionError(error);
     }
@@ -185,7 +202,11 @@ export class Session {
 
   private async exchange(request: Request): Promise<Response> {
     const began = performance.now();
-    const response = await this.answered((client) => insist(request, () => client.request(request)));
+    const { submit } = await import("../client/submit.js");
+    if (!this.seen && REQUEST_CLASSES[request.kind] === "revision") await this.liveState().catch(() => undefined);
+    const response = await submit(() => this.connect(), request, this.seen ?? NO_REVISION.version);
+    if (response.kind === "refused") throw new RequestError(response.code, response.message);
+    if (response.kind === "state") this.seen = response.state.revision.version;
     if (this.options.debug) {
       const ms = (performance.now() - began).toFixed(1);
       this.terminal.complain(`DEBUG: ${request.kind}: ${response.kind} after ${ms} ms`);
@@ -194,9 +215,11 @@ export class Session {
   }
 
   private async answered(ask: (client: ClusterClient) => Promise<Response>): Promise<Response> {
-    const response = await ask(await this.connect()).catch((error: unknown) => {
-      throw connectionError(error);
-    });
+    const response = await this.connect()
+      .then(ask)
+      .catch((error: unknown) => {
+        throw connectionError(error);
+      });
     if (response.kind === "refused") throw new CommandError(refusalExitCode(response.code), response.message);
     return response;
   }
@@ -206,9 +229,7 @@ export class Session {
     const { ClusterClient } = await import("../client/cluster-client.js");
     // A shell outlives the daemon that it spoke to.
     if (this.client?.hasEnded) this.client = undefined;
-    this.client ??= await ClusterClient.open().catch((error: unknown) => {
-      throw connectionError(error);
-    });
+    this.client ??= await ClusterClient.open();
     return this.client;
   }
 }

@@ -102,6 +102,7 @@ export class Shadow {
 
   /** What changes a configuration changes this one; the cluster itself is left alone. */
   async carryOut(request: Request, live: ClusterState): Promise<void> {
+    if (request.kind === "confirm-configuration") return;
     const here = await this.inPlaceOf(live);
     const { version, configuration } = here.revision;
     if (request.kind === "replace-configuration") return this.write(request.configuration, version, live);

@@ -10,7 +10,7 @@ export async function stonithAdmin(argv: readonly string[]): Promise<number> {
   const terminal = processTerminal();
   const session = new Session(terminal, { force: false, yes: true, no: false, wait: false, colour: false });
   try {
-    return await doTask(session, readAdminOptions(argv));
+    return await session.runCommand(() => doTask(session, readAdminOptions(argv)));
   } catch (error) {
     const known = asCommandError(error);
     for (const line of errorLines(known)) terminal.complain(`stonith_admin: ${line}`);

@@ -79,9 +79,18 @@ export class ClusterClient {
     return this.ended !== undefined;
   }
 
-  /** The daemon's answer, refusals included; rejects with NotConnected only. As patient as the daemon is. */
-  request(request: Request): Promise<Response> {
-    return this.ask((id) => ({ kind: "request", id, request }));
+  /**
+   * One attempt (submit.ts adds retries): the daemon's answer, refusals included. Rejects with NotConnected only. If
+   * `timeoutMs` passes without an answer, the connection is closed.
+   */
+  request(request: Request, timeoutMs?: number): Promise<Response> {
+    const answer = this.ask((id) => ({ kind: "request", id, request }));
+    if (timeoutMs === undefined) return answer;
+    const timer = setTimeout(
+      () => this.end(`the daemon at ${this.path} did not answer within ${timeoutMs} ms`),
+      timeoutMs,
+    );
+    return answer.finally(() => clearTimeout(timer));
   }
 
   /** Answered `done` with a token for `crm cluster join`. */

@@ -99,6 +99,7 @@ const statusChange = union<StatusChange>({
   attributes: { node: text, set: values, remove: list(text) },
   node: { node: text, status: nodeStatus },
   fencing: { record: fencingRecord },
+  "request-applied": { id: text, node: optional(text) },
   wishes: { wishes: list(wish) },
   quorum: { word: quorumWord },
   watchdog: { node: text, watchdogMs: number },

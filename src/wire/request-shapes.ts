@@ -1,12 +1,14 @@
 /** What commands ask and what they are answered, as it travels: the second half of proto/cluster.proto. */
 import type { FaultReport } from "../core/node/faults.js";
 import type {
+  Attempt,
   ClusterState,
   Edit,
   LayoutEdit,
   LinkStatus,
   MachineReport,
   Request,
+  RequestBody,
   Response,
   StallReport,
   WitnessStatus,
@@ -23,7 +25,21 @@ import {
   values,
   view,
 } from "./model-shapes.js";
-import { choice, count, flag, list, number, optional, optionally, record, strict, text, union } from "./shape.js";
+import {
+  choice,
+  count,
+  flag,
+  list,
+  name,
+  number,
+  optional,
+  optionally,
+  record,
+  strict,
+  text,
+  union,
+  WireRefusal,
+} from "./shape.js";
 
 const promoted = choice<"Promoted">({ Promoted: 4 });
 
@@ -46,11 +62,12 @@ const layoutEdit = union<LayoutEdit>({
   quorum: { set: values, remove: list(text) },
 });
 
-const anyRequest = union<Request>({
+const requestBody = union<RequestBody>({
   "get-state": {},
   "get-history": {},
   "get-journal": { since: optional(number), limit: optional(number) },
   "replace-configuration": { configuration, base: optional(revisionVersion), comment: text },
+  "confirm-configuration": { version: revisionVersion, epoch: count },
   edit: { edit, comment: text },
   "change-secret": {
     resource: text,
@@ -78,7 +95,20 @@ const anyRequest = union<Request>({
   },
 });
 
-export const request = strict(anyRequest);
+/** Request ids are stored on every node, so their size is limited. */
+const MAX_REQUEST_ID_LENGTH = 64;
+
+const attempt = optional(record<Attempt>({ id: name, retrySince: optional(revisionVersion) }));
+
+export const request = strict<Request>({
+  toWire: (value) => ({ ...(requestBody.toWire(value) as object), attempt: attempt.toWire(value.attempt) }),
+  fromWire: (wire) => {
+    const body = requestBody.fromWire(wire);
+    const given = attempt.fromWire((wire as { attempt?: unknown }).attempt);
+    if (given && given.id.length > MAX_REQUEST_ID_LENGTH) throw new WireRefusal("the request id is too long");
+    return given ? { ...body, attempt: given } : body;
+  },
+});
 
 export const clusterState = record<ClusterState>({
   cluster: text,

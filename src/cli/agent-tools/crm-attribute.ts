@@ -218,7 +218,9 @@ async function change(given: Given, subject: Subject, value: string | undefined,
     }
     case "pattern": {
       const node = await nodeName(given, session);
-      const names = namesMatching(await session.state(), node, subject);
+      const state = await session.state();
+      const names = namesMatching(state, node, subject);
+      if (names.length === 0 && subject.lifetime === "forever") session.draft.keep(state);
       for (const each of names) await changeAttribute(session, node, each, subject.lifetime, value);
       return;
     }

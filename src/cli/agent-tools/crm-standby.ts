@@ -7,7 +7,7 @@ import { standbyRequest, withoutAttribute } from "../crm/node.js";
 import { knownNode } from "../crm/object-names.js";
 import { ExitCode } from "../exit-code.js";
 import type { Session } from "../session.js";
-import { attributeOf, type Lifetime, readLifetime } from "./node-attribute.js";
+import { attributeOf, changeAttribute, type Lifetime, readLifetime } from "./node-attribute.js";
 import type { Given } from "./options.js";
 import { nodeName, onlyCommand, runTool, type Tool } from "./tool.js";
 
@@ -51,12 +51,10 @@ async function run(given: Given, session: Session): Promise<Answer | number> {
   }
   const isOn = command === "update" && readUpdate(given.get("update") ?? "");
   const line = `crm_standby of ${node}`;
-  const requests = isOn
-    ? [standbyRequest(node, given.get("lifetime") === "reboot", line)]
-    : withoutAttribute(state, node, "standby", line).filter(({ kind }) =>
-        lifetimes.includes(kind === "edit" ? "forever" : "reboot"),
-      );
-  for (const request of requests) await session.request(request);
+  const lifetime = given.get("lifetime");
+  if (isOn) await session.request(standbyRequest(node, lifetime === "reboot", line));
+  else if (lifetime !== undefined) await changeAttribute(session, node, "standby", readLifetime(lifetime), undefined);
+  else for (const request of withoutAttribute(state, node, "standby", line)) await session.request(request);
   return ExitCode.ok;
 }
 

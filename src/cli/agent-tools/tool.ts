@@ -81,9 +81,11 @@ async function run(tool: Tool, { given, words, repeated }: ToolLine, caller: Cal
   const options = { force: given.has("force"), yes: true, no: false, wait: false, colour: false };
   const session = new Session(terminal, options, environment);
   try {
-    const result = await tool.run(given, session, tool.words === undefined ? repeated : words);
-    await session.draft.commit();
-    return result;
+    return await session.runCommand(async () => {
+      const result = await tool.run(given, session, tool.words === undefined ? repeated : words);
+      await session.draft.commit();
+      return result;
+    });
   } finally {
     session.close();
   }

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
 import { formatVersion } from "../../core/cib/revision.js";
+import { confirmation } from "../../core/node/requests.js";
 import { CommandError, usageError } from "../command-error.js";
 import { ExitCode } from "../exit-code.js";
 import type { Session } from "../session.js";
@@ -89,6 +90,7 @@ async function commit(call: Call): Promise<number> {
   const { configuration, version } = (await shadow.inPlaceOf(live)).revision;
   const now = live.revision.version;
   if (isDeepStrictEqual(configuration, live.revision.configuration)) {
+    await session.requestLive(confirmation(live));
     session.info(`the cluster's configuration is like ${shadow.name} already: nothing was changed`);
     return ExitCode.ok;
   }

@@ -161,8 +161,9 @@ async function verify({ session }: Call): Promise<number> {
 async function commit({ words, session }: Call): Promise<number> {
   const surplus = words.find((word) => word !== "force" && word !== "replace");
   if (surplus !== undefined) throw usageError(`expected: commit [force] [replace], not '${surplus}'`);
-  if (session.draft.isChanged) await session.draft.commit();
-  else session.info("there is nothing to commit");
+  const { isChanged } = session.draft;
+  await session.draft.commit();
+  if (!isChanged) session.info("there is nothing to commit");
   return ExitCode.ok;
 }
 

@@ -86,10 +86,12 @@ async function runCommand(
   process.env.VISUAL = preference("editor") || process.env.VISUAL || "";
   const line = session.options.comment ?? shownLine([fullName, ...rest]);
   const call = { words: parsed.words, line, options: parsed.own, session };
-  const exitCode =
-    place.level === "configure" ? await command.run(call) : await runAndCommit(() => command.run(call), session);
-  await waitIfAsked(session);
-  return exitCode;
+  return session.runCommand(async () => {
+    const exitCode =
+      place.level === "configure" ? await command.run(call) : await runAndCommit(() => command.run(call), session);
+    await waitIfAsked(session);
+    return exitCode;
+  });
 }
 
 export async function waitIfAsked(session: Session): Promise<void> {

@@ -131,15 +131,16 @@ function permanentAttribute(node: NodeName, set: Values, remove: readonly string
   return { kind: "edit", edit: { kind: "node-attribute", node, set, remove }, comment };
 }
 
-/** Wherever it is set: among the permanent attributes, among those until restart, or both. */
+/**
+ * The requests that remove an attribute, permanent or transient. `state` may be stale, so there is always at least one,
+ * and the DC decides whether anything changes.
+ */
 export function withoutAttribute(state: ClusterState, node: NodeName, name: string, comment: string): Request[] {
+  const isPermanent = Object.hasOwn(state.revision.configuration.nodes[node]?.attributes ?? {}, name);
+  const isTransient = Object.hasOwn(state.status.nodes[node]?.attributes ?? {}, name);
   const requests: Request[] = [];
-  if (Object.hasOwn(state.revision.configuration.nodes[node]?.attributes ?? {}, name)) {
-    requests.push(permanentAttribute(node, {}, [name], comment));
-  }
-  if (Object.hasOwn(state.status.nodes[node]?.attributes ?? {}, name)) {
-    requests.push({ kind: "set-status-attributes", node, set: {}, remove: [name] });
-  }
+  if (isPermanent || !isTransient) requests.push(permanentAttribute(node, {}, [name], comment));
+  if (isTransient || !state.quorate) requests.push({ kind: "set-status-attributes", node, set: {}, remove: [name] });
   return requests;
 }
 

@@ -8,6 +8,7 @@
 import { type AttributeSet, allResources, type Values } from "../../core/cib/configuration.js";
 import { isSecretName, OBSCURED } from "../../core/cib/secrets.js";
 import type { ClusterState, Request } from "../../core/node/requests.js";
+import { confirmation } from "../../core/node/requests.js";
 import { idOf } from "../../formats/cib-xml/cib-names.js";
 import { element, textElement } from "../../formats/cib-xml/xml-element.js";
 import { takePicture } from "../../tui/status-picture.js";
@@ -75,7 +76,10 @@ export async function changeValue(session: Session, change: ValueChange, comment
   const typed = knownResource(state, change.id);
   const id = kind === "meta" ? (cloneOf(state, typed) ?? typed) : typed;
   if (id !== typed) session.info(`${name} is kept on ${id}, the clone of ${typed}`);
-  if (value === undefined && !isWritten(state, { kind, id, name })) return [];
+  if (value === undefined && !isWritten(state, { kind, id, name })) {
+    await session.request(confirmation(state));
+    return [];
+  }
   await session.request(valueRequest({ ...change, id }, withoutSecret(comment, change)));
   const set = idOf(id, KINDS[kind].set);
   const option = `'${id}' option: id=${idOf(set, name)}`;

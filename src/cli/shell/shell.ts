@@ -22,6 +22,8 @@ export interface Start {
 /** What differs between a person and a file. */
 export interface Manner {
   readonly stopsAtErrors: boolean;
+  /** A script cannot correct a draft whose implicit commit failed, so the draft is dropped, not committed again. */
+  readonly isScript?: boolean;
   prompt(level: string | undefined): Promise<string>;
   /** What becomes of changes that were not committed. */
   uncommitted(): Promise<"commit" | "drop" | "stay">;
@@ -35,6 +37,7 @@ export async function openShell(start: Start): Promise<number> {
   }
   const manner: Manner = {
     stopsAtErrors: !options.force,
+    isScript: true,
     prompt: async () => "",
     uncommitted: async () => (options.no ? "drop" : "commit"),
   };
@@ -56,7 +59,7 @@ export class Shell {
     this.level = level;
   }
 
-  /** Answers with the exit code of the first line that failed. */
+  /** Answers with the exit code of the first line that failed, unless the outcome of any line is unknown. */
   async run(): Promise<number> {
     let failure: number = ExitCode.ok;
     try {
@@ -65,7 +68,7 @@ export class Shell {
         if (outcome.kind === "leave") return failure;
         if (outcome.kind === "go") this.level = outcome.level;
         else if (outcome.exitCode !== ExitCode.ok) {
-          failure ||= outcome.exitCode;
+          if (failure === ExitCode.ok || outcome.exitCode === ExitCode.outcomeUnknown) failure = outcome.exitCode;
           if (this.manner.stopsAtErrors) return failure;
         }
       }
@@ -92,12 +95,11 @@ export class Shell {
   /** Before the level is left; false when it is not. */
   private async settleChanges(): Promise<boolean> {
     const { draft } = this.session;
-    if (!draft.isChanged) return true;
     this.session.begin(effectiveOptions(this.options));
-    const choice = await this.manner.uncommitted();
+    const choice = draft.isChanged ? await this.manner.uncommitted() : "commit";
     if (choice === "commit") {
-      await draft.commit();
-      await waitIfAsked(this.session);
+      await draft.commit().finally(() => this.manner.isScript && draft.discard());
+      await this.session.runCommand(() => waitIfAsked(this.session));
     }
     if (choice === "drop") draft.discard();
     return choice !== "stay";

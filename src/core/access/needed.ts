@@ -14,6 +14,7 @@ type Judged = Exclude<Request, { readonly kind: "edit" | "replace-configuration"
 
 export function neededFor(request: Judged): Needed {
   switch (request.kind) {
+    case "confirm-configuration":
     case "get-state":
     case "get-history":
     case "get-journal":

@@ -61,6 +61,16 @@ export function isEmpty(version: RevisionVersion): boolean {
   return isSameVersion(version, NO_REVISION.version);
 }
 
+/** `head` and its ancestors, newest first, up to the first ancestor that this history lacks. */
+export function chainOf(history: readonly Revision[], head: Revision): readonly Revision[] {
+  const chain = [head];
+  for (const revision of [...history].reverse()) {
+    const parent = chain.at(-1)?.parent;
+    if (parent && isSameVersion(revision.version, parent)) chain.push(revision);
+  }
+  return chain;
+}
+
 /** Newest first. */
 export function orphansOf(history: readonly Revision[]): readonly Orphan[] {
   const orphans: Orphan[] = [];

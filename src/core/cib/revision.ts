@@ -27,6 +27,10 @@ export interface Revision {
   readonly secrets?: SecretValues;
   /** What it changed: the version in force when it was written. Absent for the first one of a chain. */
   readonly parent?: RevisionVersion;
+  /** The id of the client request that this revision applies. */
+  readonly requestId?: string;
+  /** Set if this revision undoes its parent, which some member could not store. */
+  readonly revertsParent?: boolean;
   /** Absent: that of quorate.yaml is still in force. */
   readonly layout?: Layout;
   /**

@@ -19,6 +19,8 @@ export interface ClusterStatus {
   readonly fencing: readonly FencingRecord[];
   /** Moves and restarts that an operator asked for and that are not finished. */
   readonly wishes: readonly Wish[];
+  /** The ids of the latest move requests, oldest first. */
+  readonly requestIds?: readonly string[];
   /** Absent until a DC has judged. */
   readonly quorum?: QuorumWord;
   /** Of addresses that nodes outside of the view could still hold. Absent: nobody could hold any. */
@@ -63,6 +65,8 @@ export interface NodeStatus {
   readonly epoch: number;
   /** A member since it started while there was quorum: `no-quorum-policy: suicide` is about such nodes only. */
   readonly wasQuorate?: boolean;
+  /** The ids of the latest requests that changed this node's attributes, oldest first. */
+  readonly requestIds?: readonly string[];
   /** Of a lost one that is not given up yet (core/node/restart-grace.ts). */
   readonly awaited?: Awaited;
   /** That daemon has a watchdog that resets its machine so long after it was fed last (core/fencing/watchdog.ts). 0: nobody counts on it. */

@@ -23,6 +23,7 @@ import { failCountAttributes } from "../transition/forgetting.js";
 import { answer, type Refusal } from "./answers.js";
 import { featureObstacle } from "./compatibility.js";
 import { holdBack, overtakeHeld } from "./dampening.js";
+import { findEarlierAttempt, isValidRead, recordRequest } from "./deduplication.js";
 import { driveFencer, markFenced } from "./fencing.js";
 import { forgettingChanges } from "./forgetting.js";
 import { journalCommand, journalRefusal } from "./journal-events.js";
@@ -30,9 +31,9 @@ import { cancelWaitForAll, changeLayout } from "./layout-changes.js";
 import type { StatusChange } from "./messages.js";
 import { panicObstacle } from "./own-fencing.js";
 import { changeStatus } from "./replication.js";
-import type { Request } from "./requests.js";
+import { REQUEST_CLASSES, type Request } from "./requests.js";
 import { takeResult } from "./results.js";
-import { propose, writeObstacle } from "./revision-writing.js";
+import { confirmCurrent, propose, writeObstacle } from "./revision-writing.js";
 import { scheduleInput } from "./schedule-input.js";
 import { reconsider } from "./second-thought.js";
 import type { Client, QueuedRequest } from "./state.js";
@@ -49,10 +50,39 @@ export function takeRequest(turn: Turn, queued: QueuedRequest): void {
     return;
   }
   const { request } = queued;
-  if (request.kind === "set-status-attributes" && isNoNews(turn, request))
-    answer(turn, clientOf(queued), { kind: "done", message: "" });
+  const client = clientOf(queued);
+  const earlier = findEarlierAttempt(turn, request);
+  if (earlier !== "none") refuse(turn, client, earlier === "applied" ? confirmApplied(turn, client, request) : earlier);
+  else if (request.kind === "confirm-configuration") refuse(turn, client, confirmRead(turn, client, request));
+  else if (request.kind === "set-status-attributes" && isNoNews(turn, request))
+    confirmAttributes(turn, client, request.node);
   else if (request.kind === "move") move(turn, queued, request);
   else finish(turn, queued, () => carryOut(turn, queued, request));
+}
+
+function refuse(turn: Turn, client: Client, refusal: Refusal | undefined): void {
+  if (refusal) answer(turn, client, { kind: "refused", ...refusal });
+}
+
+function confirmApplied(turn: Turn, client: Client, request: Request): Refusal | undefined {
+  const message = "the change was applied by an earlier attempt";
+  if (writesConfiguration(request)) return confirmCurrent(turn, client, message);
+  changeStatus(turn, [], { kind: "answer", to: client, message });
+  return undefined;
+}
+
+type ConfirmRequest = Extract<Request, { kind: "confirm-configuration" }>;
+
+function confirmRead(turn: Turn, client: Client, request: ConfirmRequest): Refusal | undefined {
+  if (isValidRead(turn, request)) return confirmCurrent(turn, client, "");
+  const message = `this command read revision ${formatVersion(request.version)}, which is out of date: run it again`;
+  return { code: "conflict", message };
+}
+
+/** A node is the authority on its own attributes, so agents that repeat a value at every monitor cost no round trip. */
+function confirmAttributes(turn: Turn, client: Client, node: NodeName): void {
+  if (client.node === node) answer(turn, client, { kind: "done", message: "" });
+  else changeStatus(turn, [], { kind: "answer", to: client, message: "" });
 }
 
 /** `begin` carries it out, and everything that it does not refuse is answered when it is done. */
@@ -61,7 +91,7 @@ function finish(turn: Turn, queued: QueuedRequest, begin: () => Refusal | undefi
   const refusal = begin();
   if (!refusal) return;
   journalRefusal(turn, entry, refusal);
-  answer(turn, clientOf(queued), { kind: "refused", ...refusal });
+  refuse(turn, clientOf(queued), refusal);
 }
 
 function clientOf({ from, id }: QueuedRequest): Client {
@@ -78,11 +108,15 @@ export function takeQueued(turn: Turn): void {
 }
 
 function writesConfiguration(request: Request): boolean {
-  return ["edit", "change-secret", "replace-configuration", "change-layout"].includes(request.kind);
+  return REQUEST_CLASSES[request.kind] === "revision" || request.kind === "confirm-configuration";
 }
 
 /** Begins it; a refusal is returned, everything else is answered when it is done. */
-function carryOut(turn: Turn, queued: QueuedRequest, request: Exclude<Request, MoveRequest>): Refusal | undefined {
+function carryOut(
+  turn: Turn,
+  queued: QueuedRequest,
+  request: Exclude<Request, MoveRequest | ConfirmRequest>,
+): Refusal | undefined {
   const client = clientOf(queued);
   switch (request.kind) {
     case "get-state":
@@ -140,10 +174,8 @@ function edit(turn: Turn, queued: QueuedRequest, request: Extract<Request, { kin
   const nodes = sortedKeys(turn.state.nodeIds);
   const edited = applyEdit(turn.dc.revision.configuration, request.edit, nodes);
   if (edited.kind === "refused") return { code: edited.code, message: edited.message };
-  if (edited.configuration === turn.dc.revision.configuration) {
-    answer(turn, clientOf(queued), { kind: "done", message: edited.message });
-    return undefined;
-  }
+  if (edited.configuration === turn.dc.revision.configuration)
+    return confirmCurrent(turn, clientOf(queued), edited.message);
   return write(turn, queued, edited.configuration, request.comment, edited.message);
 }
 
@@ -188,6 +220,7 @@ function write(
   const { layout, layoutBefore } = turn.dc.revision;
   const to = clientOf(queued);
   const draft = {
+    requestId: queued.request.attempt?.id,
     author: queued.author,
     comment,
     configuration,
@@ -242,7 +275,7 @@ export function moveJudged(turn: Turn, ticket: number, refusal: Refusal | undefi
   turn.updateDc({ moves });
   const { queued, wish } = asked;
   finish(turn, queued, () => {
-    if (!refusal) addWish(turn, clientOf(queued), wish, moveWords(wish));
+    if (!refusal) addWish(turn, clientOf(queued), wish, moveWords(wish), recordRequest(queued.request));
     return refusal;
   });
 }
@@ -286,9 +319,9 @@ function unfence(turn: Turn, queued: QueuedRequest, target: NodeName): Refusal |
   return undefined;
 }
 
-function addWish(turn: Turn, client: Client, wish: Wish, message: string): void {
+function addWish(turn: Turn, client: Client, wish: Wish, message: string, also: readonly StatusChange[] = []): void {
   const others = turn.state.table.wishes.filter((other) => !concernsTheSame(other, wish));
-  changeStatus(turn, [{ kind: "wishes", wishes: [...others, wish] }], { kind: "answer", to: client, message });
+  changeStatus(turn, [{ kind: "wishes", wishes: [...others, wish] }, ...also], { kind: "answer", to: client, message });
   want(turn, message);
 }
 
@@ -432,7 +465,11 @@ function setAttributes(
 ): Refusal | undefined {
   const { node, set, remove } = request;
   if (!isNode(turn, node)) return noNode(node);
-  changeStatus(turn, [{ kind: "attributes", node, set, remove }], { kind: "answer", to: client, message: "" });
+  changeStatus(turn, [{ kind: "attributes", node, set, remove }, ...recordRequest(request)], {
+    kind: "answer",
+    to: client,
+    message: "",
+  });
   reconsider(turn, `attributes of ${node}`);
   return undefined;
 }

@@ -66,6 +66,7 @@ export function becomeDc(turn: Turn, view: View): void {
       halfDone: undefined,
       fetching: undefined,
       writing: false,
+      timedOut: [],
       unremembered: undefined,
       installedAt: turn.now.mono,
       layoutRests: turn.now.mono,
@@ -188,6 +189,7 @@ function mergeTables(turn: Turn, nodes: ClusterStatus["nodes"], tables: readonly
     nodes: withGrace(turn, withDoubts(turn, nodes)),
     fencing: mergedFencing(tables, turn.state.journal.entries, ownAttempts(turn)),
     wishes: (tables[0] ?? EMPTY_STATUS).wishes,
+    ...(tables[0]?.requestIds && { requestIds: tables[0].requestIds }),
   };
 }
 

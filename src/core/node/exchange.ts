@@ -7,7 +7,7 @@
  * One at a time, each acknowledged: a node that comes with an empty disk takes a hundred, and must not be flooded.
  * A member whose disk refuses one, or takes too long, rests for a while, and the others go on without it.
  */
-import { findRevision, newest } from "../cib/history.js";
+import { findRevision, isEmpty, newest } from "../cib/history.js";
 import { compareVersions, formatVersion, type RevisionVersion } from "../cib/revision.js";
 import { memberNames } from "../membership/view.js";
 import type { NodeName } from "../model/names.js";
@@ -34,6 +34,7 @@ function isExchanging(turn: Turn): boolean {
 /** All that anybody's disk has, as far as it is to be kept; newest first. What is just being written is on its way. */
 function wantedVersions(turn: Turn): readonly RevisionVersion[] {
   const all = [versionsOnDisk(turn.state), ...memberNames(turn.dc.view).map((node) => diskOf(turn, node))].flat();
+  if (!isEmpty(turn.dc.revision.version)) all.push(turn.dc.revision.version);
   const distinct = [...new Map(all.map((version) => [formatVersion(version), version])).values()];
   const underWay = Object.values(turn.dc.waiting).flatMap(({ revision }) => revision ?? []);
   return newest(distinct.sort(compareVersions))
@@ -41,8 +42,14 @@ function wantedVersions(turn: Turn): readonly RevisionVersion[] {
     .reverse();
 }
 
+/** A member gets the current revision before any other: an older one alone could be a change that was reverted. */
 function membersLacking(turn: Turn, version: RevisionVersion): readonly NodeName[] {
-  return memberNames(turn.dc.view).filter((node) => !hasOnDisk(turn, node, version) && !isResting(turn, node));
+  const { version: current } = turn.dc.revision;
+  const order = compareVersions(version, current);
+  const mayStore = (node: NodeName) => order === 0 || (order < 0 && hasOnDisk(turn, node, current));
+  return memberNames(turn.dc.view).filter(
+    (node) => !hasOnDisk(turn, node, version) && !isResting(turn, node) && mayStore(node),
+  );
 }
 
 /** What that member said to have on its disk; of this node what it truly has. */

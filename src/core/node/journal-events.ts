@@ -12,15 +12,13 @@ import { isComplete, type Walk } from "../transition/walker.js";
 import type { NodeInput } from "./io.js";
 import { amend, changeDesk, journal, keepJournal, lastEntry, note } from "./journal.js";
 import type { Edit, RefusalCode, Request } from "./requests.js";
+import { REQUEST_CLASSES } from "./requests.js";
 import type { QueuedRequest } from "./state.js";
 import type { Decision } from "./thinking.js";
 import type { Turn } from "./turn.js";
 
 /** Actions in one entry. */
 const LISTED = 100;
-
-/** Commands that a revision comes of. */
-const WRITING: readonly Request["kind"][] = ["edit", "change-secret", "replace-configuration", "change-layout"];
 
 /** A new decision is wanted, because of what was written last in this step, if that is so. */
 export function journalTrigger(turn: Turn): void {
@@ -111,7 +109,7 @@ export function journalFencing(turn: Turn, record: FencingRecord): void {
 /** Before it is carried out, so that what follows from it follows it in the journal. */
 export function journalCommand(turn: Turn, { author, request }: QueuedRequest): EntryId {
   const id = journal(turn, { kind: "command", author, command: askedCommand(request) });
-  if (WRITING.includes(request.kind)) changeDesk(turn, { command: id });
+  if (REQUEST_CLASSES[request.kind] === "revision") changeDesk(turn, { command: id });
   return id;
 }
 

@@ -40,7 +40,7 @@ import { markFenced } from "./fencing.js";
 import type { Heartbeat } from "./messages.js";
 import { changeStatus } from "./replication.js";
 import type { LayoutEdit, Request } from "./requests.js";
-import { enforce, propose, takeBack, writeObstacle } from "./revision-writing.js";
+import { adopt, confirmCurrent, enforce, propose, takeBack, writeObstacle } from "./revision-writing.js";
 import { takeWritten } from "./revisions.js";
 import type { Client, DcState, QueuedRequest } from "./state.js";
 import { layoutInForce, newestRevision, nodesToRemove, type Turn } from "./turn.js";
@@ -75,14 +75,12 @@ export function changeLayout(
   const members = memberNames(turn.dc.view);
   const layout = adaptLayout(edited.layout, members, false)?.layout ?? edited.layout;
   const to: Client = { node: queued.from, id: queued.id };
-  if (sameData(before, layout)) {
-    answer(turn, to, { kind: "done", message: "it is so already" });
-    return undefined;
-  }
+  if (sameData(before, layout)) return confirmCurrent(turn, to, "it is so already");
   const obstacle = changeObstacle(turn, layout, request.force);
   if (obstacle) return obstacle;
   countAsOff(turn, removed);
   begin(turn, {
+    requestId: request.attempt?.id,
     author: queued.author,
     comment: request.comment,
     configuration: removed.reduce(withoutNode, configuration),
@@ -180,6 +178,7 @@ export function cancelWaitForAll(turn: Turn, client: Client): Refusal | undefine
 // --- the two steps --------------------------------------------------------------------------------------------------
 
 interface Change {
+  readonly requestId?: string | undefined;
   readonly author: string;
   readonly comment: string;
   readonly configuration: Configuration;
@@ -191,15 +190,15 @@ interface Change {
   readonly atOnce: boolean;
 }
 
-function begin(turn: Turn, { author, comment, configuration, layout, message, to, atOnce }: Change): void {
+function begin(turn: Turn, { requestId, author, comment, configuration, layout, message, to, atOnce }: Change): void {
   const before = layoutInForce(turn.state);
   const waiting = { ...(to ? { to } : {}), message };
   if (atOnce || judgeAlike(before, layout)) {
-    const draft = { author, comment, configuration, layout };
+    const draft = { requestId, author, comment, configuration, layout };
     propose(turn, draft, (revision) => ({ kind: "completed", ...waiting, revision }));
     return;
   }
-  const draft = { author, comment: PREPARES + comment, configuration, layout, layoutBefore: before };
+  const draft = { requestId, author, comment: PREPARES + comment, configuration, layout, layoutBefore: before };
   propose(turn, draft, (revision) => ({ kind: "prepared", ...waiting, revision }));
 }
 
@@ -229,9 +228,10 @@ function complete(turn: Turn, to: Client | undefined, message: string): void {
  * Whoever was to be removed was started again, out of sight of who removed it. The way back takes two steps, too: the last one of the removal may be on the disk
  * of somebody who is not here. What was dropped by force from the configuration because it named the node stays dropped.
  */
-function keep(turn: Turn, nodes: readonly NodeName[], layout: Layout): void {
+function keep(turn: Turn, to: Client | undefined, nodes: readonly NodeName[], layout: Layout): void {
   const { configuration } = turn.dc.revision;
   const comment = `does not remove ${nodes.join(" ")}: started again meanwhile`;
+  answer(turn, to, { kind: "refused", code: "outcome-unknown", message: `the cluster ${comment}` });
   begin(turn, { author: "quorated", comment, configuration, layout, message: "", atOnce: false });
 }
 
@@ -243,6 +243,11 @@ export function completed(
   message: string,
   error: string,
 ): void {
+  if (!error && !turn.dc.revision.layoutBefore && isQuorate(turn.state)) {
+    // No first step has told the witness of this change, so it is acknowledged like any other revision.
+    adopt(turn, to, revision, message, "");
+    return;
+  }
   if (!error) {
     enforce(turn, revision);
     answer(turn, to, { kind: "done", message });
@@ -254,7 +259,7 @@ export function completed(
     return;
   }
   const begun = "not every member could write the last step, and the cluster will try again";
-  answer(turn, to, { kind: "refused", code: "failed", message: `${begun}: ${error}` });
+  answer(turn, to, { kind: "refused", code: "outcome-unknown", message: `${begun}: ${error}` });
   takeBack(turn, undefined, revision, error);
 }
 
@@ -272,11 +277,12 @@ export function tendLayout(turn: Turn): void {
     const everywhere = memberNames(view).every((node) => hasOnDisk(turn, node, revision.version));
     if (!everywhere || writeObstacle(turn) || !judge(turn).quorate) return;
     const back = nodesToRemove(revision).flatMap(([node]) => (isOff(turn, node) ? [] : [node]));
+    const { to, message } = turn.dc.halfDone ?? { to: undefined, message: "" };
+    turn.updateDc({ halfDone: undefined });
     if (back.length > 0) {
-      keep(turn, back, revision.layoutBefore);
+      keep(turn, to, back, revision.layoutBefore);
       return;
     }
-    const { to, message } = turn.dc.halfDone ?? { to: undefined, message: "" };
     complete(turn, to, message);
     return;
   }

@@ -71,6 +71,7 @@ function ownStatus(turn: Turn, view: View): NodeStatus {
     wasQuorate: turn.state.tableView !== undefined,
     ...ownWatchdog(turn.state),
     attributes: known.attributes,
+    ...(known.requestIds && { requestIds: known.requestIds }),
     operations: withoutRunOut(turn, ownOperations(turn)),
   };
 }

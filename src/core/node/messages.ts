@@ -251,6 +251,7 @@ export type StatusChange =
   | { readonly kind: "attributes"; readonly node: NodeName; readonly set: Values; readonly remove: readonly string[] }
   | { readonly kind: "node"; readonly node: NodeName; readonly status: NodeStatus }
   | { readonly kind: "fencing"; readonly record: FencingRecord }
+  | { readonly kind: "request-applied"; readonly id: string; readonly node?: NodeName }
   | { readonly kind: "wishes"; readonly wishes: readonly Wish[] }
   | { readonly kind: "quorum"; readonly word: QuorumWord }
   | { readonly kind: "leases"; readonly word?: LeaseWord }

@@ -414,7 +414,10 @@ function written(turn: Turn): void {
 }
 
 function losePatience(turn: Turn): void {
-  for (const { from, number, error } of overdueWrites(turn)) takeAcknowledgement(turn, from, number, error);
+  for (const { from, number, error } of overdueWrites(turn)) {
+    if (!turn.dc.timedOut.includes(from)) turn.updateDc({ timedOut: [...turn.dc.timedOut, from] });
+    takeAcknowledgement(turn, from, number, error);
+  }
 }
 
 /** What this node sent to itself, what follows from it, and what the DC decides then; until nothing more follows. */
@@ -599,9 +602,8 @@ function leaveView(turn: Turn): void {
   closeJournal(turn);
   const { clients } = turn.state;
   turn.update({ dc: undefined, clients: [] });
-  const message =
-    "the members of the cluster changed meanwhile: see whether it was done (`crm status`), then try again";
-  for (const id of clients) turn.reply(id, { kind: "refused", code: "try-again", message });
+  const message = "the cluster membership changed before the DC answered";
+  for (const id of clients) turn.reply(id, { kind: "refused", code: "outcome-unknown", message });
 }
 
 // --- messages -------------------------------------------------------------------------------------------------------
@@ -779,7 +781,7 @@ function goOn(turn: Turn, then: Continuation, error: string): void {
       written(turn);
       return;
     case "taken-back":
-      takenBack(turn, then.to, then.revision, then.error, error);
+      takenBack(turn, then.to, then.revision, then.error);
       written(turn);
       return;
     case "recovered":

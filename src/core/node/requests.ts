@@ -16,7 +16,55 @@ import type { ExitCode } from "../model/ocf.js";
 import type { FaultReport } from "./faults.js";
 import type { Stall } from "./messages.js";
 
-export type Request =
+export type Request = RequestBody & { readonly attempt?: Attempt };
+
+/** Identifies a write across retries, so that the DC applies it at most once (deduplication.ts). */
+export interface Attempt {
+  /** Random, and the same in every attempt of one write. */
+  readonly id: string;
+  /** Present if an earlier attempt may have been applied: a version that the client saw before its first attempt. */
+  readonly retrySince?: RevisionVersion;
+}
+
+/**
+ * What a request changes, which decides whether it may be repeated after an attempt whose outcome is unknown.
+ *
+ * - `read`: changes nothing.
+ * - `revision`, `status`: the request id is stored with the change, so the DC recognises a repetition.
+ * - `idempotent`: a repetition is harmless.
+ * - `once`: never repeated.
+ */
+export const REQUEST_CLASSES: Readonly<
+  Record<Request["kind"], "read" | "revision" | "status" | "idempotent" | "once">
+> = {
+  "get-state": "read",
+  "get-history": "read",
+  "get-journal": "read",
+  "ask-device": "read",
+  "confirm-configuration": "read",
+  "replace-configuration": "revision",
+  edit: "revision",
+  "change-secret": "revision",
+  "change-layout": "revision",
+  move: "status",
+  "set-status-attributes": "status",
+  cleanup: "idempotent",
+  refresh: "idempotent",
+  "tidy-fencing": "idempotent",
+  "cancel-wait-for-all": "idempotent",
+  restart: "once",
+  fence: "once",
+  fail: "once",
+  "confirm-off": "once",
+  "run-by-hand": "once",
+};
+
+/** The request to send instead of a write when `state` shows that there is nothing to change. */
+export function confirmation({ revision, view, quorate }: ClusterState): Request {
+  return { kind: "confirm-configuration", version: revision.version, epoch: quorate && view ? view.id.epoch : 0 };
+}
+
+export type RequestBody =
   /** Everything a status display shows. */
   | { readonly kind: "get-state" }
   | { readonly kind: "get-history" }
@@ -29,6 +77,11 @@ export type Request =
       readonly base?: RevisionVersion;
       readonly comment: string;
     }
+  /**
+   * Succeeds if a quorum confirms that `version` is committed, and was not stale when the client read it. `epoch` is
+   * that of the quorate view in which it was read, or 0.
+   */
+  | { readonly kind: "confirm-configuration"; readonly version: RevisionVersion; readonly epoch: number }
   /** One change to the configuration in force, worked out by the DC. */
   | { readonly kind: "edit"; readonly edit: Edit; readonly comment: string }
   /** Of a parameter whose value is kept out of the configuration, or shall be. */
@@ -175,8 +228,9 @@ export type Response =
   | { readonly kind: "ran"; readonly timedOut: boolean; readonly rc: ExitCode; readonly reason: string }
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
-/** Each has one exit code in the tools (cli-contract 11). */
+/** Each has one exit code in the tools. All but `outcome-unknown` mean that this attempt was not and will not be applied. */
 export type RefusalCode =
+  | "outcome-unknown" // 112
   | "no-such-object" // 105
   | "no-quorum" // 106
   | "unsafe" // 107

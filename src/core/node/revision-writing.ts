@@ -8,22 +8,26 @@
 
 import type { Configuration } from "../cib/configuration.js";
 import { newestFeatureUsed } from "../cib/feature-level.js";
+import { isEmpty } from "../cib/history.js";
 import type { Layout } from "../cib/layout.js";
 import { formatVersion, type Revision } from "../cib/revision.js";
 import { type SecretValues, secretsFor } from "../cib/secret-values.js";
 import { memberNames } from "../membership/view.js";
-import { sortedKeys } from "../model/names.js";
-import { answer } from "./answers.js";
+import { type NodeName, sortedKeys } from "../model/names.js";
+import { judgeQuorum } from "../quorum/quorum.js";
+import { answer, type Refusal } from "./answers.js";
+import { hasOnDisk } from "./exchange.js";
 import { driveFencer } from "./fencing.js";
 import { journalRevision } from "./journal.js";
-import { replicate } from "./replication.js";
+import { changeStatus, replicate } from "./replication.js";
 import type { Client, Continuation } from "./state.js";
-import type { Turn } from "./turn.js";
+import { layoutInForce, type Turn } from "./turn.js";
 import { want } from "./under-way.js";
 import { isQuorate } from "./verdict.js";
 import { isRemembered } from "./witness.js";
 
 export interface Draft {
+  readonly requestId?: string | undefined;
   readonly author: string;
   readonly comment: string;
   readonly configuration: Configuration;
@@ -48,7 +52,7 @@ export function writeObstacle(turn: Turn): string | undefined {
 
 /** Until it is written, or taken back, no other one is begun: `dc.writing`. */
 export function propose(turn: Turn, draft: Draft, then: (revision: Revision) => Continuation): void {
-  const { layout, layoutBefore, secrets: _given, ...rest } = draft;
+  const { layout, layoutBefore, requestId, secrets: _given, ...rest } = draft;
   const secrets = secretsOf(turn, draft);
   const { version: parent } = turn.dc.revision;
   const number = Math.max(parent.number, turn.dc.lastProposed) + 1;
@@ -58,12 +62,13 @@ export function propose(turn: Turn, draft: Draft, then: (revision: Revision) => 
     parent,
     ...(layout ? { layout } : {}),
     ...(layoutBefore ? { layoutBefore } : {}),
+    ...(requestId ? { requestId } : {}),
     ...rest,
     ...(secrets ? { secrets } : {}),
     ...(feature ? { featureLevel: feature.level } : {}),
     time: turn.now.wall,
   };
-  turn.updateDc({ writing: true, lastProposed: number });
+  turn.updateDc({ writing: true, timedOut: [], lastProposed: number });
   replicate(turn, memberNames(turn.dc.view), { kind: "write-revision", revision }, then(revision));
 }
 
@@ -100,8 +105,10 @@ export function adoptRemembered(turn: Turn): boolean {
 /** Only when that is written, too, the client learns that nothing has changed. */
 export function takeBack(turn: Turn, to: Client | undefined, failed: Revision, error: string): void {
   const number = failed.version.number + 1;
+  const { requestId: _, ...current } = turn.dc.revision;
   const revision: Revision = {
-    ...turn.dc.revision,
+    ...current,
+    revertsParent: true,
     version: { epoch: failed.version.epoch, number },
     parent: failed.version,
     author: "quorated",
@@ -114,20 +121,64 @@ export function takeBack(turn: Turn, to: Client | undefined, failed: Revision, e
   replicate(turn, members, { kind: "write-revision", revision }, then);
 }
 
-/**
- * It is on every disk that takes anything. `stillError`: one had the change and could not write that it is taken back; as
- * long as this view lasts, or any other of its members is there, it makes no difference.
- */
-export function takenBack(
-  turn: Turn,
-  to: Client | undefined,
-  revision: Revision,
-  error: string,
-  stillError: string,
-): void {
+/** Every member has stored the reverting revision, or has failed to. `error` is why the change was reverted. */
+export function takenBack(turn: Turn, to: Client | undefined, revision: Revision, error: string): void {
   enforce(turn, revision);
-  const doubt = stillError && stillError !== error ? `; nor could this be noted everywhere: ${stillError}` : "";
-  answer(turn, to, { kind: "refused", code: "failed", message: `not changed: ${error}${doubt}` });
+  const refusal: Refusal = isRevertFinal(turn, revision)
+    ? { code: "failed", message: `not changed: ${error}` }
+    : { code: "outcome-unknown", message: `${error}; the change was reverted, but not on every disk` };
+  answer(turn, to, { kind: "refused", ...refusal });
+}
+
+/**
+ * False if a crash could bring the reverted change back: a member may have it on disk without the revert, or an absent
+ * node that was sent the change (`tellOutsider`) could form a quorum with members that lack the revert.
+ */
+function isRevertFinal(turn: Turn, { version, parent = version }: Revision): boolean {
+  const mayKeepChange = (node: NodeName) =>
+    !hasOnDisk(turn, node, version) && (hasOnDisk(turn, node, parent) || turn.dc.timedOut.includes(node));
+  return !memberNames(turn.dc.view).some(mayKeepChange) && (hasAllNodes(turn) || isDurable(turn));
+}
+
+/**
+ * Answers `done` once a quorum has confirmed the current revision. For requests that find nothing left to change.
+ *
+ * The DC's own copy proves nothing. The DC may be partitioned without knowing it, so every member must answer once more.
+ * And an absent node may hold an unacknowledged revision with a higher version, which would win when that node returns,
+ * so a view that has not written a revision yet writes an unchanged one (like the no-op entry of a new Raft leader).
+ */
+export function confirmCurrent(turn: Turn, to: Client, message: string): Refusal | undefined {
+  const obstacle = writeObstacle(turn);
+  if (obstacle) return { code: "no-quorum", message: `${obstacle}: the configuration cannot be confirmed now` };
+  const { version, configuration, layout, layoutBefore } = turn.dc.revision;
+  if ((version.epoch === turn.dc.view.id.epoch || hasAllNodes(turn)) && isDurable(turn)) {
+    changeStatus(turn, [], { kind: "answer", to, message });
+    return undefined;
+  }
+  const draft = {
+    author: "quorated",
+    comment: `confirms ${formatVersion(version)}`,
+    configuration,
+    layout,
+    layoutBefore,
+  };
+  propose(turn, draft, (revision) => ({ kind: "adopt", to, revision, message }));
+  return undefined;
+}
+
+function hasAllNodes(turn: Turn): boolean {
+  return sortedKeys(turn.state.nodeIds).every((node) => turn.dc.reports[node]);
+}
+
+/** Whether every future quorum will know of the current revision. */
+function isDurable(turn: Turn): boolean {
+  const { version, layoutBefore } = turn.dc.revision;
+  const members = memberNames(turn.dc.view);
+  const holders = members.filter((node) => isEmpty(version) || hasOnDisk(turn, node, version));
+  if (holders.length === members.length) return isRemembered(turn);
+  const layout = layoutInForce(turn.state);
+  if (layout.quorum.twoNode) return false;
+  return judgeQuorum({ members: holders, layout, layoutBefore, allSeen: true, witnessVotes: 0 }).quorate;
 }
 
 /** A change of the layout alone is no reason to decide anew: what runs where depends on quorum, not on votes. */

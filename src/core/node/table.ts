@@ -19,6 +19,9 @@ import type { StatusChange } from "./messages.js";
 /** So many records are kept. */
 export const FENCING_HISTORY = 100;
 
+/** A retry that this many newer changes of the same list have overtaken is no longer recognised. */
+const KEPT_REQUEST_IDS = 100;
+
 export function applyChanges(table: ClusterStatus, changes: readonly StatusChange[], self: NodeName): ClusterStatus {
   return changes.reduce((before, change) => applyChange(before, change, self), table);
 }
@@ -43,6 +46,9 @@ function applyChange(table: ClusterStatus, change: StatusChange, self: NodeName)
       return { ...table, fencing: withFencing(table.fencing, change.record) };
     case "wishes":
       return { ...table, wishes: change.wishes };
+    case "request-applied":
+      if (change.node === undefined) return withRequestId(table, change.id);
+      return changeNode(table, change.node, (node) => withRequestId(node, change.id));
     case "quorum":
       return { ...table, quorum: change.word };
     case "leases": {
@@ -54,6 +60,10 @@ function applyChange(table: ClusterStatus, change: StatusChange, self: NodeName)
     default:
       return assertNever(change);
   }
+}
+
+function withRequestId<T extends ClusterStatus | NodeStatus>(status: T, id: string): T {
+  return { ...status, requestIds: [...(status.requestIds ?? []), id].slice(-KEPT_REQUEST_IDS) };
 }
 
 function changeNode(table: ClusterStatus, name: NodeName, change: (node: NodeStatus) => NodeStatus): ClusterStatus {

@@ -19,6 +19,7 @@ import { reconcile } from "../../core/cib/reconciliation.js";
 import { compareVersions, type Revision } from "../../core/cib/revision.js";
 import { secretsFor } from "../../core/cib/secret-values.js";
 import type { ClusterState, RefusalCode, Request, Response } from "../../core/node/requests.js";
+import { confirmation } from "../../core/node/requests.js";
 import { configurationElement } from "../../formats/cib-xml/cib-printer.js";
 import { configurationOf } from "../../formats/cib-xml/cib-reader.js";
 import { childOf, element, type XmlElement } from "../../formats/cib-xml/xml-element.js";
@@ -135,12 +136,12 @@ export class AccessControl {
     const edited = applyEdit(configuration, request.edit, nodes);
     if (edited.kind === "refused") return edited;
     const { message } = edited;
-    if (edited.configuration === configuration) return { kind: "done", message };
+    if (edited.configuration === configuration) return { kind: "asked", request: confirmation(this.state()), message };
     const refusal = this.change(name, permissions, edited.configuration);
     if (refusal) return refusal;
     const { comment } = request;
     const replaced = { kind: "replace-configuration", configuration: edited.configuration, base, comment } as const;
-    return { kind: "asked", request: replaced, message };
+    return { kind: "asked", request: { ...replaced, ...(request.attempt && { attempt: request.attempt }) }, message };
   }
 
   /** Written on top of what he was shown. */

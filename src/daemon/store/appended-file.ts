@@ -33,8 +33,17 @@ export class AppendedFile {
   /** One at a time. Rejects when it is not on disk. */
   async append(bytes: Buffer): Promise<void> {
     if ((await this.file.stat()).size !== this.goodBytes) await this.file.truncate(this.goodBytes);
-    await this.file.appendFile(bytes);
-    await this.file.datasync();
+    try {
+      await this.file.appendFile(bytes);
+      await this.file.datasync();
+    } catch (error) {
+      // After a failed sync the record is complete in the file, and a restart would load what was reported as not stored.
+      await this.file
+        .truncate(this.goodBytes)
+        .then(() => this.file.datasync())
+        .catch(() => undefined);
+      throw error;
+    }
     this.goodBytes += bytes.length;
   }
 

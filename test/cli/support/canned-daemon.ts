@@ -15,7 +15,7 @@ export type Answer = (request: Request) => Response;
 
 export interface CannedDaemon {
   readonly socket: string;
-  /** All that was asked but for the state. */
+  /** The requests, without their random ids. Reading and confirming the state is not recorded. */
   readonly requests: readonly Request[];
   close(): Promise<void>;
 }
@@ -64,7 +64,8 @@ function respond(frame: ClientFrame, state: ClusterState, answer: Answer, reques
     case "invite":
       return serverFrameCodec.encode({ kind: "response", id: frame.id, response: done("a-token") });
     case "request": {
-      if (frame.request.kind !== "get-state") requests.push(frame.request);
+      const { attempt: _, ...request } = frame.request;
+      if (request.kind !== "get-state" && request.kind !== "confirm-configuration") requests.push(request);
       const response = frame.request.kind === "get-state" ? { kind: "state" as const, state } : answer(frame.request);
       return serverFrameCodec.encode({ kind: "response", id: frame.id, response });
     }

@@ -263,7 +263,14 @@ const layout: fc.Arbitrary<Layout> = some(
 
 const revision: fc.Arbitrary<Revision> = some(
   { version, author: text, time: number, comment: text, configuration },
-  { parent: version, layout, layoutBefore: layout, secrets: fc.constant({ db: { password: "x" } }) },
+  {
+    parent: version,
+    requestId: text,
+    revertsParent: fc.boolean(),
+    layout,
+    layoutBefore: layout,
+    secrets: fc.constant({ db: { password: "x" } }),
+  },
 );
 
 const operationRecord: fc.Arbitrary<OperationRecord> = fc.record({
@@ -290,7 +297,7 @@ const nodeStatus: fc.Arbitrary<NodeStatus> = some(
     attributes: values,
     operations: table(operationRecord),
   },
-  { wasQuorate: fc.boolean(), awaited: fc.record({ since: number, until: number }) },
+  { wasQuorate: fc.boolean(), requestIds: fc.array(text, few), awaited: fc.record({ since: number, until: number }) },
 );
 
 const fencingRecord: fc.Arbitrary<FencingRecord> = some(
@@ -328,7 +335,7 @@ const leaseWord = fc.record({ over: fc.boolean(), until: number });
 
 const clusterStatus: fc.Arbitrary<ClusterStatus> = some(
   { nodes: table(nodeStatus), fencing: fc.array(fencingRecord, few), wishes: fc.array(wish, few) },
-  { quorum: quorumWord },
+  { requestIds: fc.array(text, few), quorum: quorumWord },
 );
 
 const changes = { set: values, remove: fc.array(text, few) };
@@ -352,7 +359,8 @@ const layoutEdit = oneOf<LayoutEdit>({
   quorum: fc.record(changes),
 });
 
-export const request = oneOf<Request>({
+const requestBody = oneOf<Request>({
+  "confirm-configuration": fc.record({ version, epoch: count }),
   "get-state": fc.record({}),
   "get-history": fc.record({}),
   "get-journal": some({}, { since: number, limit: number }),
@@ -376,6 +384,10 @@ export const request = oneOf<Request>({
   "run-by-hand": some({ resource: text, operation: text }, { timeoutMs: number, level: text }),
   fail: fc.record({ resource: text, node: text }),
 });
+
+export const request: fc.Arbitrary<Request> = fc
+  .tuple(requestBody, some({}, { attempt: some({ id: fc.constant("id") }, { retrySince: version }) }))
+  .map(([body, attempt]) => ({ ...body, ...attempt }));
 
 export const clusterState: fc.Arbitrary<ClusterState> = some(
   {
@@ -421,6 +433,7 @@ const refusal = {
     "invalid" as const,
     "not-connected" as const,
     "try-again" as const,
+    "outcome-unknown" as const,
     "failed" as const,
   ),
   message: text,
@@ -613,6 +626,7 @@ const statusChange = oneOf<StatusChange>({
   attributes: fc.record({ node: text, ...changes }),
   node: fc.record({ node: text, status: nodeStatus }),
   fencing: fc.record({ record: fencingRecord }),
+  "request-applied": some({ id: text }, { node: text }),
   wishes: fc.record({ wishes: fc.array(wish, few) }),
   quorum: fc.record({ word: quorumWord }),
   watchdog: fc.record({ node: text, watchdogMs: number }),

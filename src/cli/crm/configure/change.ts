@@ -44,9 +44,10 @@ export async function takeChecked(
   whole = false,
 ): Promise<number> {
   for (const warning of warnings) session.warn(warning);
-  if (isDeepStrictEqual(after, before.revision.configuration))
+  if (isDeepStrictEqual(after, before.revision.configuration)) {
+    session.draft.keep(before);
     session.info("the configuration is like that already: nothing was changed");
-  else session.draft.change(before, after, line, whole);
+  } else session.draft.change(before, after, line, whole);
   return ExitCode.ok;
 }
 

@@ -1,0 +1,44 @@
+/** Runs the retry state machine (core/client/retry.ts) against the local daemon. */
+import { randomBytes } from "node:crypto";
+import { setTimeout as delay } from "node:timers/promises";
+import type { RevisionVersion } from "../core/cib/revision.js";
+import {
+  type AttemptResult,
+  afterAttempt,
+  answerTimeout,
+  nextAttempt,
+  RETRY_PAUSE_MS,
+  RETRY_WINDOW_MS,
+  type Submission,
+} from "../core/client/retry.js";
+import type { Request, Response } from "../core/node/requests.js";
+import { type ClusterClient, NotConnected } from "./cluster-client.js";
+
+/** Returns an open connection, or throws NotConnected. Called before every attempt. */
+type Connect = () => Promise<ClusterClient>;
+
+/**
+ * Sends a request, with retries, and returns its final result. Connection failures are returned as refusals.
+ * `since` is the latest version of the configuration that the caller has seen.
+ */
+export async function submit(connect: Connect, request: Request, since: RevisionVersion): Promise<Response> {
+  const id = randomBytes(9).toString("base64url");
+  let submission: Submission = { request, id, since, retryUntil: performance.now() + RETRY_WINDOW_MS };
+  for (;;) {
+    const step = afterAttempt(submission, await attempt(connect, nextAttempt(submission)), performance.now());
+    if (step.kind === "finished") return step.response;
+    submission = step.submission;
+    await delay(RETRY_PAUSE_MS);
+  }
+}
+
+async function attempt(connect: Connect, request: Request): Promise<AttemptResult> {
+  let client: ClusterClient | undefined;
+  try {
+    client = await connect();
+    return await client.request(request, answerTimeout(request));
+  } catch (error) {
+    if (!(error instanceof NotConnected)) throw error;
+    return { kind: client ? "no-answer" : "not-sent", message: `Connection to cluster failed: ${error.message}` };
+  }
+}

@@ -1,0 +1,80 @@
+/**
+ * The client's side of a request, as a pure state machine. The commands (client/submit.ts) and the simulator both run it.
+ *
+ * A write ends in one of three results: `done`, the refusal `outcome-unknown`, or another refusal, which means that no
+ * attempt was or will be applied. After an attempt with an unknown outcome only the first two remain possible.
+ */
+import type { RevisionVersion } from "../cib/revision.js";
+import type { Millis } from "../model/duration.js";
+import { REQUEST_CLASSES, type RefusalCode, type Request, type Response } from "../node/requests.js";
+
+/** How long after the first attempt a retry may begin: enough for a DC election. */
+export const RETRY_WINDOW_MS: Millis = 10_000;
+export const RETRY_PAUSE_MS: Millis = 200;
+/** Longer than the DC takes to abort and revert a write to a hanging disk. */
+const ANSWER_TIMEOUT_MS: Millis = 60_000;
+
+export interface Submission {
+  readonly request: Request;
+  /** Unique among all writes to the cluster. */
+  readonly id: string;
+  /** A version of the configuration that the client saw before the first attempt. */
+  readonly since: RevisionVersion;
+  /** Monotonic time from which no retry begins. */
+  readonly retryUntil: number;
+  /** Why an earlier attempt may have been applied. Absent if none can have been. */
+  readonly doubt?: string;
+}
+
+export type AttemptResult =
+  | Response
+  /** There was no connection to the daemon, so nothing was sent. */
+  | { readonly kind: "not-sent"; readonly message: string }
+  /** The request was sent, and then the connection broke or the timeout expired. */
+  | { readonly kind: "no-answer"; readonly message: string };
+
+export type RetryStep =
+  | { readonly kind: "finished"; readonly response: Response }
+  /** Send `nextAttempt(submission)` after RETRY_PAUSE_MS. */
+  | { readonly kind: "retry"; readonly submission: Submission };
+
+export function nextAttempt({ request, id, since, doubt }: Submission): Request {
+  if (!["revision", "status"].includes(REQUEST_CLASSES[request.kind])) return request;
+  return { ...request, attempt: doubt === undefined ? { id } : { id, retrySince: since } };
+}
+
+/** How long to wait for the answer to one attempt. Undefined for requests that run an agent, which has its own timeout. */
+export function answerTimeout({ kind }: Request): Millis | undefined {
+  return kind === "run-by-hand" || kind === "ask-device" ? undefined : ANSWER_TIMEOUT_MS;
+}
+
+type Failure = Extract<AttemptResult, { kind: "refused" | "not-sent" | "no-answer" }>;
+
+/** Decides what follows an attempt. `now` is monotonic time. */
+export function afterAttempt(before: Submission, result: AttemptResult, now: number): RetryStep {
+  if (result.kind !== "refused" && result.kind !== "not-sent" && result.kind !== "no-answer") {
+    return { kind: "finished", response: result };
+  }
+  const code = codeOf(before.request, result);
+  const submission = code === "outcome-unknown" ? { doubt: result.message, ...before } : before;
+  if (now < submission.retryUntil && mayRetry(submission, result, code)) return { kind: "retry", submission };
+  const { doubt } = submission;
+  if (doubt === undefined) return { kind: "finished", response: { kind: "refused", code, message: result.message } };
+  const message = doubt === result.message ? doubt : `${doubt}; the last retry failed: ${result.message}`;
+  return { kind: "finished", response: { kind: "refused", code: "outcome-unknown", message } };
+}
+
+function codeOf(request: Request, failure: Failure): RefusalCode {
+  const isRead = REQUEST_CLASSES[request.kind] === "read";
+  if (failure.kind === "refused") return isRead && failure.code === "outcome-unknown" ? "try-again" : failure.code;
+  return failure.kind === "no-answer" && !isRead ? "outcome-unknown" : "not-connected";
+}
+
+/** A missing daemon or quorum is reported at once, unless waiting for it could resolve an unknown outcome. */
+function mayRetry({ request, doubt }: Submission, failure: Failure, code: RefusalCode): boolean {
+  const isTransient = code === "not-connected" || code === "try-again";
+  if (doubt === undefined) return isTransient && failure.kind === "refused";
+  return (
+    REQUEST_CLASSES[request.kind] !== "once" && (isTransient || code === "outcome-unknown" || code === "no-quorum")
+  );
+}

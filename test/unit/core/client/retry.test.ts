@@ -1,0 +1,55 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type AttemptResult, afterAttempt, nextAttempt, type Submission } from "../../../../src/core/client/retry.js";
+import type { RefusalCode, Request } from "../../../../src/core/node/requests.js";
+
+const EDIT: Request = { kind: "edit", edit: { kind: "property", set: {}, remove: ["x"] }, comment: "" };
+const FENCE: Request = { kind: "fence", node: "lb1" };
+const READ: Request = { kind: "get-state" };
+const SINCE = { epoch: 1, number: 1 };
+
+type Result = RefusalCode | "done" | "not-sent" | "no-answer";
+
+function attemptResult(name: Result): AttemptResult {
+  if (name === "done" || name === "not-sent" || name === "no-answer") return { kind: name, message: name };
+  return { kind: "refused", code: name, message: name };
+}
+
+/** The retry window allows three attempts. */
+function play(request: Request, results: readonly Result[]) {
+  let submission: Submission = { request, id: "id", since: SINCE, retryUntil: 2 };
+  const sent: Request[] = [];
+  for (const [now, result] of results.entries()) {
+    sent.push(nextAttempt(submission));
+    const step = afterAttempt(submission, attemptResult(result), now);
+    if (step.kind === "finished") return { sent, end: step.response.kind === "refused" ? step.response.code : "done" };
+    submission = step.submission;
+  }
+  return assert.fail("the client retries too often");
+}
+
+const ROWS: readonly [what: string, request: Request, results: readonly Result[], end: Result][] = [
+  ["a request that nobody took is retried", FENCE, ["not-connected", "try-again", "done"], "done"],
+  ["a refusal is reported at once", EDIT, ["no-quorum"], "no-quorum"],
+  ["a missing daemon is reported at once", EDIT, ["not-sent"], "not-connected"],
+  ["refusals alone stay a refusal", EDIT, ["try-again", "try-again", "try-again"], "try-again"],
+  ["a write survives a restart of the daemon", EDIT, ["no-answer", "not-sent", "done"], "done"],
+  ["a lost answer is an unknown outcome", EDIT, ["no-answer", "not-sent", "not-sent"], "outcome-unknown"],
+  ["lost quorum resolves nothing", EDIT, ["outcome-unknown", "no-quorum", "no-quorum"], "outcome-unknown"],
+  ["a conflict resolves nothing", EDIT, ["outcome-unknown", "conflict"], "outcome-unknown"],
+  ["success is not inferred from a refusal", EDIT, ["outcome-unknown", "already-so"], "outcome-unknown"],
+  ["a node is never fenced twice", FENCE, ["no-answer"], "outcome-unknown"],
+  ["a read has no unknown outcome", READ, ["outcome-unknown", "no-answer"], "not-connected"],
+];
+
+for (const [what, request, results, expected] of ROWS) {
+  test(what, () => {
+    const { sent, end } = play(request, results);
+    assert.deepEqual([sent.length, end], [results.length, expected]);
+  });
+}
+
+test("all attempts have one id, and those after an unknown outcome are marked as retries", () => {
+  const attempts = play(EDIT, ["not-connected", "no-answer", "done"]).sent.map(({ attempt }) => attempt);
+  assert.deepEqual(attempts, [{ id: "id" }, { id: "id" }, { id: "id", retrySince: SINCE }]);
+});
