@@ -39,6 +39,9 @@ const COMMANDS = {
   crm_report: { module: "dist/src/cli/agent-tools/renamed-tools.js", name: "crmReport" },
   cibsecret: { module: "dist/src/cli/agent-tools/renamed-tools.js", name: "cibsecret" },
   stonith_admin: { module: "dist/src/cli/stonith-admin.js", name: "stonithAdmin" },
+  // Parts of the daemon, started through tool.js.
+  "ipc-worker": { module: "dist/src/daemon/ipc/ipc-worker.js", name: "runIpcWorker" },
+  "store-worker": { module: "dist/src/daemon/store/store-worker.js", name: "runStoreWorker" },
 };
 
 /** Node's own exit code for a program that ends while it still waits for something. */

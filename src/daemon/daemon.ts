@@ -14,12 +14,12 @@ import type { NodeSettings } from "../core/node/io.js";
 import type { Request } from "../core/node/requests.js";
 import type { TraceEvent } from "../core/node/trace.js";
 import type { QuorateConfig } from "../formats/quorate-config.js";
-import { DecisionFiles } from "./decision-files.js";
 import { AlertRunner } from "./executor/alert-runner.js";
 import { Executor } from "./executor/executor.js";
 import { ToolThread } from "./executor/tool-thread.js";
 import { type DeskSettings, GuestDesk, newToken } from "./guest-desk.js";
-import { type IpcHost, IpcServer } from "./ipc/ipc-server.js";
+import { IpcServer } from "./ipc/ipc-server.js";
+import { IpcThread, type IpcThreadHost } from "./ipc/ipc-thread.js";
 import { LayoutInFile } from "./layout-in-file.js";
 import { CarrierWatch } from "./links/carrier-watch.js";
 import { HeartbeatLinks } from "./links/heartbeat-links.js";
@@ -27,7 +27,7 @@ import { PeerLinks } from "./links/peer-links.js";
 import type { Logger } from "./log.js";
 import { Loop, type World } from "./loop.js";
 import { rebootMachine } from "./reboot.js";
-import { Store } from "./store/store.js";
+import { StoreThread } from "./store/store-thread.js";
 import { Thinker } from "./thinker.js";
 import { WatchdogDevice } from "./watchdog-device.js";
 import { WitnessClient } from "./witness/client.js";
@@ -51,14 +51,13 @@ export interface DaemonEnds {
 }
 
 interface Parts {
-  readonly store: Store;
+  readonly store: StoreThread;
   readonly messages: PeerLinks;
   readonly heartbeats: HeartbeatLinks;
   readonly carriers: CarrierWatch;
   readonly executor: Executor;
   readonly thinker: Thinker;
-  readonly decisions: DecisionFiles;
-  readonly commands: IpcServer;
+  readonly commands: IpcThread;
   readonly witness: WitnessClient;
   readonly watchdog: WatchdogDevice | undefined;
   readonly file: LayoutInFile;
@@ -95,7 +94,9 @@ export class Daemon {
   private async open(): Promise<void> {
     const { config, configFile, version, self } = this.settings;
     const owner = { cluster: config.cluster, node: self };
-    const store = await this.opened(Store.open(config.stateDir, owner, this.logger, Date.now()));
+    const store = await this.opened(
+      StoreThread.open({ stateDir: config.stateDir, owner }, this.logger, this.ends.onFatal),
+    );
     await mkdir(config.runDir, { recursive: true, mode: 0o755 });
     const watchdog = config.watchdog && WatchdogDevice.prepare(config.watchdog, config.runDir, this.logger);
     const loop = new Loop(this.nodeSettings(store, watchdog), store.disk);
@@ -114,18 +115,20 @@ export class Daemon {
     this.closers.unshift(() => executor.close());
     const thinker = new Thinker(this.logger);
     this.closers.unshift(() => thinker.close());
-    const decisions = DecisionFiles.open(config.stateDir, config.runDir, (why) => this.logger.warn(why));
-    const host: IpcHost = {
+    store.openDecisions(config.stateDir, config.runDir);
+    const host: IpcThreadHost = {
       request: (id, author, request) => loop.input({ kind: "request", id, author, request }),
       refused: (author, request, message) => loop.input({ kind: "refused", author, request, message }),
       state: () => loop.state(),
+      history: () => loop.history(),
+      journal: () => loop.journal(),
       invite: (author) => {
         this.logger.info({ author }, `${author} is given a token with which machines can join for an hour`);
         loop.input({ kind: "invited", author });
         return newToken(this.deskSettings(), loop.state().layout);
       },
     };
-    const commands = await this.opened(IpcServer.open(config.runDir, host));
+    const commands = await this.opened(IpcThread.open(config.runDir, host, this.logger));
     const deskHost = {
       layout: () => loop.state().layout,
       request: (author: string, request: Request) => commands.request(author, request),
@@ -137,10 +140,10 @@ export class Daemon {
     this.logger.info(facts, `quorated ${version} starts`);
     const file = new LayoutInFile(configFile, config.layout, loop.state().layout, this.logger);
     this.closers.unshift(() => file.close());
-    loop.run(this.world({ store, ...links, executor, thinker, decisions, commands, witness, watchdog, file }));
+    loop.run(this.world({ store, ...links, executor, thinker, commands, witness, watchdog, file }));
   }
 
-  private nodeSettings({ incarnation }: Store, watchdog: WatchdogDevice | undefined): NodeSettings {
+  private nodeSettings({ incarnation }: StoreThread, watchdog: WatchdogDevice | undefined): NodeSettings {
     const { config, self, version } = this.settings;
     const { cluster, tokenMs, layout } = config;
     return {
@@ -197,8 +200,7 @@ export class Daemon {
   }
 
   private world(parts: Parts): World {
-    const { store, messages, heartbeats, carriers, executor, thinker, decisions, commands, witness, watchdog, file } =
-      parts;
+    const { store, messages, heartbeats, carriers, executor, thinker, commands, witness, watchdog, file } = parts;
     const alerts = new AlertRunner(this.logger);
     return {
       heartbeat: (to, heartbeat) => heartbeats.send(to, heartbeat),
@@ -208,7 +210,7 @@ export class Daemon {
       runFenceAgent: (run) => executor.runFenceAgent(run),
       think: async (question) => {
         const answer = await thinker.think(question);
-        decisions.note(question, answer);
+        store.saveDecision(question, answer);
         return answer;
       },
       reply: (id, response) => commands.reply(id, response),

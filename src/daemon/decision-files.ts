@@ -3,8 +3,7 @@
  * something to be done, in a file. The node that decided has it, and no other.
  *
  * They are found beside the daemon's socket (client/decided-on.ts); what is there is a link, so that they outlast a restart of the machine.
- * Never: a decision waits for it, or anything fails with it. What it takes the loop, a moment later, is a quarter of what handing a large question to the
- * scheduler's thread takes (32 nodes with 1,000 resources: 80 ms).
+ * Never: a decision waits for it, or anything fails with it. The files are written on the store's thread.
  */
 import { rmSync, symlinkSync } from "node:fs";
 import { mkdir, readdir, rm } from "node:fs/promises";
@@ -17,6 +16,10 @@ import { replaceFile } from "./store/durable-file.js";
 const KEPT = 100;
 /** By then the cluster has done most of it. */
 const PAUSE_MS: Millis = 1000;
+
+export function isWorthSaving(answer: Answer): boolean {
+  return answer.kind === "decided" && answer.decision.graph.actions.length > 0;
+}
 
 export class DecisionFiles {
   private waiting: Question[] = [];
@@ -35,8 +38,7 @@ export class DecisionFiles {
     return files;
   }
 
-  note(question: Question, answer: Answer): void {
-    if (answer.kind !== "decided" || answer.decision.graph.actions.length === 0) return;
+  note(question: Question): void {
     this.waiting.push(question);
     this.timer ??= setTimeout(() => void this.write(), PAUSE_MS).unref();
   }

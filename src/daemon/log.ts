@@ -9,6 +9,9 @@ import { type DestinationStream, type Logger, pino } from "pino";
 
 export type { Logger } from "pino";
 
+/** The part of a logger that worker threads have (threads/thread.ts). */
+export type ThreadLogger = Pick<Logger, "debug" | "info" | "warn" | "error">;
+
 const MAX_WAITING_BYTES = 4 * 1024 * 1024;
 const MIN_INTERVAL_MS = 1000;
 const MAX_SUBJECTS = 1000;

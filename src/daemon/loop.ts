@@ -5,9 +5,14 @@
  * one half done. One timer is armed, for the node's next deadline. What the world refuses (a full disk, a dead link)
  * comes back as an input or is logged where it happened; only an error of the node itself ends the loop, at once and
  * for good: a decision that rests on nonsense must not be carried out.
+ *
+ * A backlog is worked off in time slices (time-slice.ts). Heartbeats and the timer do not queue behind it.
  */
+
 import type { AlertRun } from "../core/alerts/alert-runs.js";
 import type { Layout, WitnessOptions } from "../core/cib/layout.js";
+import type { Revision } from "../core/cib/revision.js";
+import type { JournalEntry } from "../core/journal/entry.js";
 import { assertNever } from "../core/model/invariant.js";
 import type { NodeName, ResourceId } from "../core/model/names.js";
 import type { Now, Step } from "../core/model/step.js";
@@ -31,6 +36,7 @@ import type { Answer, Question } from "../core/node/thinking.js";
 import type { TraceEvent } from "../core/node/trace.js";
 import type { WitnessQuestion } from "../core/witness/question.js";
 import { SteadyClock } from "./steady-clock.js";
+import { isSliceUsedUp, startSlice } from "./time-slice.js";
 
 const clock = new SteadyClock();
 
@@ -67,6 +73,8 @@ export interface World {
 
 export class Loop {
   private readonly waiting: NodeInput[] = [];
+  private readonly urgent: NodeInput[] = [];
+  private continuation: NodeJS.Immediate | undefined;
   private node: NodeState;
   /** What the node asked for when it was made. */
   private unbegun: readonly NodeEffect[];
@@ -91,14 +99,22 @@ export class Loop {
     this.drain();
   }
 
-  /** Carried out at once, or after the step that is under way. */
+  /** Inputs are handled in order, except that heartbeats and the timer overtake the others. */
   input(input: NodeInput): void {
-    this.waiting.push(input);
+    (input.kind === "heartbeat" || input.kind === "time" ? this.urgent : this.waiting).push(input);
     this.drain();
   }
 
   state(): ClusterState {
     return clusterState(this.node);
+  }
+
+  history(): readonly Revision[] {
+    return this.node.revisions;
+  }
+
+  journal(): readonly JournalEntry[] {
+    return this.node.journal.entries;
   }
 
   stop(): void {
@@ -108,10 +124,23 @@ export class Loop {
 
   private drain(): void {
     while (this.world && !this.stepping && !this.ended) {
-      const input = this.waiting.shift();
+      const input = this.urgent.shift() ?? this.nextWithinSlice();
       if (!input) return;
       this.step(this.world, () => stepNode(this.node, input, now()));
     }
+  }
+
+  private nextWithinSlice(): NodeInput | undefined {
+    if (this.waiting.length === 0) return undefined;
+    if (!isSliceUsedUp()) {
+      startSlice();
+      return this.waiting.shift();
+    }
+    this.continuation ??= setImmediate(() => {
+      this.continuation = undefined;
+      this.drain();
+    });
+    return undefined;
   }
 
   private step(world: World, take: () => Step<NodeState, NodeEffect>): void {

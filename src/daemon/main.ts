@@ -84,6 +84,8 @@ async function run(settings: DaemonSettings): Promise<void> {
   const onFatal = (error: unknown) => failStop(log, error);
   process.on("uncaughtException", onFatal);
   process.on("unhandledRejection", onFatal);
+  // Worker threads cannot change the umask, and their sockets must not be writable by others at any time.
+  process.umask(process.umask(0o022) | 0o022);
   const mayBeLate = goFirst();
   if (mayBeLate) log.logger.warn(mayBeLate);
   let stopRequested = false;
@@ -106,8 +108,9 @@ async function run(settings: DaemonSettings): Promise<void> {
 }
 
 function startRefusal(config: QuorateConfig, error: Error): Refusal {
-  if (error instanceof StateDirectoryInUse) return new Refusal(ExitCode.doNotRespawn, `quorated: ${error.message}`);
-  if (error instanceof StateRefused) return new Refusal(ExitCode.system, `quorated: cannot start: ${error.message}`);
+  // Errors from the store's thread keep their name, but not their class.
+  if (error.name === StateDirectoryInUse.name) return new Refusal(ExitCode.doNotRespawn, `quorated: ${error.message}`);
+  if (error.name === StateRefused.name) return new Refusal(ExitCode.system, `quorated: cannot start: ${error.message}`);
   const { code } = error as NodeJS.ErrnoException;
   if (code === undefined && error.name !== "Error") throw error;
   const hint =

@@ -36,6 +36,10 @@ export class FrameReader {
     this.limitBytes = limitBytes;
   }
 
+  get bufferedBytes(): number {
+    return this.heldBytes;
+  }
+
   push(piece: Buffer): void {
     this.pieces.push(piece);
     this.heldBytes += piece.length;
@@ -53,7 +57,7 @@ export class FrameReader {
 
   private head(length: number): Buffer {
     const first = this.pieces[0] as Buffer;
-    return first.length >= length ? first : Buffer.concat(this.pieces, this.heldBytes).subarray(0, length);
+    return first.length >= length ? first : Buffer.concat(this.pieces.slice(0, length), length);
   }
 
   private take(length: number): Buffer {

@@ -56,7 +56,9 @@ export class ClientFrameFuzz {
       callerOf: ({ user }) => ({ name: user, isProven: true }),
       onRefused: () => undefined,
       onRequest: (_client, id) => this.asked.push(id),
-      onWatch: () => undefined,
+      stateFor: () => undefined,
+      schedule: (job) => job(),
+      onBuffered: () => undefined,
       onInvite: () => undefined,
       onClosed: () => {
         this.client = undefined;

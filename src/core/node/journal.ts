@@ -171,7 +171,7 @@ export function journalWritten(turn: Turn, error: string | undefined): void {
 
 /** For `get-journal`. */
 export function newestEntries(
-  { entries }: JournalState,
+  { entries }: Pick<JournalState, "entries">,
   { since = 0, limit = KEPT_ENTRIES }: { readonly since?: number; readonly limit?: number },
 ): readonly JournalEntry[] {
   return limit <= 0 ? [] : entries.filter((entry) => entry.time >= since).slice(-limit);

@@ -1,20 +1,23 @@
 /**
  * One command that is connected: its requests go to the node, answers and states come back.
  *
- * Whatever it sends, the worst that happens is that it is told why and hung up on. What it does not read costs at most
- * one state of a watch and the answers to its own requests.
+ * Whatever it sends, the worst that happens is that it is told why and hung up on.
+ *
+ * Back-pressure: frames are handled one at a time, when the server schedules them. The socket is not read while a frame
+ * waits, a query is being answered, or the client has not read the previous response.
  */
 import type { Duplex } from "node:stream";
 import type { ClusterState, Request, Response } from "../../core/node/requests.js";
 import { clientFrameCodec, serverFrameCodec } from "../../wire/codec.js";
 import { type ClientFrame, type ServerFrame, versionRefusal } from "../../wire/frames.js";
-import { FrameReader, FrameTooLarge, frame, MAX_FRAME_BYTES } from "../../wire/framing.js";
+import { FrameReader, FrameTooLarge, frame } from "../../wire/framing.js";
 import type { Caller } from "./client-names.js";
+import { limitsFor } from "./quota.js";
 
-const READ_ONLY_FRAME_BYTES = 64 * 1024;
+const HELLO_TIMEOUT_MS = 5000;
 const MAX_OPEN_REQUESTS = 64;
 const MAX_WATCHES = 8;
-const LOOKING: ReadonlySet<Request["kind"]> = new Set(["get-state", "get-history", "get-journal"] as const);
+export const LOOKING: ReadonlySet<Request["kind"]> = new Set(["get-state", "get-history", "get-journal"] as const);
 /** For a goodbye to be read before the socket is torn down. */
 const LAST_WORDS_MS = 1000;
 
@@ -25,8 +28,12 @@ export interface ClientEvents {
   readonly onRequest: (client: IpcClient, id: number, caller: Caller, request: Request) => void;
   /** It wants a token for who shall join. */
   readonly onInvite: (client: IpcClient, id: number, caller: Caller) => void;
-  /** It wants the state now, and after each change. */
-  readonly onWatch: (client: IpcClient) => void;
+  /** The state to send to a subscriber, or undefined if it may not see any. */
+  readonly stateFor: (client: IpcClient) => ClusterState | undefined;
+  /** Runs `job` when it is this client's turn. */
+  readonly schedule: (job: () => void) => void;
+  /** `bufferedBytes` has grown. */
+  readonly onBuffered: () => void;
   readonly onClosed: (client: IpcClient) => void;
 }
 
@@ -36,15 +43,24 @@ export class IpcClient {
   private readonly watches = new Set<number>();
   private known: Caller | undefined;
   private closed = false;
-  /** A change that it has not been told, because it has not read the last one. */
-  private stale = false;
+  /** Subscriptions that have not been sent the latest state. */
+  private readonly stale = new Set<number>();
+  private readonly helloTimer: NodeJS.Timeout;
+  /** A complete frame that waits for its turn. */
+  private nextFrame: Buffer | undefined;
+  private scheduled = false;
+  private sentStateLast = false;
+  private awaitedId: number | undefined;
 
   constructor(
     private readonly socket: Duplex,
     readonly readOnly: boolean,
     private readonly events: ClientEvents,
   ) {
-    this.reader = new FrameReader(readOnly ? READ_ONLY_FRAME_BYTES : MAX_FRAME_BYTES);
+    this.reader = new FrameReader(limitsFor(readOnly, undefined).frameBytes);
+    // A daemon that was paused must first read what has arrived in the meantime.
+    const expire = () => setImmediate(() => this.known ?? this.hangUp(`no hello within ${HELLO_TIMEOUT_MS} ms`));
+    this.helloTimer = setTimeout(expire, HELLO_TIMEOUT_MS).unref();
     socket.on("data", (piece: Buffer) => this.read(piece));
     // The close that follows says all that matters.
     socket.on("error", () => undefined);
@@ -56,47 +72,99 @@ export class IpcClient {
     return this.known ?? { name: "", isProven: false };
   }
 
-  get isWatching(): boolean {
-    return this.watches.size > 0;
+  get bufferedBytes(): number {
+    return this.socket.writableLength + this.reader.bufferedBytes + (this.nextFrame?.length ?? 0);
+  }
+
+  pauseUntilAnswered(id: number): void {
+    this.awaitedId = id;
   }
 
   answer(id: number, response: Response): void {
-    this.open.delete(id);
-    this.write({ kind: "response", id, response });
+    this.answerEncoded(id, serverFrameCodec.encode({ kind: "response", id, response }));
   }
 
-  /** `state` is asked for when it can be sent: a watcher that reads slowly gets the newest one when it is ready. */
-  show(state: () => ClusterState): void {
-    if (this.socket.writableLength > 0) {
-      this.stale = true;
-      return;
-    }
-    this.stale = false;
-    for (const id of this.watches) this.write({ kind: "state", id, state: state() });
+  /** `payload` is an encoded ServerFrame. */
+  answerEncoded(id: number, payload: Uint8Array): void {
+    this.open.delete(id);
+    if (this.awaitedId === id) this.awaitedId = undefined;
+    this.send(payload);
+  }
+
+  /** A subscriber that reads slowly skips states and gets the latest one when it is ready. */
+  stateChanged(): void {
+    for (const id of this.watches) this.stale.add(id);
+    this.advance();
+  }
+
+  evict(reason: string): void {
+    this.hangUp(reason);
+    this.socket.destroy();
   }
 
   hangUp(reason: string): void {
     if (this.closed) return;
-    this.write({ kind: "goodbye", reason });
-    this.socket.end();
-    setTimeout(() => this.socket.destroy(), LAST_WORDS_MS).unref();
+    this.socket.end(frame(serverFrameCodec.encode({ kind: "goodbye", reason })));
+    const timer = setTimeout(() => this.socket.destroy(), LAST_WORDS_MS).unref();
+    this.socket.once("close", () => clearTimeout(timer)).resume();
     this.end();
   }
 
   private end(): void {
     if (this.closed) return;
     this.closed = true;
+    clearTimeout(this.helloTimer);
     this.events.onClosed(this);
   }
 
   private read(piece: Buffer): void {
+    if (this.closed) return;
     this.reader.push(piece);
+    this.events.onBuffered();
+    this.advance();
+  }
+
+  /** Applies back-pressure and schedules the next piece of work, if there is any. */
+  private advance(): void {
+    this.nextFrame ??= this.takeFrame();
+    if (this.closed) return;
+    if (this.nextFrame) this.socket.pause();
+    else this.socket.resume();
+    if (this.scheduled || this.awaitedId !== undefined || this.socket.writableLength > 0) return;
+    if (!this.nextFrame && this.stale.size === 0) return;
+    this.scheduled = true;
+    // The hello decides whose queue the client belongs in, so it does not wait in one.
+    if (this.known) this.events.schedule(() => this.takeTurn());
+    else this.takeTurn();
+  }
+
+  private takeFrame(): Buffer | undefined {
     try {
-      for (let bytes = this.reader.next(); bytes && !this.closed; bytes = this.reader.next()) this.receive(bytes);
+      return this.reader.next();
     } catch (error) {
       if (!(error instanceof FrameTooLarge)) throw error;
       this.hangUp(error.message);
+      return undefined;
     }
+  }
+
+  /** Alternates between requests and subscriptions, so that neither starves the other. */
+  private takeTurn(): void {
+    if (this.closed) return;
+    const [watch] = this.stale;
+    const bytes = this.nextFrame;
+    if (bytes && (watch === undefined || this.sentStateLast)) {
+      this.nextFrame = undefined;
+      this.sentStateLast = false;
+      this.receive(bytes);
+    } else if (watch !== undefined) {
+      this.stale.delete(watch);
+      this.sentStateLast = true;
+      const state = this.events.stateFor(this);
+      if (state) this.write({ kind: "state", id: watch, state });
+    }
+    this.scheduled = false;
+    this.advance();
   }
 
   private receive(bytes: Buffer): void {
@@ -110,9 +178,14 @@ export class IpcClient {
   }
 
   private meet(hello: Extract<ClientFrame, { kind: "hello" }>): void {
-    const refusal = versionRefusal(hello);
-    if (refusal) this.hangUp(refusal);
+    const refusal = this.known ? "duplicate hello" : versionRefusal(hello);
+    if (refusal) {
+      this.hangUp(refusal);
+      return;
+    }
+    clearTimeout(this.helloTimer);
     this.known = this.events.callerOf(hello);
+    this.reader.setLimit(limitsFor(this.readOnly, this.known).frameBytes);
   }
 
   private ask(id: number, caller: Caller, request: Request): void {
@@ -151,16 +224,17 @@ export class IpcClient {
       return;
     }
     this.watches.add(id);
-    this.events.onWatch(this);
+    this.stale.add(id);
   }
 
   private write(message: ServerFrame): void {
-    if (!this.closed) this.socket.write(frame(serverFrameCodec.encode(message)), () => this.written());
+    this.send(serverFrameCodec.encode(message));
   }
 
-  /** Not only after a full buffer (`drain`): one short answer that is still on its way holds a state back, too. */
-  private written(): void {
-    if (this.stale && !this.closed && this.socket.writableLength === 0) this.events.onWatch(this);
+  private send(payload: Uint8Array): void {
+    if (this.closed) return;
+    this.socket.write(frame(payload), () => this.advance());
+    this.events.onBuffered();
   }
 }
 

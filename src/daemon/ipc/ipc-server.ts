@@ -4,6 +4,8 @@
  * Requests get a number of the daemon's own, so that clients cannot mix up each other's answers. Watchers are told of
  * changes at most every 50 ms, each with the newest state only. Passwords are not shown on the read-only socket.
  *
+ * The daemon runs this server on a worker thread (ipc-worker.ts). All work for a client is charged to its user (quota.ts).
+ *
  * The author of a request is who the client has shown to be (client-names.ts). What somebody may not do and wanted to is in the journal:
  * whoever can only look, or is bound by an access control list (access-control.ts).
  */
@@ -12,10 +14,13 @@ import { join } from "node:path";
 import type { Revision } from "../../core/cib/revision.js";
 import { obscureSecrets } from "../../core/cib/secrets.js";
 import type { ClusterState, Request, Response } from "../../core/node/requests.js";
+import { HistoryFrameEncoder } from "../../wire/history-frame.js";
 import { AccessControl } from "./access-control.js";
 import { type Caller, ClientNames } from "./client-names.js";
-import { IpcClient } from "./ipc-client.js";
+import { FairQueue, Lane } from "./fair-queue.js";
+import { IpcClient, LOOKING } from "./ipc-client.js";
 import { ADMINISTRATORS, listenAt, READERS } from "./ipc-sockets.js";
+import { limitsFor, Quota, quotaKey } from "./quota.js";
 
 const SETTLE_MS = 50;
 const REFUSAL_PAUSE_MS = 5000;
@@ -26,19 +31,17 @@ export interface IpcHost {
   /** Somebody has asked for what he may not do. */
   readonly refused: (author: string, request: Request, message: string) => void;
   readonly state: () => ClusterState;
+  /** Brings `state` up to date, if it is a replica. */
+  readonly refresh?: () => Promise<void>;
   /** A token for who shall join the cluster. */
-  readonly invite: (author: string) => string;
-}
-
-interface Asker {
-  /** Absent: a part of the daemon. */
-  readonly client?: IpcClient;
-  readonly answer: (response: Response) => void;
+  readonly invite: (author: string) => string | Promise<string>;
 }
 
 export class IpcServer {
-  private readonly clients = new Set<IpcClient>();
-  private readonly askers = new Map<number, Asker>();
+  private readonly clients = new Map<IpcClient, Quota>();
+  private readonly quotas = new Map<string, Quota>();
+  private readonly queue = new FairQueue(() => this.host.refresh?.());
+  private readonly askers = new Map<number, (response: Response) => void>();
   private readonly servers: Server[] = [];
   private lastId = 0;
   private settling: NodeJS.Timeout | undefined;
@@ -76,12 +79,7 @@ export class IpcServer {
   reply(id: number, response: Response): void {
     const asker = this.askers.get(id);
     this.askers.delete(id);
-    asker?.answer(response);
-  }
-
-  /** As a command would ask it, by a part of the daemon itself. */
-  request(author: string, request: Request): Promise<Response> {
-    return new Promise((answer) => this.ask({ answer }, author, request));
+    asker?.(response);
   }
 
   /** The state is another: whoever watches is told, at once if nothing was told just now. */
@@ -93,22 +91,44 @@ export class IpcServer {
   close(): void {
     clearTimeout(this.settling);
     for (const server of this.servers) server.close();
-    for (const client of [...this.clients]) client.hangUp("the daemon ends");
+    for (const client of [...this.clients.keys()]) client.hangUp("the daemon ends");
   }
 
   private accept(socket: Socket, readOnly: boolean): void {
-    const client = new IpcClient(socket, readOnly, {
-      callerOf: (hello) => this.names.callerOf(hello),
+    const client: IpcClient = new IpcClient(socket, readOnly, {
+      callerOf: (hello) => {
+        const caller = this.names.callerOf(hello);
+        this.assignQuota(client, caller);
+        return caller;
+      },
       onRefused: (caller, request, message) => this.tellRefused(caller.name, request, message),
       onRequest: (asking, id, caller, request) => this.askFor(asking, id, caller, request),
-      onInvite: (asking, id, caller) => {
+      onInvite: async (asking, id, caller) => {
         const refusal = this.access.inviting(caller);
-        asking.answer(id, refusal ?? { kind: "done", message: this.host.invite(caller.name) });
+        asking.answer(id, refusal ?? { kind: "done", message: await this.host.invite(caller.name) });
       },
-      onWatch: (watching) => this.show(watching, this.host.state()),
-      onClosed: (gone) => this.forget(gone),
+      stateFor: (watching) => this.stateFor(watching),
+      schedule: (job) => this.clients.get(client)?.lane.add(client, job),
+      onBuffered: () => this.clients.get(client)?.enforceBufferLimit(client),
+      onClosed: () => {
+        const quota = this.clients.get(client);
+        this.clients.delete(client);
+        // A connection counts for as long as it holds a file descriptor.
+        if (socket.destroyed) quota?.release(client);
+        else socket.once("close", () => quota?.release(client));
+      },
     });
-    this.clients.add(client);
+    this.assignQuota(client, undefined);
+  }
+
+  private assignQuota(client: IpcClient, caller: Caller | undefined): void {
+    const { readOnly } = client;
+    const key = quotaKey(readOnly, caller);
+    const quota = this.quotas.get(key) ?? new Quota(limitsFor(readOnly, caller), new Lane(this.queue, readOnly));
+    this.quotas.set(key, quota);
+    this.clients.get(client)?.release(client);
+    this.clients.set(client, quota);
+    quota.admit(client);
   }
 
   /** Anybody may ask for what he may not do, as often as he likes: the journal has room for other things, too. */
@@ -121,6 +141,13 @@ export class IpcServer {
 
   /** What he may, of what he wants. */
   private askFor(client: IpcClient, id: number, caller: Caller, request: Request): void {
+    const quota = this.clients.get(client);
+    if (!quota) return;
+    if (quota.openRequests >= quota.limits.openRequests) {
+      const message = `${quota.openRequests} requests of this user are still unanswered`;
+      client.answer(id, { kind: "refused", code: "try-again", message });
+      return;
+    }
     const judged = this.access.judged(caller, request);
     if (judged.kind !== "asked") {
       if (judged.kind === "refused") this.tellRefused(caller.name, request, judged.message);
@@ -128,27 +155,36 @@ export class IpcServer {
       return;
     }
     const { message } = judged;
-    const answer = (response: Response) => {
+    const isQuery = LOOKING.has(request.kind);
+    if (isQuery) client.pauseUntilAnswered(id);
+    quota.openRequests += 1;
+    this.askers.set(++this.lastId, (response) => {
+      quota.openRequests -= 1;
+      if (!this.clients.has(client)) return;
       const said = message !== undefined && response.kind === "done" ? { ...response, message } : response;
-      client.answer(id, this.visible(client, said));
-    };
-    this.ask({ client, answer }, caller.name, judged.request);
+      const answer = () => client.answer(id, this.visible(client, said));
+      if (said.kind === "history") quota.addBulkJob(client, this.sendHistory(client, id, said.revisions));
+      else if (isQuery) quota.lane.add(client, answer);
+      else answer();
+    });
+    this.host.request(this.lastId, caller.name, judged.request);
+  }
+
+  /** Filters and encodes one revision per step. */
+  private *sendHistory(client: IpcClient, id: number, revisions: readonly Revision[]): Generator<void> {
+    const encoder = new HistoryFrameEncoder();
+    for (const revision of revisions) {
+      const seen = this.visible(client, { kind: "history", revisions: [revision] });
+      if (seen.kind !== "history") return client.answer(id, seen);
+      encoder.add(seen.revisions);
+      yield;
+    }
+    client.answerEncoded(id, encoder.finish(id));
   }
 
   private visible(client: IpcClient, response: Response): Response {
     const seen = this.access.visible(client.caller, response);
     return client.readOnly ? withoutSecrets(seen) : seen;
-  }
-
-  private ask(asker: Asker, author: string, request: Request): void {
-    this.lastId += 1;
-    this.askers.set(this.lastId, asker);
-    this.host.request(this.lastId, author, request);
-  }
-
-  private forget(client: IpcClient): void {
-    this.clients.delete(client);
-    for (const [id, asker] of this.askers) if (asker.client === client) this.askers.delete(id);
   }
 
   private tell(): void {
@@ -157,16 +193,13 @@ export class IpcServer {
       this.settling = undefined;
       if (this.changedSince) this.tell();
     }, SETTLE_MS);
-    const watching = [...this.clients].filter((client) => client.isWatching);
-    if (watching.length === 0) return;
-    const state = this.host.state();
-    for (const client of watching) this.show(client, state);
+    for (const client of this.clients.keys()) client.stateChanged();
   }
 
-  private show(client: IpcClient, state: ClusterState): void {
-    const seen = this.visible(client, { kind: "state", state });
-    if (seen.kind === "state") client.show(() => seen.state);
-    else if (seen.kind === "refused") client.hangUp(seen.message);
+  private stateFor(client: IpcClient): ClusterState | undefined {
+    const seen = this.visible(client, { kind: "state", state: this.host.state() });
+    if (seen.kind === "refused") client.hangUp(seen.message);
+    return seen.kind === "state" ? seen.state : undefined;
   }
 }
 

@@ -10,7 +10,6 @@ export const ADMINISTRATORS = "haclient";
 export const READERS = "haclient-ro";
 /** sun_path of unix(7), with its final zero. */
 const LONGEST_PATH_BYTES = 107;
-const MAX_CLIENTS = 200;
 
 /** Only for the holder of the state directory's lock: what is found at `path` is then left over from a crash. */
 export async function listenAt(path: string, group: string, accept: (socket: Socket) => void): Promise<Server> {
@@ -21,24 +20,20 @@ export async function listenAt(path: string, group: string, accept: (socket: Soc
   }
   await rm(path, { force: true });
   const server = createServer(accept);
-  server.maxConnections = MAX_CLIENTS;
   await listen(server, path);
   await giveTo(group, path);
   await chmod(path, group === READERS && groupId(READERS) === undefined ? 0o666 : 0o660);
   return server;
 }
 
-/** Bound with no rights for anybody else: they are given when the group is right. */
+/** Connecting needs write permission, which the daemon's umask (main.ts) denies to others until the mode is set. */
 function listen(server: Server, path: string): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once("error", reject);
-    const before = process.umask(0o177);
-    // The path is bound within this call.
     server.listen(path, () => {
       server.removeListener("error", reject);
       resolve();
     });
-    process.umask(before);
   });
 }
 

@@ -10,6 +10,7 @@ import type { Duplex } from "node:stream";
 import { type Decoded, peerFrameCodec } from "../../wire/codec.js";
 import type { PeerFrame, PeerHello } from "../../wire/frames.js";
 import { FrameReader, FrameTooLarge, frame, MAX_FRAME_BYTES } from "../../wire/framing.js";
+import { isSliceUsedUp, startSlice } from "../time-slice.js";
 import type { PeerSession } from "./peer-session.js";
 
 const STRANGER_FRAME_BYTES = 16 * 1024;
@@ -127,6 +128,7 @@ export class PeerConnection {
 
   private read(piece: Buffer): void {
     this.silentTicks = 0;
+    startSlice();
     this.reader.push(piece);
     try {
       for (let bytes = this.reader.next(); bytes && !this.closed; bytes = this.reader.next()) {
@@ -138,6 +140,11 @@ export class PeerConnection {
     }
     if (this.session && this.confirmed && !this.closed) this.session.receivedBytes += piece.length;
     if (this.session && this.session.receivedUpTo > this.acknowledgedUpTo) this.acknowledge();
+    // Node.js would read megabytes from one socket in a single turn.
+    if (isSliceUsedUp() && !this.socket.isPaused()) {
+      this.socket.pause();
+      setImmediate(() => this.socket.resume());
+    }
   }
 
   private receive(decoded: Decoded<PeerFrame>): void {

@@ -8,11 +8,12 @@
  * newest of them, beside the old one and then in its place: a power cut or a full disk on the way loses nothing.
  */
 
-import { link } from "node:fs/promises";
+import { link, readFile } from "node:fs/promises";
 import { BASE_FEATURE_LEVEL, supportedLevel } from "../../core/cib/feature-level.js";
 import { HISTORY_LIMIT, historyOf, isEmpty } from "../../core/cib/history.js";
 import { compareVersions, type Revision, type RevisionVersion } from "../../core/cib/revision.js";
 import { revision as revisionShape } from "../../wire/model-shapes.js";
+import { shareStructure } from "../threads/delta.js";
 import { AppendedFile } from "./appended-file.js";
 import { formatLine, type Line, splitLines } from "./checked-line.js";
 import { readOrSetAside, replaceFile } from "./durable-file.js";
@@ -22,6 +23,12 @@ import { checkOwner, type Owner, StateRefused } from "./state-refused.js";
 interface Entry {
   readonly version: RevisionVersion;
   readonly bytes: Buffer;
+}
+
+/** One for each line after the header, so that compaction can copy lines without parsing them. */
+interface IndexEntry {
+  readonly version: RevisionVersion;
+  readonly length: number;
 }
 
 export interface FoundHistory {
@@ -39,7 +46,7 @@ export class HistoryFile {
     private readonly path: string,
     private readonly header: Buffer,
     private file: AppendedFile,
-    private records: number,
+    private index: readonly IndexEntry[],
     private rewriteAt = 2 * HISTORY_LIMIT,
   ) {}
 
@@ -49,7 +56,11 @@ export class HistoryFile {
     const { lines, tornBytes } = splitLines(content ?? Buffer.alloc(0));
     const header = formatHeader(owner);
     const begins = readHeader(path, owner, lines);
-    const entries = lines.slice(begins ? 1 : 0).map((line) => ({ line, revision: readRevision(line.record) }));
+    let previous: Revision | undefined;
+    const entries = lines.slice(begins ? 1 : 0).map((line) => {
+      previous = shareStructure(previous, readRevision(line.record));
+      return { line, revision: previous };
+    });
     for (const { line, revision } of entries) if (!revision) refuseNewerFormat(path, line);
     const revisions = entries.flatMap(({ revision }) => revision ?? []);
     const damage = [
@@ -57,13 +68,15 @@ export class HistoryFile {
       ...(content && !begins ? [`${path} does not begin as it was written`] : []),
       ...entries.filter(({ revision }) => !revision).map(({ line }) => `${path} is damaged at byte ${line.at}`),
     ];
-    const good = entries.filter(({ revision }) => revision).map(({ line }) => line.bytes);
+    const good = entries.flatMap(({ line, revision }) =>
+      revision ? { version: revision.version, bytes: line.bytes } : [],
+    );
     const open = async () => {
       const whole = content && damage.length === 0;
-      const repaired = Buffer.concat([header, ...good]);
+      const repaired = Buffer.concat([header, ...good.map(({ bytes }) => bytes)]);
       if (!whole) await makeAnew(path, repaired, content !== undefined);
       const file = await AppendedFile.open(path, whole ? content.length - tornBytes : repaired.length);
-      return new HistoryFile(path, header, file, good.length);
+      return new HistoryFile(path, header, file, indexOf(good));
     };
     const kept = historyOf(revisions).filter(({ version }) => !isEmpty(version));
     return { revisions: kept, missing: content === undefined && !replaced, damage, open };
@@ -71,25 +84,28 @@ export class HistoryFile {
 
   /** One call at a time; all of them with one sync. Rejects when they are not on disk. */
   async append(revisions: readonly Revision[]): Promise<void> {
-    await this.file.append(Buffer.concat(revisions.map(formatRevision)));
-    this.records += revisions.length;
+    const entries = revisions.map((revision) => ({ version: revision.version, bytes: formatRevision(revision) }));
+    await this.file.append(Buffer.concat(entries.map(({ bytes }) => bytes)));
+    this.index = [...this.index, ...indexOf(entries)];
   }
 
   /** Large enough to be written anew? */
   get isLong(): boolean {
-    return this.records >= this.rewriteAt;
+    return this.index.length >= this.rewriteAt;
   }
 
   /** Rejects when that cannot be done now; then everything is as it was, and it is tried again some revisions later. */
   async shorten(): Promise<void> {
-    this.rewriteAt = this.records + HISTORY_LIMIT / 2;
-    const { content = Buffer.alloc(0) } = await readOrSetAside(this.path);
-    const kept = newestEntries(splitLines(content).lines);
+    this.rewriteAt = this.index.length + HISTORY_LIMIT / 2;
+    const content = await readFile(this.path);
+    const expectedBytes = this.index.reduce((sum, { length }) => sum + length, this.header.length);
+    if (content.length < expectedBytes) throw new Error(`${this.path} was truncated by another program`);
+    const kept = newestEntries(content.subarray(this.header.length), this.index);
     const shorter = Buffer.concat([this.header, ...kept.map(({ bytes }) => bytes)]);
     await replaceFile(this.path, shorter);
     const before = this.file;
     this.file = await AppendedFile.open(this.path, shorter.length);
-    this.records = kept.length;
+    this.index = indexOf(kept);
     this.rewriteAt = 2 * HISTORY_LIMIT;
     await before.close();
   }
@@ -105,12 +121,17 @@ async function makeAnew(path: string, content: Buffer, keep: boolean): Promise<v
   await replaceFile(path, content);
 }
 
+function indexOf(entries: readonly Entry[]): readonly IndexEntry[] {
+  return entries.map(({ version, bytes }) => ({ version, length: bytes.length }));
+}
+
 /** Each version once, where it came last; the newest of them. */
-function newestEntries(lines: readonly Line[]): readonly Entry[] {
+function newestEntries(lines: Buffer, index: readonly IndexEntry[]): readonly Entry[] {
   const byVersion = new Map<string, Entry>();
-  for (const { record, bytes } of lines) {
-    const version = readRevision(record)?.version;
-    if (version) byVersion.set(`${version.epoch}.${version.number}`, { version, bytes });
+  let offset = 0;
+  for (const { version, length } of index) {
+    byVersion.set(`${version.epoch}.${version.number}`, { version, bytes: lines.subarray(offset, offset + length) });
+    offset += length;
   }
   return [...byVersion.values()].sort((a, b) => compareVersions(a.version, b.version)).slice(-HISTORY_LIMIT);
 }

@@ -145,9 +145,12 @@ test("a watcher that does not read is sent nothing more, and then the newest sta
   slow.say({ kind: "hello", ...PROTOCOL, user: "root", proof: "" });
   slow.say({ kind: "watch", id: 1 });
   await shown.take();
+  const fast = stranger(context, socket);
+  fast.say({ kind: "hello", ...PROTOCOL, user: "root", proof: "" });
+  fast.say({ kind: "watch", id: 1 });
   for (const name of ["second", "third", "fourth", "fifth"]) {
     change(`${name} ${large}`);
-    await shown.until((activity) => activity.startsWith(name));
+    await fast.heard.until((activity) => activity.startsWith(name));
   }
   slow.socket.resume();
   const seen: string[] = [];

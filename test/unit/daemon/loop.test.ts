@@ -5,6 +5,7 @@ import { DEFAULT_QUORUM } from "../../../src/core/cib/layout.js";
 import type { DiskRecord } from "../../../src/core/node/io.js";
 import { think } from "../../../src/core/node/thinking.js";
 import { Loop, type World } from "../../../src/daemon/loop.js";
+import { eventually } from "../../lab/support/eventually.js";
 import { Inbox } from "./inbox.js";
 
 const SETTINGS = {
@@ -61,7 +62,7 @@ test("the node acts on its epoch only after the disk has it, and ends when asked
   await traces.until((text) => text.startsWith("proposes view 1@lb1"));
   assert.equal(loop.state().view, undefined);
   done();
-  await new Promise(setImmediate);
+  await eventually("a view", () => loop.state().view !== undefined);
   assert.deepEqual(loop.state().view?.id, { epoch: 1, node: "lb1", incarnation: 1 });
   loop.input({ kind: "shutdown" });
   assert.equal(await ends.take(), "exit: stopped as asked");
@@ -73,8 +74,7 @@ test("a disk that refuses is told to the node, which goes on and asks again", as
   (await writes.take()).done("ENOSPC: no space left on device");
   const again = await writes.take();
   again.done();
-  await new Promise(setImmediate);
-  assert.equal(loop.state().quorate, true);
+  await eventually("quorum", () => loop.state().quorate);
   assert.equal(ends.size, 0);
   loop.stop();
 });
@@ -101,4 +101,20 @@ test("a fault while a step is carried out is fatal once, and nothing is done aft
   await new Promise(setImmediate);
   assert.equal(traces.size, before);
   assert.equal(ends.size, 0);
+});
+
+test("a backlog of inputs is handled in order over several event-loop turns", async (context) => {
+  const replies = new Inbox<number>();
+  const reply = (id: number) => {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
+    replies.put(id);
+  };
+  const { loop, world } = play({ reply });
+  context.after(() => loop.stop());
+  loop.run(world);
+  const ids = Array.from({ length: 20 }, (_, id) => id);
+  for (const id of ids) loop.input({ kind: "request", id, author: "root", request: { kind: "cleanup" } });
+  await new Promise(setImmediate);
+  assert.ok(replies.size < ids.length);
+  assert.deepEqual(await replies.takeMany(ids.length), ids);
 });

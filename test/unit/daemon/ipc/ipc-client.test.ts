@@ -18,15 +18,16 @@ test("a state that an answer on its way held back follows it, although nothing c
       written.push(done);
     },
   });
-  const client = new IpcClient(socket, false, {
+  new IpcClient(socket, false, {
     callerOf: ({ user }) => ({ name: user, isProven: true }),
     onRefused: () => undefined,
     onRequest: (asking, id) => asking.answer(id, { kind: "done", message: "" }),
     onInvite: () => undefined,
-    onWatch: (watching) => watching.show(clusterState),
+    stateFor: () => clusterState(),
+    schedule: (job) => job(),
+    onBuffered: () => undefined,
     onClosed: () => undefined,
   });
-  assert.equal(client.isWatching, false);
   socket.push(frame(clientFrameCodec.encode({ kind: "hello", ...PROTOCOL, user: "root", proof: "" })));
   socket.push(frame(clientFrameCodec.encode({ kind: "request", id: 1, request: { kind: "cleanup" } })));
   socket.push(frame(clientFrameCodec.encode({ kind: "watch", id: 2 })));

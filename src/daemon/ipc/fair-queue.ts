@@ -1,0 +1,52 @@
+/** Shares the IPC thread between users: one job per event-loop turn, users in rotation, each user's jobs in order. */
+import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
+
+export class FairQueue {
+  private tail: Promise<unknown> = Promise.resolve();
+
+  /** `prepare` is awaited before every job. */
+  constructor(private readonly prepare: () => Promise<void> | undefined) {}
+
+  /** Resolves with the job's duration in milliseconds. */
+  run(job: () => void): Promise<number> {
+    const done = this.tail.then(async () => {
+      await nextTurn();
+      await this.prepare();
+      const start = performance.now();
+      job();
+      return performance.now() - start;
+    });
+    this.tail = done;
+    return done;
+  }
+}
+
+/** The jobs of one user. Only one at a time is in the shared queue, which is what makes that queue fair. */
+export class Lane {
+  private jobs: { readonly owner: object; readonly run: () => void }[] = [];
+  private draining = false;
+
+  /** A throttled lane pauses after each job for as long as the job took, and for at least 1 ms. */
+  constructor(
+    private readonly queue: FairQueue,
+    private readonly throttled: boolean,
+  ) {}
+
+  add(owner: object, run: () => void): void {
+    this.jobs.push({ owner, run });
+    if (!this.draining) void this.drain();
+  }
+
+  cancel(owner: object): void {
+    this.jobs = this.jobs.filter((job) => job.owner !== owner);
+  }
+
+  private async drain(): Promise<void> {
+    this.draining = true;
+    while (this.jobs.length > 0) {
+      const durationMs = await this.queue.run(() => this.jobs.shift()?.run());
+      if (this.throttled) await sleep(durationMs);
+    }
+    this.draining = false;
+  }
+}

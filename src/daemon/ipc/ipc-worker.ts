@@ -1,0 +1,67 @@
+/** The thread that serves the IPC sockets. It answers queries from a replica and forwards all other requests. */
+import type { Revision } from "../../core/cib/revision.js";
+import type { JournalEntry } from "../../core/journal/entry.js";
+import { newestEntries } from "../../core/node/journal.js";
+import type { ClusterState, Request, Response } from "../../core/node/requests.js";
+import { type Delta, DeltaDecoder } from "../threads/delta.js";
+import { connectToMain } from "../threads/thread.js";
+import { type IpcHost, IpcServer } from "./ipc-server.js";
+import { ListReplica, type ListUpdate } from "./replica.js";
+
+export interface IpcService {
+  open(runDirectory: string): Promise<void>;
+  /** The state has changed since it was last pulled. */
+  changed(): void;
+  close(): void;
+}
+
+/** What the main thread serves (ipc-thread.ts). */
+export interface NodeService {
+  pullState(): Delta;
+  pullHistory(): ListUpdate;
+  pullJournal(): ListUpdate;
+  request(author: string, request: Request): Promise<Response>;
+  readonly refused: IpcHost["refused"];
+  readonly invite: IpcHost["invite"];
+}
+
+export function runIpcWorker(): void {
+  let server: IpcServer | undefined;
+  let state: ClusterState;
+  const service: IpcService = {
+    open: async (runDirectory) => {
+      await refresh();
+      server = await IpcServer.open(runDirectory, host);
+    },
+    changed: () => server?.changed(),
+    close: () => server?.close(),
+  };
+  const { main } = connectToMain<NodeService>(service);
+  const states = new DeltaDecoder<ClusterState>();
+  const history = new ListReplica<Revision>(() => main.call("pullHistory"));
+  const journal = new ListReplica<JournalEntry>(() => main.call("pullJournal"));
+  const host: IpcHost = {
+    refresh,
+    state: () => state,
+    request: (id, author, request) => void answer(author, request).then((response) => server?.reply(id, response)),
+    refused: (...args) => main.notify("refused", ...args),
+    invite: (author) => main.call("invite", author),
+  };
+
+  async function refresh(): Promise<void> {
+    state = states.decode(await main.call("pullState"));
+  }
+
+  async function answer(author: string, request: Request): Promise<Response> {
+    switch (request.kind) {
+      case "get-state":
+        return { kind: "state", state };
+      case "get-history":
+        return { kind: "history", revisions: await history.read() };
+      case "get-journal":
+        return { kind: "journal", entries: newestEntries({ entries: await journal.read() }, request) };
+      default:
+        return main.call("request", author, request);
+    }
+  }
+}

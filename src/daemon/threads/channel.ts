@@ -1,0 +1,67 @@
+/** Typed calls between two threads. Calls arrive in order; arguments and results are copied by structured clone. */
+import type { MessagePort, Worker } from "node:worker_threads";
+
+type Arguments<F> = F extends (...args: infer A) => unknown ? A : never;
+type Result<F> = F extends (...args: never[]) => infer R ? Awaited<R> : never;
+
+type Message =
+  | { readonly kind: "call"; readonly id?: number; readonly method: string; readonly args: unknown[] }
+  | { readonly kind: "result"; readonly id: number; readonly value: unknown }
+  | { readonly kind: "error"; readonly id: number; readonly error: object };
+
+/** `Remote` is the interface that the other thread serves. */
+export class Channel<Remote> {
+  private readonly pending = new Map<number, { resolve(value: unknown): void; reject(error: Error): void }>();
+  private lastId = 0;
+
+  /** `served` holds the functions that the other thread may call. */
+  constructor(
+    private readonly port: MessagePort | Worker,
+    private readonly served: object,
+  ) {
+    port.on("message", (message: Message) => this.receive(message));
+  }
+
+  /** Rejects with an Error that has the name, message, code and stack of the original, but not its class. */
+  call<K extends keyof Remote & string>(method: K, ...args: Arguments<Remote[K]>): Promise<Result<Remote[K]>> {
+    const id = ++this.lastId;
+    this.post({ kind: "call", id, method, args });
+    return new Promise((resolve, reject) => this.pending.set(id, { resolve, reject }));
+  }
+
+  /** A call without a result. An exception is uncaught in the other thread. */
+  notify<K extends keyof Remote & string>(method: K, ...args: Arguments<Remote[K]>): void {
+    this.post({ kind: "call", method, args });
+  }
+
+  protected rejectPending(error: Error): void {
+    for (const { reject } of this.pending.values()) reject(error);
+    this.pending.clear();
+  }
+
+  private receive(message: Message): void {
+    if (message.kind === "call") {
+      const invoke = () => Reflect.apply(Reflect.get(this.served, message.method), this.served, message.args);
+      if (message.id === undefined) invoke();
+      else void this.answer(message.id, invoke);
+      return;
+    }
+    const call = this.pending.get(message.id);
+    this.pending.delete(message.id);
+    if (message.kind === "result") call?.resolve(message.value);
+    else call?.reject(Object.assign(new Error(), message.error));
+  }
+
+  private async answer(id: number, invoke: () => unknown): Promise<void> {
+    try {
+      this.post({ kind: "result", id, value: await invoke() });
+    } catch (error) {
+      const { name, message, code, stack } = error as NodeJS.ErrnoException;
+      this.post({ kind: "error", id, error: { name, message, code, stack } });
+    }
+  }
+
+  private post(message: Message): void {
+    this.port.postMessage(message);
+  }
+}

@@ -1,0 +1,25 @@
+/** Encodes a history response one revision at a time. A full history can take seconds to encode. */
+import protobuf from "protobufjs/minimal.js";
+import { quorate } from "#messages";
+import type { Revision } from "../core/cib/revision.js";
+import { revision } from "./model-shapes.js";
+
+/** Tags of length-delimited fields in proto/: ServerFrame.response, ServerResponse.response and Response.history. */
+const [FRAME_RESPONSE, RESPONSE_BODY, HISTORY] = [(1 << 3) | 2, (2 << 3) | 2, (3 << 3) | 2];
+
+export class HistoryFrameEncoder {
+  private readonly parts: Uint8Array[] = [];
+
+  add(revisions: readonly Revision[]): void {
+    const wire: object = { revisions: revisions.map(revision.toWire) };
+    this.parts.push(quorate.HistoryResponse.encode(wire).finish());
+  }
+
+  /** The ServerFrame that answers request `id`. Concatenating protobuf messages concatenates their repeated fields. */
+  finish(id: number): Uint8Array {
+    const writer = protobuf.Writer.create().uint32(FRAME_RESPONSE).fork();
+    quorate.ServerResponse.encode({ id }, writer);
+    writer.uint32(RESPONSE_BODY).fork().uint32(HISTORY).bytes(Buffer.concat(this.parts));
+    return writer.ldelim().ldelim().finish();
+  }
+}
