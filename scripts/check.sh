@@ -3,7 +3,7 @@
 # code current, shell scripts clean (where shellcheck is installed).
 set -eu
 cd "$(dirname "$0")/.."
-scripts/setup.sh --test
+scripts/setup.sh --check
 
 npm run --silent compile
 npx --no-install biome ci --colors=off --reporter=summary .

@@ -3,8 +3,9 @@
 # Quick when everything is there. A Debian package that cannot be had is named and never an error here: who needs it
 # says so.
 #
-#   setup.sh           what the lab and the demo use
-#   setup.sh --test    that, and the programs that agents are tested with
+#   setup.sh           what the lab, the demo and `npm test` use
+#   setup.sh --test    that, and what `npm run test:full` needs
+#   setup.sh --check   only shellcheck
 #   setup.sh --build   nothing but the npm packages
 #   setup.sh --peer    only what we are measured against: Pacemaker with corosync, and keepalived
 #   setup.sh --import  only keepalived, whose samples are imported
@@ -41,16 +42,15 @@ test_packages=(
   "shellcheck shellcheck"
   "tmux tmux"
   "prometheus-hacluster-exporter ha_cluster_exporter"
-  "dbus dbus-daemon"
+  "dbus-daemon dbus-daemon"
+  "systemd systemd-analyze"
   "rsyslog rsyslogd"
   "php-cgi php-cgi"
-  "user-mode-linux linux.uml"
-)
-[ -z "${LONG_TESTS:-}" ] || test_packages+=(
   "ansible-core ansible-playbook"
   "openssh-server sshd"
-  "debootstrap debootstrap"
 )
+[ "$(uname -m)" != x86_64 ] || test_packages+=("user-mode-linux linux.uml")
+[ -z "${TEST_DEBOOTSTRAP:-}" ] || test_packages+=("debootstrap debootstrap")
 peer_packages=(
   "pacemaker-cli-utils /usr/sbin/crm_simulate"
   "pacemaker pacemakerd"
@@ -71,30 +71,13 @@ missing_packages() {
   done < <(printf '%s\n' "$@")
 }
 
-# The daemons of these packages are not to be started on this machine: policy-rc.d is how Debian is told so.
-install_with_apt() {
-  local policy=/usr/sbin/policy-rc.d ours=false
-  if [ ! -e "$policy" ]; then
-    ours=true
-    trap 'rm -f /usr/sbin/policy-rc.d' EXIT
-    printf '#!/bin/sh\nexit 101\n' >"$policy"
-    chmod 755 "$policy"
-  fi
-  apt_install "$@" || { apt-get update -q >/dev/null && apt_install "$@"; } || say "apt-get install $* failed"
-  if $ours; then rm -f "$policy"; fi
-}
-
-apt_install() {
-  DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "$@" >/dev/null
-}
-
 install_packages() {
   local missing
   mapfile -t missing < <(missing_packages "$@")
   [ ${#missing[@]} -gt 0 ] || return 0
   if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
     say "installing ${missing[*]} with apt"
-    install_with_apt "${missing[@]}"
+    scripts/apt-install.sh "${missing[@]}" || say "apt-get install ${missing[*]} failed"
     mapfile -t missing < <(missing_packages "$@")
   fi
   [ ${#missing[@]} -eq 0 ] || say "missing: ${missing[*]} (as root: apt-get install ${missing[*]})"
@@ -111,11 +94,12 @@ install_npm_packages() {
 case "$*" in
   "") packages=("${demo_packages[@]}") ;;
   --test) packages=("${demo_packages[@]}" "${test_packages[@]}") ;;
+  --check) packages=("shellcheck shellcheck") ;;
   --build) packages=() ;;
   --peer) packages=("${peer_packages[@]}") ;;
   --import) packages=("${import_packages[@]}") ;;
   *)
-    echo "usage: setup.sh [--test | --build | --peer | --import]" >&2
+    echo "usage: setup.sh [--test | --check | --build | --peer | --import]" >&2
     exit 64
     ;;
 esac
