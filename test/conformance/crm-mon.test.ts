@@ -135,7 +135,8 @@ const DIFFERENT: readonly (readonly [why: string, what: RegExp])[] = [
 const directory = mkdtempSync(join(tmpdir(), "quorate-crm-mon-"));
 after(() => rmSync(directory, { recursive: true }));
 
-const skip = spawnSync("crm_mon", ["--version"]).status === 0 ? false : "Pacemaker's crm_mon is not installed";
+const skip =
+  spawnSync("crm_mon", ["--version"]).status === 0 ? false : "optional: needs Pacemaker (scripts/setup.sh --peer)";
 
 for (const [name, state] of Object.entries(CLUSTERS)) {
   test(`a cluster ${name}`, { skip }, () => {

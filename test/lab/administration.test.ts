@@ -13,7 +13,7 @@ import type { CommandResult } from "../../src/lab/command.js";
 import { monotonicMs } from "../../src/lab/monotonic.js";
 import { agentToolLine, PROJECT, programLine } from "../../src/lab/project.js";
 import { missing } from "../unit/resource-agents/agent-under-test.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const EXAMPLE = join(PROJECT, "examples/three-nodes");
 const MORE = `
@@ -35,7 +35,7 @@ function nobody(): readonly string[] | undefined {
   return spawnSync(program, args).status === 0 ? become : undefined;
 }
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile();
   const skip = missing("haproxy");
   const become = nobody();

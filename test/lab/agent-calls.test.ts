@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { stringify } from "yaml";
 import { readCib } from "../../src/formats/cib-xml/cib-reader.js";
 import { activeNode, Cluster, isMember } from "../../src/lab/cluster.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const AGENT = `#!/bin/sh
 case $1 in
@@ -22,7 +22,7 @@ meta-data) echo '<resource-agent name="guest"><parameters><parameter name="notes
 esac
 `;
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
 
   test("an agent says what it needs, and learns how often it failed", async () => {

@@ -6,13 +6,13 @@ import { test } from "node:test";
 import { stringify } from "yaml";
 import { activeNode, Cluster, isMember } from "../../src/lab/cluster.js";
 import { eventually } from "./support/eventually.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const AGENT = "/usr/share/pacemaker/alerts/alert_file.sh.sample";
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
-  const skip = existsSync(AGENT) ? false : "the package pacemaker is not installed";
+  const skip = existsSync(AGENT) ? false : "the package pacemaker-common is not installed";
 
   test("an alert agent of Pacemaker's writes down what happens", { skip }, async (context) => {
     const directory = mkdtempSync(join(tmpdir(), "quorate-alerts-"));

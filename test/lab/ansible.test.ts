@@ -11,16 +11,15 @@ import { run } from "../../src/lab/command.js";
 import type { Machine } from "../../src/lab/machine.js";
 import { giveOwnRoot } from "../../src/lab/own-root.js";
 import { PROJECT } from "../../src/lab/project.js";
-import { tooLong } from "../long.js";
 import { makePackage, packageObstacle } from "./support/debian-package.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 import { acceptKey, makeKey } from "./support/ssh.js";
 
 const ROLE = join(PROJECT, "deploy/ansible");
 const INVENTORY = "/root/inventory.yml";
 const SETTINGS = { HOME: "/root", LC_ALL: "C.UTF-8", ANSIBLE_HOST_KEY_CHECKING: "false", ANSIBLE_PIPELINING: "true" };
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile();
   const missing = ["/usr/bin/ansible-playbook", "/usr/sbin/sshd"].filter((program) => !existsSync(program));
   const skip = missing.length > 0 ? `not installed: ${missing.join(", ")}` : packageObstacle();
@@ -32,7 +31,7 @@ await inSharedLab(import.meta.url, () => {
   });
 
   test("three machines become a cluster, and are changed one after the other", {
-    skip: skip || tooLong,
+    skip,
   }, async (context) => {
     const nodes = ["lb1", "lb2", "lb3"].map((name) => lab().addMachine(name, "node"));
     const controller = lab().addMachine("controller", "client");

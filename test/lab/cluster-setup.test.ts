@@ -9,7 +9,7 @@ import type { Machine } from "../../src/lab/machine.js";
 import { giveOwnFiles } from "../../src/lab/own-files.js";
 import { PROJECT, programLine } from "../../src/lab/project.js";
 import { eventually } from "./support/eventually.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 
 /** Does what systemd would do of it, and notes what it was asked. */
 const SYSTEMCTL = `#!/bin/sh
@@ -23,7 +23,7 @@ esac
 `;
 const EXAMPLE = join(PROJECT, "examples/three-nodes");
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
   async function machines(...names: string[]): Promise<Machine[]> {

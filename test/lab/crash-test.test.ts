@@ -10,12 +10,12 @@ import { giveOwnFiles } from "../../src/lab/own-files.js";
 import { programLine } from "../../src/lab/project.js";
 import { fencedTimes, siteConfiguration } from "../../src/lab/site.js";
 import { eventually } from "./support/eventually.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 
 /** A daemon that was killed is started again well within that. */
 const TOKEN_MS = 5000;
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile();
   let cluster: Cluster;
 

@@ -1,15 +1,13 @@
 /** The classic setups of examples/, each from its own files, with real proxies and the failures that their users fear: `npm run example -- NAME`. */
 import assert from "node:assert/strict";
-import { after, test } from "node:test";
+import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { run } from "../../src/lab/command.js";
 import { obstacleTo, SETUPS } from "../../src/lab/examples/setups.js";
-import { myTurn } from "./support/quiet.js";
 
 const PROGRAM = fileURLToPath(new URL("../../src/lab/examples/main.js", import.meta.url));
 const LONGEST_MS = 180_000;
 
-after(await myTurn());
 for (const setup of SETUPS) {
   const { name, title } = setup;
   test(title, { skip: obstacleTo(setup) ?? false }, async (context) => {

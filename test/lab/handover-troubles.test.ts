@@ -15,10 +15,9 @@ import type { LabNode } from "../../src/lab/node.js";
 import { signalProcess } from "../../src/lab/processes.js";
 import { proxiedSite } from "../../src/lab/proxied-site.js";
 import { SITE_ADDRESS } from "../../src/lab/site.js";
-import { tooLong } from "../long.js";
 import { missing } from "../unit/resource-agents/agent-under-test.js";
 import { eventually } from "./support/eventually.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const COUNT = 4;
 const MOCKS = "/usr/local/sbin";
@@ -32,7 +31,7 @@ interface Move {
   readonly held: HeldConnections;
 }
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
   const skip = missing("haproxy") || missing(NFT);
   let cluster: Cluster;
@@ -59,8 +58,8 @@ await inSharedLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
   }
 
-  function story(name: string, long: string | false, play: (move: Move) => Promise<void>): void {
-    test(name, { skip: skip || long }, async () => {
+  function story(name: string, play: (move: Move) => Promise<void>): void {
+    test(name, { skip }, async () => {
       await cluster.crm("resource", "cleanup");
       const source = cluster.node(activeNode(await cluster.waitUntilSettled(), "vip") ?? "");
       const target = cluster.nodes.find((node) => node !== source);
@@ -87,12 +86,12 @@ await inSharedLab(import.meta.url, () => {
     await drainFor(1);
   });
 
-  story("what is still held when drain_timeout is over is closed", false, async ({ target, held }) => {
+  story("what is still held when drain_timeout is over is closed", async ({ target, held }) => {
     await moveTo(target);
     await allEnd(held);
   });
 
-  story("without nft it is a plain move, and the journal says why", false, async ({ source, target, held }) => {
+  story("without nft it is a plain move, and the journal says why", async ({ source, target, held }) => {
     await source.machine.runOrFail(["mount", "--bind", "/dev/null", NFT]);
     await moveTo(target);
     await source.machine.runOrFail(["umount", NFT]);
@@ -100,7 +99,7 @@ await inSharedLab(import.meta.url, () => {
     await allEnd(held);
   });
 
-  story("so it is where the new holder's kernel cannot hand packets on", false, async ({ target, held }) => {
+  story("so it is where the new holder's kernel cannot hand packets on", async ({ target, held }) => {
     const mend = await mock(target.machine, "nft", "echo 'Error: Could not process rule' >&2; exit 1");
     await moveTo(target);
     mend();
@@ -108,14 +107,14 @@ await inSharedLab(import.meta.url, () => {
     await allEnd(held);
   });
 
-  story("a holder whose ip fails cannot let go: it is fenced first", false, async ({ source }) => {
+  story("a holder whose ip fails cannot let go: it is fenced first", async ({ source }) => {
     await outlive(source, ({ machine }) => mock(machine, "ip", "echo 'Cannot open netlink socket' >&2; exit 1"));
     assert.match(await journal(), /stop vip .*Cannot open netlink socket/);
   });
 
   for (const side of ["source", "target"] as const) {
     for (const [what, end] of Object.entries({ "loses its power": cutPower, "loses its daemon": killDaemon })) {
-      story(`the ${side} ${what} midway`, end === cutPower && tooLong, async (move) => {
+      story(`the ${side} ${what} midway`, async (move) => {
         const { machine } = move[side];
         const mend = await mock(machine, "nft", `${NFT} "$@"; touch ${MOCKS}/reached; exec sleep 60`);
         const asked = move.source.command("crm", "resource", "move", "vip", move.target.name);
@@ -127,7 +126,7 @@ await inSharedLab(import.meta.url, () => {
     }
   }
 
-  story("connections outlive a crash of all but the proxies on both nodes", tooLong, async (move) => {
+  story("connections outlive a crash of all but the proxies on both nodes", async (move) => {
     const untilItSaysSo = () =>
       cluster.waitFor("the old holder says how many it has", ({ state }) => {
         return state.status.nodes[move.source.name]?.attributes["held-connections.vip"] === String(COUNT);

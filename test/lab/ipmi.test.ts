@@ -7,7 +7,7 @@ import { BMC_PASSWORD, BMC_USER, Bmc } from "../../src/lab/bmc.js";
 import { activeNode, Cluster, isMember } from "../../src/lab/cluster.js";
 import { fencedTimes } from "../../src/lab/site.js";
 import { eventually } from "./support/eventually.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const PROGRAMS = {
   "/usr/bin/ipmi_sim": "openipmi",
@@ -18,7 +18,7 @@ const missing = Object.entries(PROGRAMS).flatMap(([path, name]) => (existsSync(p
 
 if (missing.length > 0) test("fencing over IPMI", { skip: `not installed: ${missing.join(", ")}` }, () => undefined);
 else
-  await inSharedLab(import.meta.url, () => {
+  await inLab(import.meta.url, () => {
     const lab = openLabForFile({ bootDelayMs: 200 });
     const names = ["lb1", "lb2", "lb3"];
     const bmcs = new Map<string, Bmc>();

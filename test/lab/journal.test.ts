@@ -9,7 +9,7 @@ import { activeNode, Cluster } from "../../src/lab/cluster.js";
 import type { LabNode } from "../../src/lab/node.js";
 import { fencedTimes, siteConfiguration } from "../../src/lab/site.js";
 import { eventually } from "./support/eventually.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const TOKEN_MS = 1000;
 
@@ -21,7 +21,7 @@ interface Entry {
   readonly [fact: string]: unknown;
 }
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
   let cluster: Cluster;
 

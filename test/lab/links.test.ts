@@ -9,7 +9,7 @@ import { monotonicMs } from "../../src/lab/monotonic.js";
 import type { LabNode } from "../../src/lab/node.js";
 import { fencedTimes } from "../../src/lab/site.js";
 import { eventually } from "./support/eventually.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const TOKEN_MS = 1000;
 
@@ -25,7 +25,7 @@ function configuration(lab: Lab, names: readonly string[]): string {
   });
 }
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
   let cluster: Cluster;
   let dc: LabNode;

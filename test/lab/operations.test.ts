@@ -6,11 +6,11 @@ import { test } from "node:test";
 import { stringify } from "yaml";
 import { activeNode, Cluster, isMember } from "../../src/lab/cluster.js";
 import { eventually } from "./support/eventually.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const AGENT = "/usr/lib/ocf/resource.d/pacemaker/Dummy";
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
   const skip = existsSync(AGENT) ? false : "the package pacemaker-resource-agents is not installed";
 

@@ -5,10 +5,9 @@ import { test } from "node:test";
 import { insideLab } from "../../src/lab/isolation.js";
 import type { Machine } from "../../src/lab/machine.js";
 import { giveOwnRoot } from "../../src/lab/own-root.js";
-import { tooLong } from "../long.js";
 import { makePackage, packageObstacle } from "./support/debian-package.js";
 import { makeFreshDebian } from "./support/fresh-debian.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 
 /** Notes what it is asked. Whatever unit it is asked about is active. */
 const SYSTEMCTL = '#!/bin/sh\necho "$*" >>/run/asked\n';
@@ -19,16 +18,17 @@ const CHECK_UNITS =
   "! command -v systemd-analyze >/dev/null || systemd-analyze verify /usr/lib/systemd/system/quorate*.service 2>&1";
 
 const skip = packageObstacle();
-if (!insideLab() && !skip && !tooLong) process.env.FRESH_DEBIAN = makeFreshDebian();
+const skipFresh = skip || (!process.env.TEST_DEBOOTSTRAP && "optional: TEST_DEBOOTSTRAP=1 downloads a minimal Debian");
+if (!insideLab() && !skipFresh) process.env.FRESH_DEBIAN = makeFreshDebian();
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
   test("the package installs, works, is upgraded, and leaves nothing when it is purged", { skip }, async () => {
     await live(lab().addMachine("lb1", "node"), "/");
   });
 
-  test("likewise on a fresh Debian", { skip: skip || tooLong }, async () => {
+  test("likewise on a fresh Debian", { skip: skipFresh }, async () => {
     await live(lab().addMachine("fresh1", "node"), process.env.FRESH_DEBIAN ?? "");
   });
 });

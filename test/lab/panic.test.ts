@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { stringify } from "yaml";
 import { Cluster, isMember } from "../../src/lab/cluster.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
 
   test("an administrator was wrong when he said that it is off", async () => {

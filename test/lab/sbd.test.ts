@@ -10,9 +10,8 @@ import { activeNode, Cluster, isMember } from "../../src/lab/cluster.js";
 import type { Machine } from "../../src/lab/machine.js";
 import { fencedTimes } from "../../src/lab/site.js";
 import type { LabWatchdog } from "../../src/lab/watchdog.js";
-import { tooLong } from "../long.js";
 import { eventually } from "./support/eventually.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const PROGRAMS = { "/usr/sbin/sbd": "sbd", "/usr/sbin/fence_sbd": "fence-agents", "/sbin/losetup": "mount" };
 const missing = Object.entries(PROGRAMS).flatMap(([path, name]) => (existsSync(path) ? [] : [name]));
@@ -25,7 +24,7 @@ if (missing.length > 0)
 else if (process.getuid?.() !== 0 || !existsSync("/dev/loop-control"))
   test("fencing by shared disk", { skip: "loop devices need root, and a kernel that has them" }, () => undefined);
 else
-  await inSharedLab(import.meta.url, () => {
+  await inLab(import.meta.url, () => {
     // slower than a message counts as obeyed, or the node is back before it counts as fenced
     const lab = openLabForFile({ bootDelayMs: MSGWAIT_S * 1000 + 4000 });
     const watchdogs = new Map<string, LabWatchdog>();
@@ -74,7 +73,7 @@ else
       await settled();
     });
 
-    test("a message on the disk resets the machine", { skip: tooLong }, async () => {
+    test("a message on the disk resets the machine", async () => {
       const { machine } = cluster.node("lb3");
       await cluster.node("lb1").machine.runOrFail(["sbd", "-d", device, "message", "lb3", "reset"]);
       await eventually("lb3 is reset", () => !machine.powered, 5000);
@@ -93,9 +92,7 @@ else
       await settled();
     });
 
-    test("a node that is cut off from the network, not from the disk, is fenced as well", {
-      skip: tooLong,
-    }, async () => {
+    test("a node that is cut off from the network, not from the disk, is fenced as well", async () => {
       const victim = await settled();
       const { machine } = cluster.node(victim);
       const times = fencedTimes(await cluster.waitUntilSettled(60_000), victim);
@@ -106,7 +103,7 @@ else
       await settled();
     });
 
-    test("sbd is killed to see that its watchdog resets the machine", { skip: tooLong }, async () => {
+    test("sbd is killed to see that its watchdog resets the machine", async () => {
       const victim = await settled();
       const { machine } = cluster.node(victim);
       const before = watchdogs.get(victim)?.resets.length ?? 0;
@@ -117,7 +114,7 @@ else
       await cluster.waitFor(`${victim} is back`, (picture) => isMember(picture, victim), 60_000);
     });
 
-    test("sbd that hangs reads no message: its watchdog resets the machine", { skip: tooLong }, async () => {
+    test("sbd that hangs reads no message: its watchdog resets the machine", async () => {
       const victim = await settled();
       const { machine } = cluster.node(victim);
       assert.ok(machine.signalByName("sbd", "SIGSTOP") > 0);

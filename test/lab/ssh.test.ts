@@ -8,8 +8,7 @@ import { test } from "node:test";
 import type { Machine } from "../../src/lab/machine.js";
 import { giveOwnRoot } from "../../src/lab/own-root.js";
 import { PROJECT } from "../../src/lab/project.js";
-import { tooLong } from "../long.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 import { acceptKey, makeKey } from "./support/ssh.js";
 
 /** As packages have them. */
@@ -19,10 +18,10 @@ const HOME = { env: { HOME: "/root" } };
 
 const missing = existsSync("/usr/sbin/sshd") ? "" : "not installed: openssh-server";
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile();
   const nodes: Machine[] = [];
-  const skip = missing || (process.getuid?.() === 0 ? tooLong : "file systems of their own are for root");
+  const skip = missing || (process.getuid?.() !== 0 && "file systems of their own are for root");
 
   const on = (name: string) => nodes.find((node) => node.name === name) as Machine;
   const crm = (name: string, ...words: string[]) => on(name).run(["crm", "cluster", ...words], HOME);

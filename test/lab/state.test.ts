@@ -6,11 +6,11 @@ import { test } from "node:test";
 import { Cluster } from "../../src/lab/cluster.js";
 import type { LabNode } from "../../src/lab/node.js";
 import { eventually } from "./support/eventually.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const COMES_UP_MS = 60_000;
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
   test("each node has the same history again, whatever became of one disk or of the power", async () => {

@@ -8,13 +8,13 @@ import { stringify } from "yaml";
 import { activeNode, Cluster, isMember } from "../../src/lab/cluster.js";
 import { monotonicMs } from "../../src/lab/monotonic.js";
 import { eventually } from "./support/eventually.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const DEVICE_MS = 5000;
 const TIMEOUT_MS = 13_000;
 const NAMES = ["lb1", "lb2", "lb3"];
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 20_000 });
   let cluster: Cluster;
 

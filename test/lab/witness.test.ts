@@ -8,7 +8,7 @@ import { monotonicMs } from "../../src/lab/monotonic.js";
 import { fencedTimes, siteConfiguration } from "../../src/lab/site.js";
 import { LabWitness } from "../../src/lab/witness.js";
 import { eventually } from "./support/eventually.js";
-import { inSharedLab, openLabForFile } from "./support/in-lab.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
 
 /** Of the last such line of a daemon's log, in milliseconds since 1970. */
 function loggedAt(log: string, text: RegExp): number {
@@ -18,7 +18,7 @@ function loggedAt(log: string, text: RegExp): number {
   return Date.parse(line.time);
 }
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
   let cluster: Cluster;
   let witness: LabWitness;

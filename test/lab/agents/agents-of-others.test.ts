@@ -5,7 +5,7 @@ import { readAgentMetadata } from "../../../src/agents/metadata-run.js";
 import { formatAgent } from "../../../src/core/cib/configuration.js";
 import { keepFilesPrivate } from "../../../src/lab/private-files.js";
 import { agentsOfOthers, answerInWords, examine, privateExecutor } from "../../conformance/ocf/survey.js";
-import { inSharedLab } from "../support/in-lab.js";
+import { inLab } from "../support/in-lab.js";
 import { onlyOneUser } from "./server-fixtures.js";
 
 const ANSWERS: Readonly<Record<string, RegExp>> = {
@@ -19,7 +19,7 @@ const ANSWERS: Readonly<Record<string, RegExp>> = {
   "ocf:pacemaker:ping": /^0 ok$/,
 };
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const agents = agentsOfOthers();
   const skip = agents.length === 0 ? "no agents of other packages are installed" : onlyOneUser();
   before(() => (skip ? undefined : keepFilesPrivate()));

@@ -3,18 +3,17 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { keepFilesPrivate } from "../../../src/lab/private-files.js";
 import { agentsOfOthers } from "../../conformance/ocf/survey.js";
-import { tooLong } from "../../long.js";
-import { inSharedLab, openLabForFile } from "../support/in-lab.js";
+import { inLab, openLabForFile } from "../support/in-lab.js";
 import { Play } from "./life-cycle/play.js";
 import { STORIES } from "./life-cycle/stories.js";
 import type { Story } from "./life-cycle/story.js";
 import { onlyOneUser } from "./server-fixtures.js";
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
-  const skip = agentsOfOthers().length === 0 ? "no agents of other packages are installed" : onlyOneUser() || tooLong;
+  const skip = agentsOfOthers().length === 0 ? "no agents of other packages are installed" : onlyOneUser();
 
-  test("agents of Debian's packages", { skip, concurrency: true, timeout: 230_000 }, async (context: TestContext) => {
+  test("agents of Debian's packages", { skip, concurrency: true }, async (context: TestContext) => {
     const quick = STORIES.filter(({ slow }) => !slow);
     const possible = quick.filter(({ obstacle }) => obstacle === false);
     const each = (what: string, act: (story: Story) => Promise<void>) =>

@@ -6,14 +6,14 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { run } from "../../../src/lab/command.js";
 import { AGENTS, AgentUnderTest, missing, type Params } from "../../unit/resource-agents/agent-under-test.js";
-import { inSharedLab, openLabForFile } from "../support/in-lab.js";
+import { inLab, openLabForFile } from "../support/in-lab.js";
 import { onlyOneUser, SERVERS, ServerUnderTest } from "./server-fixtures.js";
 
 /** As root ocf-tester becomes `nobody` for a moment, so there has to be one. */
 const absent = missing("ocf-tester", "xmllint");
 const obstacle = absent || (onlyOneUser() && "ocf-tester wants to become nobody, which a user namespace does not have");
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile();
   const copy = mkdtempSync(join(tmpdir(), "quorate-agents-"));
 

@@ -8,7 +8,7 @@ import { test } from "node:test";
 import type { Params } from "../../unit/resource-agents/agent-under-test.js";
 import { childrenOf } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";
-import { inSharedLab } from "../support/in-lab.js";
+import { inLab } from "../support/in-lab.js";
 import { ask } from "./http-client.js";
 import { SERVERS, type ServerKind, ServerUnderTest } from "./server-fixtures.js";
 
@@ -55,7 +55,7 @@ class ProxyUnderTest extends ServerUnderTest {
   }
 }
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const [haproxy, nginx] = SERVERS;
   assert.ok(haproxy && nginx);
 

@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { signalProcess } from "../../../src/lab/processes.js";
 import { alive, childrenOf } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";
-import { inSharedLab } from "../support/in-lab.js";
+import { inLab } from "../support/in-lab.js";
 import { ask } from "./http-client.js";
 import { SERVERS, type ServerKind, ServerUnderTest } from "./server-fixtures.js";
 
@@ -66,7 +66,7 @@ function isStopped(pid: number): boolean {
   return readdirSync(threads).every((each) => /\) T /.test(readFileSync(join(threads, each, "stat"), "utf8")));
 }
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   for (const kind of SERVERS) {
     const about = (title: string, story: Story) => serverTest(kind, title, story);
 

@@ -9,11 +9,11 @@ import { activeNode, Cluster } from "../../../src/lab/cluster.js";
 import type { Machine } from "../../../src/lab/machine.js";
 import { busObstacle } from "../../unit/agents/systemd/message-bus.js";
 import { eventually } from "../support/eventually.js";
-import { inSharedLab, openLabForFile } from "../support/in-lab.js";
+import { inLab, openLabForFile } from "../support/in-lab.js";
 
 const SYSTEMD = fileURLToPath(new URL("../support/systemd-machine.js", import.meta.url));
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
 
   test("a unit that dies is started again at once, and on another node when its node dies", {

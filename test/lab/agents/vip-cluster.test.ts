@@ -14,14 +14,14 @@ import type { StatusPicture } from "../../../src/tui/status-picture.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { Announcements } from "../support/announcements.js";
 import { eventually } from "../support/eventually.js";
-import { inSharedLab, openLabForFile } from "../support/in-lab.js";
+import { inLab, openLabForFile } from "../support/in-lab.js";
 
 const ADDRESSES = ["198.18.1.101", "198.18.1.102", "198.18.1.103", "198.18.1.104"] as const;
 const [FIRST] = ADDRESSES;
 const names = ADDRESSES.map((_, index) => `vip${index + 1}`);
 const mute = missing("arping");
 
-await inSharedLab(import.meta.url, () => {
+await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
   let cluster: Cluster;
   let client: Machine;

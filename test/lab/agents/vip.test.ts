@@ -5,7 +5,6 @@ import { beforeEach, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Machine } from "../../../src/lab/machine.js";
 import { monotonicMs } from "../../../src/lab/monotonic.js";
-import { tooLong } from "../../long.js";
 import { AGENTS, missing, type Params } from "../../unit/resource-agents/agent-under-test.js";
 import { Announcements } from "../support/announcements.js";
 import { eventually } from "../support/eventually.js";
@@ -188,8 +187,7 @@ await inLab(import.meta.url, () => {
     });
   }
 
-  // by default only the first three: the last one is half a minute later
-  const waits = tooLong ? [0, 1, 5] : [0, 1, 5, 30];
+  const waits = [0, 1, 5, 30];
   test(`announcements are on the wire after ${waits.join(", ")} s`, { skip: muteOnes }, async (context) => {
     const ips = FAMILIES.map((family) => family.ip);
     const announcements = await Announcements.listen(neighbour, ips);
@@ -198,7 +196,7 @@ await inLab(import.meta.url, () => {
     const inTime = (ip: string) =>
       announcements.of(ip).some(({ atMs }) => atMs > started + 1000 * (waits.at(-1) ?? 0) - 1000);
     await eventually("the last announcement", () => ips.every(inTime), 40_000);
-    if (!tooLong) await announcerEnded();
+    await announcerEnded();
     announcements.stop();
     for (const ip of ips) {
       const first = announcements.of(ip)[0]?.atMs ?? 0;

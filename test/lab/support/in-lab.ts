@@ -10,23 +10,15 @@ import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { insideLab, labObstacle, runEnclosed } from "../../../src/lab/isolation.js";
 import { Lab, type LabSettings } from "../../../src/lab/lab.js";
-import { myTurn, type Share } from "./quiet.js";
 
-export async function inLab(url: string, tests: () => void, share?: Share): Promise<void> {
+export async function inLab(url: string, tests: () => void): Promise<void> {
   if (insideLab()) return tests();
   const obstacle = labObstacle();
   if (obstacle) {
     test("lab tests", { skip: obstacle });
     return;
   }
-  const end = await myTurn(share);
   process.exitCode = await runEnclosed(fileURLToPath(url), [], { graceMs: 0 });
-  end();
-}
-
-/** For tests that mostly wait: another such lab may run beside it. */
-export function inSharedLab(url: string, tests: () => void): Promise<void> {
-  return inLab(url, tests, "half");
 }
 
 /** One lab for all tests of the file; its directory is removed with it. */

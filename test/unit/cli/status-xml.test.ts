@@ -1,27 +1,12 @@
 /** The status as XML: what agents look for in it. */
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { statusXml } from "../../../src/cli/status-xml/status-xml.js";
-import type { ClusterState } from "../../../src/core/node/requests.js";
 import { childOf, childrenOf, type XmlElement } from "../../../src/formats/cib-xml/xml-element.js";
 import { readXml } from "../../../src/formats/cib-xml/xml-reader.js";
 import { FULL_DISPLAY } from "../../../src/tui/display-options.js";
 import { takePicture } from "../../../src/tui/status-picture.js";
-import {
-  API,
-  CONFIGURATION,
-  clusterState,
-  FENCE,
-  HAPROXY,
-  member,
-  NOW,
-  PROVED,
-  record,
-  running,
-  VIP,
-} from "../tui/cluster-states.js";
+import { clusterState, member, NOW } from "../tui/cluster-states.js";
 
 function read(...changes: Parameters<typeof clusterState>): XmlElement {
   const result = readXml(statusXml(takePicture(clusterState(...changes), NOW), FULL_DISPLAY));
@@ -62,42 +47,4 @@ test("nodes are shown with their attributes, whatever these are called", () => {
   assert.equal(first?.attributes.online, "true");
   const last = childrenOf(childOf(root, "node_attributes"), "node").at(-1);
   assert.deepEqual(childrenOf(last, "attribute").at(-1)?.attributes, { name: "site", value: `<"west">` });
-});
-
-const SCHEMA = "/usr/share/pacemaker/api/api-result.rng";
-
-test("Pacemaker's own schema accepts it, with all that can be in it", { skip: !existsSync(SCHEMA) }, () => {
-  const failed = record(HAPROXY, "monitor", {
-    interval: 10_000,
-    callId: 99,
-    outcome: "timed-out",
-    exitReason: `"<slow>"`,
-  });
-  const shot = { id: "1", target: "lb3", origin: "quorated@lb1", delegate: "", device: "", reason: "", progress: "" };
-  const states: readonly ClusterState[] = [
-    clusterState(),
-    clusterState({ state: { dc: undefined, quorate: false } }),
-    clusterState({
-      nodes: {
-        lb1: member([...running(FENCE, VIP, API), failed], { attributes: { pingd: "1000" } }),
-        lb3: { ...member(running(API)), state: "lost" },
-      },
-      configuration: {
-        ...CONFIGURATION,
-        constraints: [{ kind: "location", id: "l-ban", resource: "cl-api", node: "lb3", score: -1, role: "Promoted" }],
-      },
-      status: {
-        fencing: [
-          { ...shot, action: "off", state: "failed", reason: "no answer", time: NOW },
-          { ...shot, action: "reboot", state: "pending", time: NOW },
-          ...PROVED,
-        ],
-      },
-    }),
-  ];
-  for (const state of states) {
-    const input = statusXml(takePicture(state, NOW), FULL_DISPLAY);
-    const { status, stderr } = spawnSync("xmllint", ["--noout", "--relaxng", SCHEMA, "-"], { input, encoding: "utf8" });
-    assert.equal(status, 0, stderr);
-  }
 });

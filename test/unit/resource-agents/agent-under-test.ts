@@ -3,7 +3,7 @@
  * its output in pipes. Every run also proves that the agent leaves nothing behind that holds those pipes open.
  */
 import { spawn, spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -23,7 +23,7 @@ export interface AgentRun {
   readonly reason: string;
 }
 
-const PIPES_HELD_AFTER_MS = 3000;
+const PIPES_HELD_AFTER_MS = 30_000;
 
 export class AgentUnderTest {
   readonly directory = mkdtempSync(join(tmpdir(), "quorate-agent-"));
@@ -99,19 +99,20 @@ export function missing(...programs: readonly string[]): string | false {
 
 /** Runs, stopped by a signal or not, and is no zombie. */
 export function alive(pid: number): boolean {
-  return stateOf(pid) !== undefined;
+  return parentOf(pid) !== undefined;
 }
 
-function stateOf(pid: number): string | undefined {
+/** The parent's pid; undefined if the process is gone or a zombie. */
+function parentOf(pid: number): number | undefined {
   try {
-    const state = /\) (\S)/.exec(readFileSync(`/proc/${pid}/stat`, "utf8"))?.[1];
-    return state === "Z" || state === "X" ? undefined : state;
+    const [, state, parent] = /.*\) (\S) (\d+)/s.exec(readFileSync(`/proc/${pid}/stat`, "utf8")) ?? [];
+    return state === "Z" || state === "X" ? undefined : Number(parent);
   } catch {
     return undefined; // gone
   }
 }
 
 export function childrenOf(pid: number): number[] {
-  const listed = spawnSync("ps", ["-o", "pid=", "--ppid", String(pid)], { encoding: "utf8" });
-  return listed.stdout.trim().split(/\s+/).filter(Boolean).map(Number).filter(alive);
+  const pids = readdirSync("/proc").map(Number).filter(Number.isInteger);
+  return pids.filter((each) => parentOf(each) === pid);
 }

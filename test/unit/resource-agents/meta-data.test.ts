@@ -1,11 +1,10 @@
 /** What the agents say about themselves: tools and people rely on it before anything runs. */
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { XMLParser, XMLValidator } from "fast-xml-parser";
-import { AGENTS, AgentUnderTest, missing, RESOURCE_AGENTS, runAgent } from "./agent-under-test.js";
+import { AGENTS, AgentUnderTest, RESOURCE_AGENTS, runAgent } from "./agent-under-test.js";
 
 interface Described {
   readonly "@name": string;
@@ -33,19 +32,16 @@ const parser = new XMLParser({
   isArray: (name) => name === "parameter" || name === "action",
 });
 
-async function metaData(agent: string): Promise<{ xml: string; parsed: ResourceAgent }> {
+async function metaData(agent: string): Promise<ResourceAgent> {
   const { rc, stdout, stderr } = await runAgent([join(AGENTS, agent), "meta-data"], { PATH: process.env.PATH ?? "" });
   assert.deepEqual([rc, stderr], [0, ""]);
   assert.equal(XMLValidator.validate(stdout), true);
-  return { xml: stdout, parsed: parser.parse(stdout)["resource-agent"] };
+  return parser.parse(stdout)["resource-agent"];
 }
-
-const DTD = "/usr/share/resource-agents";
-const noDtd = existsSync(join(DTD, "ra-api-1.dtd")) ? missing("xmllint") : "Debian's resource-agents is not installed";
 
 for (const agent of RESOURCE_AGENTS) {
   test(`${agent} describes itself completely`, async () => {
-    const { parsed } = await metaData(agent);
+    const parsed = await metaData(agent);
     assert.equal(parsed["@name"], agent);
     assert.equal(parsed.version, "1.1");
     for (const each of [parsed, ...parsed.parameters.parameter]) {
@@ -58,7 +54,7 @@ for (const agent of RESOURCE_AGENTS) {
   });
 
   test(`${agent} does every action that it names, and refuses others with 3`, async () => {
-    const { parsed } = await metaData(agent);
+    const parsed = await metaData(agent);
     const actions = parsed.actions.action.map((each) => each["@name"]);
     for (const action of parsed.actions.action) assert.match(action["@timeout"], /^\d+s$/);
     for (const needed of ["start", "stop", "monitor", "meta-data", "validate-all"]) assert.ok(actions.includes(needed));
@@ -69,12 +65,6 @@ for (const agent of RESOURCE_AGENTS) {
     }
     await subject.dispose();
   });
-
-  test(`${agent}: meta-data conforms to the DTD of resource agents`, { skip: noDtd }, async () => {
-    const { xml } = await metaData(agent);
-    const lint = spawnSync("xmllint", ["--noout", "--valid", "-"], { cwd: DTD, input: xml, encoding: "utf8" });
-    assert.deepEqual([lint.status, lint.stderr], [0, ""]);
-  });
 }
 
 test("meta-data touches nothing", async () => {
@@ -84,20 +74,4 @@ test("meta-data touches nothing", async () => {
     assert.equal(existsSync(join(subject.directory, "state")), false, agent);
     await subject.dispose();
   }
-});
-
-test("the shell of the agents is POSIX and has no known trap in it", { skip: missing("shellcheck") }, () => {
-  const lib = [
-    "lib/address.sh",
-    "lib/announce",
-    "lib/attribute.sh",
-    "lib/configuration.sh",
-    "lib/ocf.sh",
-    "lib/process.sh",
-    "lib/publish",
-    "lib/server.sh",
-  ];
-  const files = [...RESOURCE_AGENTS, ...lib];
-  const check = spawnSync("shellcheck", ["-s", "sh", ...files], { cwd: AGENTS, encoding: "utf8" });
-  assert.equal(check.stdout + check.stderr, "");
 });

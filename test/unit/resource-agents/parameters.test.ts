@@ -1,16 +1,8 @@
 /** Bad parameters: refused before anything is done, by name, and with what to do about it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { AgentUnderTest, missing, type Params } from "./agent-under-test.js";
-
-interface Case {
-  readonly agent: string;
-  readonly params: Params;
-  /** 6: wrong on every node. 5: something is missing on this node. */
-  readonly rc: 5 | 6;
-  readonly reason: RegExp;
-  readonly needs?: string;
-}
+import { AgentUnderTest } from "./agent-under-test.js";
+import { type Case, testInvalidParameters } from "./invalid-parameters.js";
 
 const ip = "198.18.0.100";
 const cases: readonly Case[] = [
@@ -46,21 +38,6 @@ const cases: readonly Case[] = [
   { agent: "vip", params: { ip, conflict_wait: "soon" }, rc: 6, reason: /parameter conflict_wait: 'soon'/ },
   { agent: "vip", params: { ip, nic: "../x" }, rc: 6, reason: /parameter nic: '..\/x'/, needs: "ip" },
   { agent: "ping", params: {}, rc: 6, reason: /parameter host_list is required/ },
-  {
-    agent: "ping",
-    params: { host_list: "-f lo" },
-    rc: 6,
-    reason: /parameter host_list: '-f' is neither/,
-    needs: "ping",
-  },
-  {
-    agent: "ping",
-    params: { host_list: "lo", attempts: "0" },
-    rc: 6,
-    reason: /parameter attempts: at least/,
-    needs: "ping",
-  },
-  { agent: "ping", params: { host_list: "lo", name: "a b" }, rc: 6, reason: /parameter name: 'a b'/, needs: "ping" },
   { agent: "ping", params: { host_list: "lo", dampen: "soon" }, rc: 6, reason: /parameter dampen: 'soon'/ },
   { agent: "process", params: {}, rc: 6, reason: /parameter command is required/ },
   { agent: "process", params: { command: "/no/such" }, rc: 5, reason: /parameter command: no program \/no\/such/ },
@@ -88,24 +65,10 @@ const cases: readonly Case[] = [
     needs: "haproxy",
   },
   { agent: "nginx", params: { binary: "/no/nginx" }, rc: 5, reason: /parameter binary/ },
-  { agent: "nginx", params: { conf: "/no/conf" }, rc: 5, reason: /parameter conf: .*\/no\/conf/, needs: "nginx" },
   { agent: "httpd", params: { binary: "/no/httpd" }, rc: 5, reason: /parameter binary/ },
-  { agent: "httpd", params: { conf: "/no/conf" }, rc: 5, reason: /parameter conf: .*\/no\/conf/, needs: "apache2" },
 ];
 
-for (const { agent, params, rc, reason, needs } of cases) {
-  const title = `${agent} refuses ${JSON.stringify(params)}`;
-  test(title, { skip: needs ? missing(needs) : false }, async () => {
-    const subject = new AgentUnderTest(agent, params);
-    for (const action of ["validate-all", "start"]) {
-      const run = await subject.run(action);
-      assert.match(run.reason, reason);
-      assert.equal(run.rc, rc);
-    }
-    assert.equal((await subject.run("stop")).rc, 0, "what cannot have been started is stopped");
-    await subject.dispose();
-  });
-}
+testInvalidParameters(cases);
 
 test("times are seconds, with or without a unit", async () => {
   const subject = new AgentUnderTest("Dummy");

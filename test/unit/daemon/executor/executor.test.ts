@@ -1,4 +1,4 @@
-/** Operations with real agents: our own Dummy and process, and Debian's where they are installed. */
+/** Operations with real agents: our own Dummy and process. */
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -33,19 +33,15 @@ function said({ kind, rc, exitReason }: OperationResult): string {
   return `${kind} ${rc}${exitReason ? `: ${exitReason}` : ""}`;
 }
 
-for (const agent of [DUMMY, HEARTBEAT_DUMMY]) {
-  const missing = agent.provider === "heartbeat" && !existsSync("/usr/lib/ocf/resource.d/heartbeat/Dummy");
-  const skip = missing ? "the package resource-agents is not installed" : false;
-  test(`ocf:${agent.provider}:Dummy starts, is monitored and stops`, { skip }, async (context) => {
-    const { operate } = executor(context);
-    const expected = { monitor: "exited 7", start: "exited 0", stop: "exited 0" };
-    assert.equal(said(await operate(agent, "monitor")), expected.monitor);
-    assert.equal(said(await operate(agent, "start")), expected.start);
-    assert.equal(said(await operate(agent, "monitor", { interval: 10_000 })), "exited 0");
-    assert.equal(said(await operate(agent, "stop")), expected.stop);
-    assert.equal(said(await operate(agent, "monitor")), expected.monitor);
-  });
-}
+test("Dummy starts, is monitored and stops", async (context) => {
+  const { operate } = executor(context);
+  const expected = { monitor: "exited 7", start: "exited 0", stop: "exited 0" };
+  assert.equal(said(await operate(DUMMY, "monitor")), expected.monitor);
+  assert.equal(said(await operate(DUMMY, "start")), expected.start);
+  assert.equal(said(await operate(DUMMY, "monitor", { interval: 10_000 })), "exited 0");
+  assert.equal(said(await operate(DUMMY, "stop")), expected.stop);
+  assert.equal(said(await operate(DUMMY, "monitor")), expected.monitor);
+});
 
 test("a resource whose process dies is reported at once, one that is stopped is not", async (context) => {
   const { operate, gone, run } = executor(context);

@@ -1,35 +1,20 @@
-/** Fence agents: ours, which can only fail without a switch, and one of Debian's that keeps its state in a file. */
+/** Failures of fence agents. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { constants, existsSync, openSync, readFileSync, writeFile } from "node:fs";
+import { constants, openSync, readFileSync, writeFile } from "node:fs";
 import { Socket } from "node:net";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { describe, it, type TestContext, test } from "node:test";
-import type { FenceAgentSpec, OperationSpec } from "../../../../src/core/node/io.js";
+import type { FenceAgentSpec } from "../../../../src/core/node/io.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { runFenceAgent, runFenceProgram } from "../../../../src/daemon/executor/fence-agent.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 import { NO_NEWS, places } from "./executor-places.js";
 
-const skip = existsSync("/usr/sbin/fence_dummy") ? false : "the package fence-agents is not installed";
-
 function spec(change: Partial<FenceAgentSpec>): FenceAgentSpec {
   return { device: "fence-all", agent: "fence_dummy", action: "status", timeoutMs: 20_000, params: {}, ...change };
 }
-
-test("a node is switched off, and the device says so afterwards", { skip }, async (context) => {
-  const file = join(temporaryDirectory(context), "power");
-  const params = { type: "file", status_file: file, port: "lb1", plug: "lb1", nodename: "lb1" };
-  const on = await runFenceAgent(spec({ action: "on", params }));
-  assert.deepEqual([on.kind, on.rc], ["exited", 0], on.exitReason);
-  assert.match(readFileSync(file, "utf8"), /on/);
-  const off = await runFenceAgent(spec({ action: "off", params }));
-  assert.deepEqual([off.kind, off.rc], ["exited", 0], off.exitReason);
-  assert.match(readFileSync(file, "utf8"), /off/);
-  const status = await runFenceAgent(spec({ action: "status", params }));
-  assert.deepEqual([status.rc, /OFF/i.test(status.output)], [2, true], status.output);
-});
 
 test("a device that cannot be reached is a failure with a reason", async (context) => {
   const params = { switch: join(temporaryDirectory(context), "none"), port: "lb1" };
@@ -85,26 +70,6 @@ describe("of a bad agent", () => {
     const pid = Number(readFileSync(pidfile, "utf8"));
     assert.throws(() => process.kill(pid, 0), { code: "ESRCH" });
   });
-});
-
-test("a device is active where it was started, until it is stopped", { skip }, async (context) => {
-  const run = temporaryDirectory(context);
-  const executor = new Executor(places(run), NO_NEWS);
-  context.after(() => executor.close());
-  const params = { type: "file", status_file: join(run, "power"), pcmk_host_list: "lb1", CRM_meta_timeout: "20000" };
-  const operate = async (operation: string, more: Partial<OperationSpec> = {}) => {
-    const agent = { class: "stonith", type: "fence_dummy" } as const;
-    const common = { resource: "fence-all", agent, operation, interval: 0, timeoutMs: 20_000, params };
-    const { kind, rc } = await executor.runOperation({ ...common, ...more });
-    return `${kind} ${rc}`;
-  };
-  assert.equal(await operate("monitor"), "exited 7");
-  assert.equal(await operate("start"), "exited 0");
-  assert.equal(await operate("monitor", { interval: 60_000 }), "exited 0");
-  assert.equal(await operate("stop"), "exited 0");
-  assert.equal(await operate("monitor"), "exited 7");
-  assert.equal(await operate("start", { agent: { class: "stonith", type: "fence_none" } }), "not-run 5");
-  assert.equal(await operate("promote"), "exited 3");
 });
 
 test("a device that is busy is asked again when it is started, pcmk_monitor_retries times in all", async (context) => {

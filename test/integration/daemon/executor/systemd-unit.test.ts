@@ -7,10 +7,10 @@ import { readAgentMetadata } from "../../../../src/agents/metadata-run.js";
 import type { AgentClass } from "../../../../src/core/cib/configuration.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { eventually } from "../../../lab/support/eventually.js";
-import { busObstacle, PrivateBus } from "../../agents/systemd/message-bus.js";
-import { SystemdStandIn, type UnitPlan } from "../../agents/systemd/systemd-stand-in.js";
-import { temporaryDirectory } from "../temporary-directory.js";
-import { NO_NEWS, places } from "./executor-places.js";
+import { busObstacle, PrivateBus } from "../../../unit/agents/systemd/message-bus.js";
+import { SystemdStandIn, type UnitPlan } from "../../../unit/agents/systemd/systemd-stand-in.js";
+import { NO_NEWS, places } from "../../../unit/daemon/executor/executor-places.js";
+import { temporaryDirectory } from "../../../unit/daemon/temporary-directory.js";
 
 const skip = busObstacle;
 

@@ -7,9 +7,9 @@ import { spawn, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
-import { freePort } from "../unit/daemon/loopback.js";
-import { cannedDaemon } from "./support/canned-daemon.js";
-import { WEB_CLUSTER } from "./support/loaded-cluster.js";
+import { cannedDaemon } from "../../cli/support/canned-daemon.js";
+import { WEB_CLUSTER } from "../../cli/support/loaded-cluster.js";
+import { freePort } from "../../unit/daemon/loopback.js";
 
 const EXPORTER = "ha_cluster_exporter";
 const TOOLS = join(process.env.QUORATE_ROOT ?? process.cwd(), "bin/agent");

@@ -5,9 +5,8 @@ import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
 import { memberNames } from "../../../../src/core/membership/view.js";
 import { productionCore } from "../../../../src/sim/host.js";
 import { World } from "../../../../src/sim/world.js";
-import { tooLong } from "../../../long.js";
 
-const [NODES, DEAD] = tooLong ? [64, 20] : [128, 40];
+const [NODES, DEAD] = [128, 40];
 
 test(`${NODES} nodes settle in one view after the death of ${DEAD} at once, which changes no DC`, () => {
   const nodes = Array.from({ length: NODES }, (_, index) => `n${index + 1}`);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
-import { AgentUnderTest, missing } from "./agent-under-test.js";
+import { AgentUnderTest, missing } from "../../unit/resource-agents/agent-under-test.js";
 
 /** In 240.0.0.0/4, which no kernel sends anything to. */
 const NOBODY = "240.0.0.1";

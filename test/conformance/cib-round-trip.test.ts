@@ -1,0 +1,93 @@
+/** Converts every CIB of the scheduler corpus to each format and back. */
+import assert from "node:assert/strict";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import path from "node:path";
+import { test } from "node:test";
+import fc from "fast-check";
+import type { Configuration } from "../../src/core/cib/configuration.js";
+import { restoreIds } from "../../src/core/cib/restored-ids.js";
+import { compareNames } from "../../src/core/model/names.js";
+import { printCib } from "../../src/formats/cib-xml/cib-printer.js";
+import { readCib } from "../../src/formats/cib-xml/cib-reader.js";
+import { printClusterYaml, readClusterYaml } from "../../src/formats/cluster-yaml.js";
+import { printCrmText, readCrmText } from "../../src/formats/crm-text.js";
+import { configurationOf, readAll } from "../unit/formats/cib-xml/cib-comparison.js";
+
+const SUITE = path.join(process.env.SCHEDULER_SUITE ?? path.resolve("..", "shared", "scheduler-suite"), "xml");
+const skip = existsSync(SUITE) ? false : "no ../shared/scheduler-suite";
+
+test("every file of the public suite", { skip }, () => {
+  const files = readdirSync(SUITE);
+  assert.ok(files.length > 500);
+  for (const file of files) {
+    const text = readFileSync(path.join(SUITE, file), "utf8");
+    const printed = printCib(readAll(text, file));
+    assert.deepEqual(configurationOf(printed), configurationOf(text), file);
+    assert.deepEqual(readAll(printed), readAll(text, file), file);
+  }
+});
+
+/** By id, as the crm lines are printed. */
+function sorted({ xmlNotes: _, ...whole }: Configuration): Configuration {
+  const byId = <T extends { readonly id?: string }>(list: readonly T[]) =>
+    [...list].sort((a, b) => compareNames(a.id ?? "", b.id ?? ""));
+  const { resources, constraints, fencingTopology, templates = [], tags = [] } = whole;
+  return {
+    ...whole,
+    resources: byId(resources),
+    constraints: byId(constraints),
+    fencingTopology: byId(fencingTopology),
+    templates: byId(templates),
+    tags: byId(tags),
+  };
+}
+
+test("every configuration of the public suite as YAML and as crm lines", { skip }, () => {
+  for (const file of readdirSync(SUITE)) {
+    const { xmlNotes: _, ...whole } = readAll(readFileSync(path.join(SUITE, file), "utf8"), file);
+    const yaml = readClusterYaml(printClusterYaml(whole), file);
+    assert.deepEqual([yaml.problems, yaml.configuration], [[], whole], file);
+    const crm = readCrmText(printCrmText(whole, {}, { secrets: true }), file);
+    assert.deepEqual([crm.problems, sorted(restoreIds(crm.configuration, whole))], [[], sorted(whole)], file);
+  }
+});
+
+test("a damaged CIB is read or refused, and never throws", { skip }, () => {
+  const texts = readdirSync(SUITE)
+    .filter((_, index) => index % 40 === 0)
+    .map((file) => readFileSync(path.join(SUITE, file), "utf8"));
+  const damage = fc.record({
+    text: fc.constantFrom(...texts),
+    cuts: fc.array(
+      fc.tuple(fc.nat(), fc.nat(12), fc.constantFrom("", '"', "<", "/>", "id-ref", "&", "-1", "rule", "é")),
+      {
+        minLength: 1,
+        maxLength: 4,
+      },
+    ),
+    swap: fc.constantFrom<[string, string]>(
+      ["name", "id"],
+      ["nvpair", "rule"],
+      ["primitive", "clone"],
+      ["rsc", "score"],
+      ["0", "x"],
+      ["id=", "id-ref="],
+      ["class", "template"],
+    ),
+  });
+  fc.assert(
+    fc.property(damage, ({ text, cuts, swap }) => {
+      const words = text.split(swap[0]);
+      const swapped = words.length > 2 ? [words[0], words.slice(1).join(swap[1])].join(swap[1]) : text;
+      const damaged = cuts.reduce((now, [where, length, instead]) => {
+        const at = where % now.length;
+        return now.slice(0, at) + instead + now.slice(at + length);
+      }, swapped);
+      for (const any of [damaged, swapped]) {
+        const { configuration, problems } = readCib(any, "cib.xml");
+        if (problems.length === 0) printCib(configuration);
+      }
+    }),
+    { numRuns: 150 },
+  );
+});

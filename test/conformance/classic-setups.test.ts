@@ -1,0 +1,74 @@
+/**
+ * Clusters that real people run with keepalived, imported: who holds the address at the start, when the proxy dies, when a node is lost and
+ * when it returns. What is expected is what keepalived 2.2.7 did with the same priorities, weights and states.
+ *
+ * The simulator plays it with the production core.
+ */
+import assert from "node:assert/strict";
+import { describe, test } from "node:test";
+import type { Configuration } from "../../src/core/cib/configuration.js";
+import {
+  type ClassicSetup,
+  haproxyWithoutFailback,
+  mysqlProxy,
+  nginxWithWeights,
+  noArticles,
+  severalInstances,
+} from "../unit/formats/keepalived/classic-setups.js";
+import { holders } from "../unit/formats/keepalived/holders.js";
+import { imported } from "../unit/formats/keepalived/imported.js";
+
+function configurationOf({ files, scripts }: ClassicSetup): Configuration {
+  return imported(files, { scripts }).configuration;
+}
+
+describe("the classic setups behave as before", { skip: noArticles }, () => {
+  test("haproxy, without failback: a dead proxy has a second chance, then the address moves, and it stays where it is", () => {
+    const configuration = configurationOf(haproxyWithoutFailback());
+    const story = (...steps: string[]) => holders(configuration, "haproxy_ha", ...steps);
+    assert.equal(story("kill-resource haproxy on lb1", "kill-resource haproxy on lb1"), "lb1 lb1 lb2");
+    const broken = "op-fail haproxy start rc=1 on lb1 times=1\nkill-resource haproxy on lb1";
+    assert.equal(story(broken, "crm resource cleanup haproxy"), "lb1 lb2 lb2");
+    assert.equal(story("crash lb1", "boot lb1", "crash lb2", "boot lb2"), "lb1 lb2 lb2 lb1 lb1");
+  });
+
+  test("before MySQL: haproxy is where the address is, and both stay after a node has returned", () => {
+    const configuration = configurationOf(mysqlProxy());
+    assert.equal(
+      holders(configuration, "VI_1-ip", "crash lb2", "boot lb2", "crash lb1", "boot lb1"),
+      "lb2 lb1 lb1 lb2 lb2",
+    );
+    assert.equal(holders(configuration, "haproxy", "crash lb2", "boot lb2"), "lb2 lb1 lb1");
+    const alone = ["crash lb2", "kill-resource haproxy on lb1"];
+    assert.equal(holders(configuration, "VI_1-ip", ...alone), "lb2 lb1 lb1");
+    assert.equal(holders(configuration, "haproxy", ...alone), "lb2 lb1 nobody");
+  });
+
+  test("nginx: the first node takes the address back; one check alone has too little weight to move it, two have enough", () => {
+    const configuration = configurationOf(nginxWithWeights());
+    const allWell = "attribute lb1 chk_down 1\nattribute lb2 chk_down 1";
+    const story = (...steps: string[]) => holders(configuration, "myr", allWell, ...steps);
+    assert.equal(story("crash lb1", `boot lb1\nrun for=5s\n${allWell}`), "lb1 lb1 lb2 lb1");
+    const [down, up] = ["attribute lb1 chk_down 0", "attribute lb1 chk_down 1"];
+    const dies = "kill-resource nginx on lb1";
+    assert.equal(story(down, dies, up, "crm resource cleanup nginx"), "lb1 lb1 lb1 lb2 lb2 lb1");
+  });
+
+  test("haproxy, several instances: each goes where its proxy is well, and comes back", () => {
+    const { files, scripts, second } = severalInstances();
+    const asBackup = second.replace("MASTER", "BACKUP").replace("priority 101", "priority 100");
+    const both = files.map((file) => ({ ...file, text: `${file.text}\n${file.node === "lb2" ? second : asBackup}` }));
+    const configuration = configurationOf({ files: both, scripts });
+    const story = (resource: string) =>
+      holders(
+        configuration,
+        resource,
+        "kill-resource haproxy on lb1",
+        "crm resource cleanup haproxy",
+        "crash lb1",
+        "boot lb1",
+      );
+    assert.equal(story("VI_1"), "lb1 lb2 lb1 lb2 lb1");
+    assert.equal(holders(configuration, "VI_2", "crash lb2", "boot lb2"), "lb2 lb1 lb2");
+  });
+});

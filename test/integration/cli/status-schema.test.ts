@@ -1,0 +1,62 @@
+/** Validates the XML status against Pacemaker's schema. */
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { test } from "node:test";
+import { statusXml } from "../../../src/cli/status-xml/status-xml.js";
+import type { ClusterState } from "../../../src/core/node/requests.js";
+import { FULL_DISPLAY } from "../../../src/tui/display-options.js";
+import { takePicture } from "../../../src/tui/status-picture.js";
+import {
+  API,
+  CONFIGURATION,
+  clusterState,
+  FENCE,
+  HAPROXY,
+  member,
+  NOW,
+  PROVED,
+  record,
+  running,
+  VIP,
+} from "../../unit/tui/cluster-states.js";
+
+const SCHEMA = "/usr/share/pacemaker/api/api-result.rng";
+
+test("Pacemaker's own schema accepts it, with all that can be in it", {
+  skip: !existsSync(SCHEMA) && "not installed: pacemaker-common",
+}, () => {
+  const failed = record(HAPROXY, "monitor", {
+    interval: 10_000,
+    callId: 99,
+    outcome: "timed-out",
+    exitReason: `"<slow>"`,
+  });
+  const shot = { id: "1", target: "lb3", origin: "quorated@lb1", delegate: "", device: "", reason: "", progress: "" };
+  const states: readonly ClusterState[] = [
+    clusterState(),
+    clusterState({ state: { dc: undefined, quorate: false } }),
+    clusterState({
+      nodes: {
+        lb1: member([...running(FENCE, VIP, API), failed], { attributes: { pingd: "1000" } }),
+        lb3: { ...member(running(API)), state: "lost" },
+      },
+      configuration: {
+        ...CONFIGURATION,
+        constraints: [{ kind: "location", id: "l-ban", resource: "cl-api", node: "lb3", score: -1, role: "Promoted" }],
+      },
+      status: {
+        fencing: [
+          { ...shot, action: "off", state: "failed", reason: "no answer", time: NOW },
+          { ...shot, action: "reboot", state: "pending", time: NOW },
+          ...PROVED,
+        ],
+      },
+    }),
+  ];
+  for (const state of states) {
+    const input = statusXml(takePicture(state, NOW), FULL_DISPLAY);
+    const { status, stderr } = spawnSync("xmllint", ["--noout", "--relaxng", SCHEMA, "-"], { input, encoding: "utf8" });
+    assert.equal(status, 0, stderr);
+  }
+});

@@ -1,0 +1,95 @@
+/** Turns node:test events into a short report: details of failures, reasons for skips, and the counts. */
+import { relative } from "node:path";
+import type { TestEvent } from "node:test/reporters";
+
+/** Skips that installing the suite's packages cannot avoid. Under CI any other skip is a failure. */
+const EXPECTED_SKIPS = [
+  /^optional: /,
+  /^this kernel /,
+  /^this machine lets nobody have a real-time policy/,
+  /^loop devices need/,
+  /^Node\.js is not here as a Debian package/,
+  ...(process.arch === "x64" ? [] : [/user-mode-linux/]),
+  ...(process.getuid?.() === 0 ? [] : [/\broot\b/]),
+];
+
+const SLOWEST_FILES = 5;
+const MAX_DETAIL_LINES = 60;
+const MAX_OUTPUT_CHARS = 3000;
+
+type Result = Extract<TestEvent, { type: "test:fail" | "test:pass" }>["data"];
+
+export class Report {
+  private passed = 0;
+  private readonly failures: string[] = [];
+  private readonly skipReasons: string[] = [];
+  private readonly durationsMs = new Map<string, number>();
+  /** The end of each file's output, which is the only explanation when its process crashes. */
+  private readonly outputs = new Map<string, string>();
+
+  constructor(
+    private readonly print: (line: string) => void,
+    private readonly failOnUnexpectedSkip: boolean,
+  ) {}
+
+  get succeeded(): boolean {
+    return this.failures.length === 0 && this.passed + this.skipReasons.length > 0;
+  }
+
+  add({ type, data }: TestEvent): void {
+    if (type === "test:stdout" || type === "test:stderr") this.addOutput(sourceOf(data), data.message);
+    if (type === "test:diagnostic") this.addOutput(sourceOf(data), `${data.message}\n`);
+    if (type !== "test:pass" && type !== "test:fail") return;
+    const file = sourceOf(data);
+    if (data.nesting === 0) this.durationsMs.set(file, (this.durationsMs.get(file) ?? 0) + data.details.duration_ms);
+    if (type === "test:fail") this.addError(data, data.details.error);
+    else if (data.skip !== undefined) this.addSkip(data);
+    else if (data.details.type !== "suite") this.passed++;
+  }
+
+  printSummary(elapsedMs: number): void {
+    const { passed, failures, skipReasons, print } = this;
+    const slowest = [...this.durationsMs].sort(([, a], [, b]) => b - a).slice(0, SLOWEST_FILES);
+    for (const [file, ms] of slowest) print(`slowest: ${(ms / 1000).toFixed(1)} s ${file}`);
+    for (const reason of new Set(skipReasons)) {
+      print(`skipped (${skipReasons.filter((each) => each === reason).length}): ${reason}`);
+    }
+    for (const failure of failures) print(`failed: ${failure}`);
+    print(`# duration_ms ${Math.round(elapsedMs)}`);
+    print(`# tests ${passed + failures.length + skipReasons.length}`);
+    print(`# pass ${passed}`);
+    print(`# fail ${failures.length}`);
+    print(`# skipped ${skipReasons.length}`);
+  }
+
+  private addOutput(file: string, text: string): void {
+    this.outputs.set(file, `${this.outputs.get(file) ?? ""}${text}`.slice(-MAX_OUTPUT_CHARS));
+  }
+
+  private addSkip(result: Result): void {
+    const reason = typeof result.skip === "string" ? result.skip : "no reason given";
+    if (!this.failOnUnexpectedSkip || EXPECTED_SKIPS.some((each) => each.test(reason))) this.skipReasons.push(reason);
+    else this.addFailure(result, `unexpected skip under CI: ${reason}`);
+  }
+
+  private addError(result: Result, error: Error & { failureType?: string }): void {
+    // The failed subtests have already been reported.
+    if (error.failureType === "subtestsFailed" && this.failures.length > 0) return;
+    const cause = error.cause ?? error;
+    this.addFailure(result, cause instanceof Error ? (cause.stack ?? cause.message) : String(cause));
+  }
+
+  private addFailure(result: Result, details: string): void {
+    const file = sourceOf(result);
+    const title = `${file}: ${result.name}`;
+    const lines = details.split("\n").filter((line) => !/^\s+at .*\bnode:/.test(line));
+    const output = this.outputs.get(file)?.split("\n") ?? [];
+    this.outputs.delete(file);
+    this.failures.push(title);
+    this.print([`FAIL ${title}`, ...lines.slice(0, MAX_DETAIL_LINES), ...output].join("\n  "));
+  }
+}
+
+function sourceOf({ file }: { readonly file?: string | undefined }): string {
+  return file ? relative(".", file.replace(/^file:\/\//, "")).replace(/^dist\/(.*)\.js$/, "$1.ts") : "unknown file";
+}

@@ -1,0 +1,19 @@
+/** Assigns every test file to exactly one suite. Paths are those of the sources, relative to the repository root. */
+import { readdirSync } from "node:fs";
+
+const FAST = ["test/unit/", "test/cli/", "test/lab/cluster.test.ts", "test/lab/two-node.test.ts"];
+
+/** These start first, so that a run does not end with one long file and an idle core. */
+const LONGEST = /\/(scenarios|examples|life-cycles|handover-troubles|sbd)\.test\.ts$/;
+
+export function suiteFiles(suite: "fast" | "full"): string[] {
+  return readdirSync("test", { recursive: true, encoding: "utf8" })
+    .filter((file) => file.endsWith(".test.ts"))
+    .map((file) => `test/${file}`)
+    .filter((file) => FAST.some((prefix) => file.startsWith(prefix)) === (suite === "fast"))
+    .sort((a, b) => Number(LONGEST.test(b)) - Number(LONGEST.test(a)) || a.localeCompare(b));
+}
+
+export function isLabTest(file: string): boolean {
+  return file.startsWith("test/lab/");
+}

@@ -1,0 +1,32 @@
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { TestContext } from "node:test";
+import type { AgentName } from "../../../../src/core/cib/configuration.js";
+import type { OperationRun } from "../../../../src/core/node/io.js";
+import { Executor } from "../../../../src/daemon/executor/executor.js";
+import { eventually } from "../../../lab/support/eventually.js";
+import { Inbox } from "../inbox.js";
+import { temporaryDirectory } from "../temporary-directory.js";
+import { NO_NEWS, places } from "./executor-places.js";
+
+export function tracing(context: TestContext) {
+  const directory = temporaryDirectory(context);
+  const complaints = new Inbox<string>();
+  const subject = new Executor(places(directory), { ...NO_NEWS, untraced: complaints.put });
+  context.after(() => subject.close());
+  const run = (agent: AgentName, change: Partial<OperationRun> = {}) => {
+    const common = { resource: "vip", agent, operation: "start", interval: 0, timeoutMs: 20_000, params: {} };
+    return subject.runOperation({ ...common, trace: {}, ...change });
+  };
+  return { run, complaints, traces: join(directory, "state", "trace", "vip") };
+}
+
+/** The last one, when it is there. */
+export async function trace(directory: string, name: string): Promise<string> {
+  const found = () =>
+    (existsSync(directory) ? readdirSync(directory) : []).filter((file) => file.startsWith(name)).sort();
+  await eventually("a trace is written", () =>
+    found().some((file) => readFileSync(join(directory, file), "utf8") !== ""),
+  );
+  return readFileSync(join(directory, found().at(-1) ?? ""), "utf8");
+}

@@ -1,0 +1,25 @@
+/** Helpers for comparing CIB documents. */
+import assert from "node:assert/strict";
+import type { Configuration } from "../../../../src/core/cib/configuration.js";
+import { readCib } from "../../../../src/formats/cib-xml/cib-reader.js";
+import { childOf, type XmlElement } from "../../../../src/formats/cib-xml/xml-element.js";
+import { readXml } from "../../../../src/formats/cib-xml/xml-reader.js";
+
+/** The order of elements counts, that of attributes does not. */
+function shape(element: XmlElement): unknown {
+  return [element.tag, Object.entries(element.attributes).sort(), element.children.map(shape)];
+}
+
+export function configurationOf(text: string): unknown {
+  const result = readXml(text);
+  assert.ok(result.kind === "ok", JSON.stringify(result));
+  const section = childOf(result.root, "configuration");
+  assert.ok(section);
+  return shape(section);
+}
+
+export function readAll(text: string, name = "cib.xml"): Configuration {
+  const { configuration, problems } = readCib(text, name);
+  assert.deepEqual(problems, []);
+  return configuration;
+}

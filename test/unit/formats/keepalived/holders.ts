@@ -1,0 +1,14 @@
+import type { Configuration } from "../../../../src/core/cib/configuration.js";
+import { productionCore } from "../../../../src/sim/host.js";
+import { playScenario } from "../../../../src/sim/scenario-run.js";
+
+/** The holder of that resource at the start, and after each of these steps of a story (src/sim/verbs.ts). */
+export function holders(configuration: Configuration, resource: string, ...steps: readonly string[]): string {
+  const moments = ["config\n  the imported one\nrun until=idle", ...steps.map((step) => `${step}\nrun for=25s`)];
+  const story = [
+    "cluster lb1 lb2 token=1s boot=never two_node",
+    ...moments.map((each) => `${each}\nholders ${resource}`),
+  ];
+  const { text } = playScenario(`${story.join("\n")}\n`, productionCore, () => configuration);
+  return [...text.matchAll(new RegExp(`^\\| ${resource}: (.*)$`, "gm"))].map(([, holder]) => holder).join(" ");
+}
