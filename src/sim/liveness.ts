@@ -45,6 +45,13 @@ export function checkLiveness<State>(world: World<State>): void {
   const survivors = nodes.filter((node) => !evicted.includes(node));
   const viewAfterEviction = view();
   world.runFor(tokenMs);
+  for (const node of evicted.length > 0 ? survivors : []) {
+    check(
+      world.journalOf(node).some(({ event }) => event.kind === "fault"),
+      `the journal of ${node} names no cause`,
+    );
+    check(world.reportOf(node)?.faults !== undefined, `the status of ${node} names no cause`);
+  }
   world.mark(random.pick(survivors), "during");
   world.runFor(OBSERVATION_MS);
   check(

@@ -93,15 +93,22 @@ export function observePeer(turn: Turn, input: Extract<NodeInput, { kind: "heart
   const { from, heartbeat, connection } = input;
   const peer = turn.state.membership.peers[from];
   if (turn.state.membership.left || (peer && heartbeat.incarnation < peer.incarnation)) return false;
+  if (heartbeat.faults) logPeerFaults(turn, from, heartbeat);
   setFaults(turn, from, heartbeat.faults ?? NONE);
   const { [from]: excluded, ...excludedUntil } = turn.state.progress.excludedUntil;
   // A restarted daemon gets a new chance.
   if (excluded !== undefined && peer?.incarnation !== heartbeat.incarnation) set(turn, { excludedUntil });
-  if (!heartbeat.fit && peer?.fit !== false) {
-    // The peer may be fenced before its own journal entries reach anybody.
-    for (const fault of heartbeat.faults?.filter(isLocalFault) ?? NONE) logFault(turn, from, fault);
-  }
   return connection !== undefined && sampleConnection(turn, from, heartbeat, connection);
+}
+
+/** The peer may be fenced before its own journal entries reach anybody. */
+function logPeerFaults(turn: Turn, from: NodeName, { fit, faults = NONE }: Heartbeat): void {
+  const { membership, progress } = turn.state;
+  const hasWithdrawn = !fit && membership.peers[from]?.fit !== false;
+  const aboutUs = faultsExcept(faults, progress.faults[from] ?? NONE).filter(
+    (fault) => isPeerFault(fault) && fault.subject === turn.self && !isMutual(turn.state, from, fault),
+  );
+  for (const fault of [...aboutUs, ...(hasWithdrawn ? faults.filter(isLocalFault) : NONE)]) logFault(turn, from, fault);
 }
 
 function sampleConnection(turn: Turn, from: NodeName, heartbeat: Heartbeat, sample: ConnectionSample): boolean {
@@ -312,15 +319,18 @@ function logChanges(turn: Turn, before: readonly NodeFault[], after: readonly No
 function logFault(turn: Turn, node: NodeName, fault: NodeFault): void {
   const message = messageFor(turn.state, node, fault);
   turn.trace("node", "error", message);
-  note(turn, { kind: "fault", peer: isPeerFault(fault) ? fault.subject : node, message });
+  note(turn, { kind: "fault", peer: node === turn.self && isPeerFault(fault) ? fault.subject : node, message });
 }
 
 function messageFor({ settings, progress }: NodeState, node: NodeName, fault: NodeFault): string {
-  return describeFault(
-    node,
-    fault,
-    node === settings.self ? progress.connections[fault.subject]?.diagnosis : undefined,
-  );
+  const peer = node === settings.self ? fault.subject : node;
+  const isOwnConnection = node === settings.self || fault.subject === settings.self;
+  return describeFault(node, fault, isOwnConnection ? progress.connections[peer]?.diagnosis : undefined);
+}
+
+/** Whether the other end of the connection reports the fault too. */
+function isMutual({ progress }: NodeState, node: NodeName, fault: NodeFault): boolean {
+  return progress.faults[fault.subject]?.some(({ kind, subject }) => kind === fault.kind && subject === node) ?? false;
 }
 
 /** The faults for status, by node. Those of a node that has since gone down stay: they explain why it was fenced. */
@@ -328,7 +338,9 @@ export function faultReports(state: NodeState): readonly FaultReport[] {
   const { faults, silent } = state.progress;
   const nodes = sortedKeys(faults).filter((node) => Object.hasOwn(state.nodeIds, node));
   return nodes.flatMap((node) => {
-    const shown = (faults[node] ?? NONE).filter((fault) => isLocalFault(fault) || !silent.includes(node));
+    const shown = (faults[node] ?? NONE).filter(
+      (fault) => !silent.includes(node) || (fault.kind !== "lease" && !isMutual(state, node, fault)),
+    );
     const messages = shown.map((fault) => {
       const down = silent.find((each) => each === node || (isPeerFault(fault) && each === fault.subject));
       return `${down === undefined ? "" : `before ${down} went down: `}${messageFor(state, node, fault)}`;
