@@ -33,9 +33,11 @@ frozen() {
 
 # hears PID NUMBER: a signal of that number would not end it before it is ready: it is caught, or blocked for now (proc(5))
 hears() {
-  signals=$(awk '/^Sig(Blk|Cgt):/ { print "0x" $2 }' "/proc/$1/status" 2>/dev/null)
-  for signals in $signals; do
-    [ $((signals >> ($2 - 1) & 1)) = 0 ] || return 0
+  # A mask has 64 bits or more, which overflows the shell's signed arithmetic. Extract only the signal's hex digit.
+  signal_digits=$(awk -v offset=$((($2 - 1) / 4)) \
+    '/^Sig(Blk|Cgt):/ { print substr($2, length($2) - offset, 1) }' "/proc/$1/status" 2>/dev/null)
+  for signal_digit in $signal_digits; do
+    [ $((0x$signal_digit >> (($2 - 1) % 4) & 1)) = 0 ] || return 0
   done
   return 1
 }
