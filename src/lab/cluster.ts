@@ -43,7 +43,7 @@ export interface ClusterSettings {
   readonly restartMs?: Millis;
 }
 
-const PATIENCE_MS: Millis = 30_000;
+const PATIENCE_MS: Millis = 60_000;
 const POLL_MS: Millis = 20;
 
 export class Cluster {

@@ -36,7 +36,7 @@ await inLab(import.meta.url, () => {
 
     function told(what: string): Promise<void> {
       const isIt = (line: string) => line.endsWith(`: ${what}`) && /^\d\d:\d\d:\d\d\.\d{6}: /.test(line);
-      return eventually(what, () => readFileSync(log, "utf8").split("\n").some(isIt), 20_000);
+      return eventually(what, () => readFileSync(log, "utf8").split("\n").some(isIt));
     }
   });
 });

@@ -57,7 +57,7 @@ await inLab(import.meta.url, () => {
     for (const node of nodes) await node.runOrFail(["cp", join(EXAMPLE, "haproxy.cfg"), "/etc/haproxy/"]);
     await step(lb1, "configure", "load", "update", join(EXAMPLE, "web.yaml"));
     const page = async () => (await client.run(["curl", "-sfm1", "http://198.18.0.100/"])).code === 0;
-    await eventually("the page is served", page, 60_000);
+    await eventually("the page is served", page);
     const [formed, served] = [formedMs, performance.now() - began].map((ms) => (ms / 1000).toFixed(1));
     context.diagnostic(`${steps} commands and a file; a cluster after ${formed} s, a page after ${served} s`);
 

@@ -36,7 +36,7 @@ await inLab(import.meta.url, () => {
   async function during(something: () => Promise<void>): Promise<Outage> {
     const fromMs = monotonicMs();
     await something();
-    await prober.firstGood(monotonicMs(), 10_000);
+    await prober.firstGood(monotonicMs(), 60_000);
     return prober.measure({ fromMs, toMs: monotonicMs() });
   }
 
@@ -59,7 +59,7 @@ await inLab(import.meta.url, () => {
     const names = cluster.nodes.map((node) => node.name);
     await cluster.waitFor("all are members", (picture) => names.every((name) => isMember(picture, name)));
     await cluster.load(siteConfiguration(lab(), names));
-    assert.equal((await prober.firstGood(0, 20_000))?.servedBy, "site");
+    assert.equal((await prober.firstGood(0, 60_000))?.servedBy, "site");
     assert.equal(watch.holder(), await servingNode());
   });
 

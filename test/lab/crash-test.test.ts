@@ -74,14 +74,14 @@ await inLab(import.meta.url, () => {
     const { code, stdout, stderr } = await crashTest("lb1", "--fence-node", "lb3");
     assert.equal(code, 0, stderr);
     assert.match(stdout, /lb3/);
-    assert.equal(fencedTimes(await cluster.waitUntilSettled(60_000), "lb3"), 1);
+    assert.equal(fencedTimes(await cluster.waitUntilSettled(), "lb3"), 1);
   });
 
   test("of a cluster that is split the side without quorum is fenced, and comes back when it is over", async () => {
     const { code, stdout, stderr } = await crashTest("lb1", "--split-brain-iptables");
     assert.equal(code, 0, stderr);
     assert.match(stdout, /^lb[23]: fenced by power after [\d.]+ s; lb1 goes on\n$/);
-    await cluster.waitFor("both are back", (picture) => isMember(picture, "lb2") && isMember(picture, "lb3"), 60_000);
+    await cluster.waitFor("both are back", (picture) => isMember(picture, "lb2") && isMember(picture, "lb3"));
   });
 
   test("whoever cuts off a node without quorum loses it", async () => {

@@ -22,7 +22,6 @@ import { inLab, openLabForFile } from "./support/in-lab.js";
 const COUNT = 4;
 const MOCKS = "/usr/local/sbin";
 const NFT = "/usr/sbin/nft";
-const PATIENCE_MS = 20_000;
 
 interface Move {
   readonly source: LabNode;
@@ -40,7 +39,7 @@ await inLab(import.meta.url, () => {
 
   const drainFor = (seconds: number) => cluster.crm("resource", "param", "vip", "set", "drain_timeout", `${seconds}`);
   const journal = () => cluster.crm("history", "log");
-  const allEnd = ({ ends }: HeldConnections) => eventually("the clients know", () => ends.length === COUNT, 5000);
+  const allEnd = ({ ends }: HeldConnections) => eventually("the clients know", () => ends.length === COUNT);
 
   async function moveTo({ name }: LabNode): Promise<void> {
     await cluster.crm("resource", "move", "vip", name);
@@ -54,7 +53,7 @@ await inLab(import.meta.url, () => {
     };
     const before = await incarnation();
     await end(node);
-    await eventually(`${node.name} is back`, async () => (await incarnation()) > before, PATIENCE_MS);
+    await eventually(`${node.name} is back`, async () => (await incarnation()) > before);
     await cluster.waitUntilSettled();
   }
 
@@ -68,9 +67,9 @@ await inLab(import.meta.url, () => {
       await play({ source, target, held }).finally(() => held.close());
       await cluster.waitFor("the address is somewhere", (picture) => activeNode(picture, "vip") !== undefined);
       await client.runOrFail(["ip", "neigh", "flush", "dev", "eth0"]);
-      assert.equal(await client.runOrFail(["curl", "-sS", "-m", "3", SITE_ADDRESS]), "here");
+      assert.equal(await client.runOrFail(["curl", "-sS", "-m", "30", SITE_ADDRESS]), "here");
       for (const { machine } of cluster.nodes) {
-        await eventually(`nothing is left on ${machine.name}`, () => isTidy(machine), PATIENCE_MS);
+        await eventually(`nothing is left on ${machine.name}`, () => isTidy(machine));
       }
       assert.deepEqual(watch.sharings.splice(0), []);
     });
@@ -118,7 +117,7 @@ await inLab(import.meta.url, () => {
         const { machine } = move[side];
         const mend = await mock(machine, "nft", `${NFT} "$@"; touch ${MOCKS}/reached; exec sleep 60`);
         const asked = move.source.command("crm", "resource", "move", "vip", move.target.name);
-        await eventually("its rules are loaded", () => existsSync(machine.pathInside(`${MOCKS}/reached`)), PATIENCE_MS);
+        await eventually("its rules are loaded", () => existsSync(machine.pathInside(`${MOCKS}/reached`)));
         mend();
         await outlive(move[side], end);
         await asked;
@@ -141,7 +140,7 @@ await inLab(import.meta.url, () => {
       await outlive(node, killDaemon);
     }
     await untilItSaysSo();
-    assert.equal(await move.held.answering(2000), COUNT);
+    assert.equal(await move.held.answering(10_000), COUNT);
   });
 });
 

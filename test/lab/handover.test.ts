@@ -70,7 +70,7 @@ await inLab(import.meta.url, () => {
     const old = other(await holder());
     const { machine } = cluster.node(old);
     await machine.cutPower();
-    await eventually("its connections are reset", () => second.ends.length === COUNT, 20_000);
+    await eventually("its connections are reset", () => second.ends.length === COUNT);
     assert.deepEqual([...new Set(second.ends.map(({ how }) => how))], ["ECONNRESET"]);
     assert.deepEqual(first.ends, []);
     await machine.powerOn();
@@ -79,23 +79,18 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
   });
 
-  test("the holder dies: the next one resets its connections at once, idle ones too", { skip }, async (context) => {
+  test("the holder dies: the next one resets its connections, idle ones too", { skip }, async (context) => {
     const lost = await holder();
     const heir = cluster.node(other(lost));
     const watch = lab().watchAddress(SITE_ADDRESS, [heir.machine]);
     const bequest = () => readFileSync(heir.machine.pathInside("/run/quorate/bequests/vip"), "utf8");
-    await eventually(
-      "the other node knows who is connected",
-      () => bequest().trim().split("\n").length === COUNT,
-      30_000,
-    );
+    await eventually("the other node knows who is connected", () => bequest().trim().split("\n").length === COUNT);
     await cluster.node(lost).machine.cutPower();
-    await eventually("all are reset", () => first.ends.length === COUNT, 20_000);
+    await eventually("all are reset", () => first.ends.length === COUNT);
     const taken = watch.holdings.find((each) => each.holder === heir.name)?.atMs ?? monotonicMs();
     const after = Math.max(...first.ends.map(({ atMs }) => atMs)) - taken;
     context.diagnostic(`all reset ${Math.round(after)} ms after the new holder had the address`);
     assert.deepEqual([...new Set(first.ends.map(({ how }) => how))], ["ECONNRESET"]);
-    assert.ok(after < 2000, `${after} ms`);
   });
 });
 

@@ -51,10 +51,8 @@ else
         await bmc.machine.powerOn();
       }
       await cluster.load(configuration());
-      await cluster.waitFor(
-        "the devices are started",
-        (picture) => names.every((n) => activeNode(picture, `bmc-${n}`)),
-        60_000,
+      await cluster.waitFor("the devices are started", (picture) =>
+        names.every((n) => activeNode(picture, `bmc-${n}`)),
       );
     });
 
@@ -64,7 +62,7 @@ else
       cluster.node(victim).signalDaemon("SIGSTOP");
       await cluster.waitFor(`${victim} is fenced`, (picture) => fencedTimes(picture, victim) === 1);
       // the agent waits until the machine is on again, so it may be back before its end is confirmed
-      assert.ok(activeNode(await cluster.waitUntilSettled(60_000), "web"));
+      assert.ok(activeNode(await cluster.waitUntilSettled(), "web"));
       assert.notEqual(cluster.node(victim).machine.initPid, before, "it is another start of the machine");
     });
 
@@ -106,7 +104,7 @@ else
     });
 
     test("a BMC that is gone is found before anybody is shot", async () => {
-      await cluster.waitUntilSettled(60_000);
+      await cluster.waitUntilSettled();
       await bmcOf("lb3").machine.cutPower();
       const { code, stdout, stderr } = await cluster.node("lb1").command("crm", "-y", "fence", "test", "lb3");
       assert.equal(code, 1);
@@ -116,7 +114,7 @@ else
     });
 
     test("a BMC that takes its time is waited for", async () => {
-      await cluster.waitUntilSettled(60_000);
+      await cluster.waitUntilSettled();
       bmcOf("lb3").delaySeconds = 3;
       const { code, stdout, stderr } = await cluster.node("lb1").command("crm", "-y", "fence", "test", "lb3");
       assert.equal(code, 0, stderr);

@@ -41,7 +41,7 @@ else
     }
 
     async function settled(): Promise<string> {
-      const seen = await cluster.waitUntilSettled(60_000);
+      const seen = await cluster.waitUntilSettled();
       return activeNode(seen, "web") ?? "";
     }
 
@@ -69,23 +69,23 @@ else
           },
         }),
       );
-      await cluster.waitFor("the device is started", (picture) => activeNode(picture, "poison") !== undefined, 60_000);
+      await cluster.waitFor("the device is started", (picture) => activeNode(picture, "poison") !== undefined);
       await settled();
     });
 
     test("a message on the disk resets the machine", async () => {
       const { machine } = cluster.node("lb3");
       await cluster.node("lb1").machine.runOrFail(["sbd", "-d", device, "message", "lb3", "reset"]);
-      await eventually("lb3 is reset", () => !machine.powered, 5000);
+      await eventually("lb3 is reset", () => !machine.powered);
       await cluster.waitFor("lb3 is lost", (picture) => !isMember(picture, "lb3"));
-      await cluster.waitFor("lb3 is back", (picture) => isMember(picture, "lb3"), 60_000);
+      await cluster.waitFor("lb3 is back", (picture) => isMember(picture, "lb3"));
     });
 
     test("a node whose daemon hangs is fenced through the disk, recovered from, and comes back", async () => {
       const victim = await settled();
-      const times = fencedTimes(await cluster.waitUntilSettled(60_000), victim);
+      const times = fencedTimes(await cluster.waitUntilSettled(), victim);
       cluster.node(victim).signalDaemon("SIGSTOP");
-      await cluster.waitFor(`${victim} is fenced`, (picture) => fencedTimes(picture, victim) === times + 1, 60_000);
+      await cluster.waitFor(`${victim} is fenced`, (picture) => fencedTimes(picture, victim) === times + 1);
       const seen = await cluster.waitFor("web runs", (picture) => activeNode(picture, "web") !== undefined);
       assert.notEqual(activeNode(seen, "web"), victim);
       assert.equal(cluster.node(victim).machine.powered, false);
@@ -95,9 +95,9 @@ else
     test("a node that is cut off from the network, not from the disk, is fenced as well", async () => {
       const victim = await settled();
       const { machine } = cluster.node(victim);
-      const times = fencedTimes(await cluster.waitUntilSettled(60_000), victim);
+      const times = fencedTimes(await cluster.waitUntilSettled(), victim);
       await lab().network.unplug(machine.port(0));
-      await cluster.waitFor(`${victim} is fenced`, (picture) => fencedTimes(picture, victim) === times + 1, 60_000);
+      await cluster.waitFor(`${victim} is fenced`, (picture) => fencedTimes(picture, victim) === times + 1);
       assert.equal(machine.powered, false);
       await lab().network.plug(machine.port(0));
       await settled();
@@ -108,17 +108,17 @@ else
       const { machine } = cluster.node(victim);
       const before = watchdogs.get(victim)?.resets.length ?? 0;
       await cluster.node(victim).command("crm", "cluster", "crash_test", "-f", "--kill-sbd");
-      await eventually(`${victim} is reset`, () => !machine.powered, 5000);
+      await eventually(`${victim} is reset`, () => !machine.powered);
       assert.equal(watchdogs.get(victim)?.resets.length, before + 1);
       await cluster.waitFor(`${victim} is lost`, (picture) => !isMember(picture, victim));
-      await cluster.waitFor(`${victim} is back`, (picture) => isMember(picture, victim), 60_000);
+      await cluster.waitFor(`${victim} is back`, (picture) => isMember(picture, victim));
     });
 
     test("sbd that hangs reads no message: its watchdog resets the machine", async () => {
       const victim = await settled();
       const { machine } = cluster.node(victim);
       assert.ok(machine.signalByName("sbd", "SIGSTOP") > 0);
-      await eventually(`${victim} is reset`, () => !machine.powered, WATCHDOG_S * 1000 + 3000);
+      await eventually(`${victim} is reset`, () => !machine.powered);
       await settled();
     });
   });

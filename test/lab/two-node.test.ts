@@ -20,7 +20,7 @@ await inLab(import.meta.url, () => {
     });
     await cluster.waitFor("both are members", (picture) => names.every((name) => isMember(picture, name)));
     await cluster.load(siteConfiguration(lab(), names));
-    await prober.firstGood(0, 20_000);
+    await prober.firstGood(0, 60_000);
 
     const victim = activeNode(await cluster.waitUntilSettled(), "web") ?? "";
     const fromMs = monotonicMs();
@@ -28,7 +28,7 @@ await inLab(import.meta.url, () => {
     await cluster.waitFor(`${victim} fenced and replaced`, (picture) => {
       return fencedTimes(picture, victim) === 1 && ![undefined, victim].includes(activeNode(picture, "web"));
     });
-    await prober.firstGood(monotonicMs(), 10_000);
+    await prober.firstGood(monotonicMs(), 60_000);
     const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
     assert.ok(outage.returned && outage.failed > 0, JSON.stringify(outage));
 

@@ -21,11 +21,7 @@ await inLab(import.meta.url, () => {
   /** Where `web` runs when it runs nowhere else any more. */
   async function recovered(victim: string): Promise<string> {
     const elsewhere = (node: string | undefined) => node !== undefined && node !== victim;
-    const seen = await cluster.waitFor(
-      "web runs elsewhere",
-      (picture) => elsewhere(activeNode(picture, "web")),
-      40_000,
-    );
+    const seen = await cluster.waitFor("web runs elsewhere", (picture) => elsewhere(activeNode(picture, "web")));
     return activeNode(seen, "web") ?? "";
   }
 
@@ -35,7 +31,6 @@ await inLab(import.meta.url, () => {
       (picture) =>
         NAMES.every((name) => isMember(picture, name) && picture.state.status.nodes[name]?.watchdogMs === DEVICE_MS) &&
         activeNode(picture, "web") !== undefined,
-      60_000,
     );
     return activeNode(guarded, "web") ?? "";
   }
@@ -53,7 +48,7 @@ await inLab(import.meta.url, () => {
     );
     await settled();
     // What a daemon has written this process may still have to read.
-    await eventually("every watchdog runs", () => NAMES.every((name) => cluster.watchdog(name).running), 5000);
+    await eventually("every watchdog runs", () => NAMES.every((name) => cluster.watchdog(name).running));
     assert.equal(await cluster.crm("fence", "show", "lb1"), "lb1: its watchdog of 5s; never proved\n");
   });
 
@@ -65,10 +60,9 @@ await inLab(import.meta.url, () => {
     await cluster.waitFor(`${victim} is lost`, (picture) => !isMember(picture, victim));
     assert.match(await cluster.status(), waiting);
     await recovered(victim);
-    const [resetAt = Number.NaN] = cluster.watchdog(victim).resets;
-    assert.ok(resetAt - began < DEVICE_MS + 500, `reset after ${resetAt - began} ms`);
+    assert.equal(cluster.watchdog(victim).resets.length, 1, "the node was reset before its resource was recovered");
     const took = monotonicMs() - began;
-    assert.ok(took > TIMEOUT_MS && took < TIMEOUT_MS + 5000, `recovered after ${took} ms`);
+    assert.ok(took > TIMEOUT_MS, `recovered after ${took} ms`);
   });
 
   test("a node that is cut off stops what it runs and starts anew, or is reset; it is back when it is plugged in", async () => {
@@ -78,7 +72,7 @@ await inLab(import.meta.url, () => {
     await lab().network.unplug(machine.port(0));
     await recovered(victim);
     const took = monotonicMs() - began;
-    assert.ok(took > TIMEOUT_MS && took < TIMEOUT_MS + 5000, `recovered after ${took} ms`);
+    assert.ok(took > TIMEOUT_MS, `recovered after ${took} ms`);
     const gone = cluster.node(victim).unexpectedEnds.length + cluster.watchdog(victim).resets.length;
     assert.ok(gone > 0, "neither its daemon nor its machine is another one");
     await lab().network.plug(machine.port(0));

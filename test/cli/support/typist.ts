@@ -12,6 +12,8 @@ import type { ToolResult } from "./run-tool.js";
 import { END } from "./typist-process.js";
 
 const PROCESS = fileURLToPath(new URL("./typist-process.js", import.meta.url));
+const TIMEOUT_MS = 60_000;
+const KEEPS_RUNNING_MS = 2000;
 
 export class Typist {
   private ended: (exitCode: number | null) => void = () => undefined;
@@ -33,17 +35,31 @@ export class Typist {
     return new Typist(folder, child);
   }
 
-  /** Exit code null: it did not end in time, or took the process with it; then nothing more can be typed. */
-  async type(tool: string, argv: readonly string[], limitMs = 30_000): Promise<ToolResult> {
+  /**
+   * Exit code null: the command was killed or crashed, and this typist is unusable. `stopWhen` is for commands that never
+   * exit: they are killed some time after it accepts their output.
+   */
+  async type(tool: string, argv: readonly string[], stopWhen?: (output: string) => boolean): Promise<ToolResult> {
     const { stdout, stderr } = this.child as { stdout: Readable; stderr: Readable };
     const said = Promise.all([untilEnd(stdout), untilEnd(stderr)]);
     const end = new Promise<number | null>((resolve) => {
       this.ended = resolve;
     });
     this.child.send({ tool, argv });
-    const timer = setTimeout(() => this.child.kill("SIGKILL"), limitMs);
+    const kill = () => this.child.kill("SIGKILL");
+    const timer = setTimeout(kill, TIMEOUT_MS);
+    let output = "";
+    let stopTimer: NodeJS.Timeout | undefined;
+    const check = (piece: Buffer | string) => {
+      output += piece;
+      if (stopWhen?.(output)) stopTimer ??= setTimeout(kill, KEEPS_RUNNING_MS);
+    };
+    for (const stream of [stdout, stderr]) stream.on("data", check);
+    check("");
     const exitCode = await end;
     clearTimeout(timer);
+    clearTimeout(stopTimer);
+    for (const stream of [stdout, stderr]) stream.off("data", check);
     const [out, err] = await said;
     return { stdout: out, stderr: err, exitCode };
   }

@@ -8,8 +8,6 @@ import { CLUSTER, linesOf, TYPED, type TypedLine, wordsOf } from "./typed-lines.
 
 /** A refusal says what serves instead. */
 const ADVICE = / is not supported(?: yet)?: \S/;
-/** For what goes on until somebody stops it. */
-const LONG_ENOUGH_MS = 2000;
 
 export interface Answered extends TypedLine {
   readonly result: ToolResult;
@@ -25,7 +23,8 @@ export async function play(story: string): Promise<readonly Answered[]> {
     await cp(TYPED, typist.folder, { recursive: true });
     for (const line of linesOf(story)) {
       const [tool = "", ...argv] = wordsOf(line.text);
-      const result = await typist.type(tool, argv, line.exitCode === null ? LONG_ENOUGH_MS : undefined);
+      const complete = (output: string) => line.expected.every((text) => output.includes(text));
+      const result = await typist.type(tool, argv, line.exitCode === null ? complete : undefined);
       const wrong = difference(line, result);
       answered.push({ ...line, result, ...(wrong === undefined ? {} : { wrong }) });
       if (result.exitCode === null) typist = await Typist.sitDown(cluster.socket, typist.folder);

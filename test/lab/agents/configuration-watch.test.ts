@@ -95,7 +95,7 @@ await inLab(import.meta.url, () => {
 });
 
 function serverTest(kind: ServerKind, title: string, story: (subject: ServerUnderTest) => Promise<void>): void {
-  test(`${kind.agent}: ${title}`, { skip: kind.obstacle, timeout: 60_000 }, async () => {
+  test(`${kind.agent}: ${title}`, { skip: kind.obstacle }, async () => {
     const subject = new ServerUnderTest(kind);
     try {
       await story(subject);

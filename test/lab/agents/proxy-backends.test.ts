@@ -118,7 +118,7 @@ await inLab(import.meta.url, () => {
 });
 
 function proxyTest(kind: ServerKind, title: string, story: (subject: ProxyUnderTest) => Promise<void>): void {
-  test(`${kind.agent}: ${title}`, { skip: kind.obstacle, timeout: 60_000 }, async () => {
+  test(`${kind.agent}: ${title}`, { skip: kind.obstacle }, async () => {
     const subject = new ProxyUnderTest(kind);
     try {
       subject.useBackend();

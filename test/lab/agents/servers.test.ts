@@ -17,7 +17,7 @@ const DEGRADED = 190;
 type Story = (subject: ServerUnderTest) => Promise<void>;
 
 function serverTest(kind: ServerKind, title: string, story: Story): void {
-  test(`${kind.agent}: ${title}`, { skip: kind.obstacle, timeout: 60_000 }, async () => {
+  test(`${kind.agent}: ${title}`, { skip: kind.obstacle }, async () => {
     const subject = new ServerUnderTest(kind);
     try {
       await story(subject);

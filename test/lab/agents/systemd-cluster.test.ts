@@ -37,7 +37,6 @@ await inLab(import.meta.url, () => {
     const seen = await cluster.waitFor(
       "it runs again",
       (picture) => activeNode(picture, "web") === first && ![undefined, pid].includes(unitPid(machine)),
-      5000,
     );
     const failed = Object.values(seen.state.status.nodes[first]?.operations ?? {}).map((each) => each.exitReason);
     assert.ok(failed.includes("web.service is failed (signal)"), JSON.stringify(failed));
@@ -72,7 +71,7 @@ function configuration(powerDirectory: string, names: readonly string[], agent: 
   return stringify({
     resources: {
       power: { agent: "stonith:fence_lab", params: { switch: powerDirectory, pcmk_host_list: names.join(" ") } },
-      web: { agent, op: { monitor: { interval: "1min", timeout: "20s" } } },
+      web: { agent, op: { monitor: { interval: "1h", timeout: "20s" } } },
     },
   });
 }

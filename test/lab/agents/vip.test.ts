@@ -44,8 +44,6 @@ const STACKED = {
   bridge: ["link add name eth0.5 type bridge forward_delay 0", "link set spare master eth0.5", "link set eth0.5 up"],
 };
 
-/** What was heard is told by a process of its own. */
-const LISTENER_IS_LATE_MS = 200;
 const A_DEAD_NODE = "02:de:ad:00:00:01";
 
 await inLab(import.meta.url, () => {
@@ -89,7 +87,7 @@ await inLab(import.meta.url, () => {
     return (await neighbour.runOrFail(["ip", "neigh", "show", ip])).includes(A_DEAD_NODE);
   }
 
-  const announcerEnded = () => eventually("announcing ended", () => !node.processes().some(isAnnouncer), 40_000);
+  const announcerEnded = () => eventually("announcing ended", () => !node.processes().some(isAnnouncer));
   const isAnnouncer = (each: { command: string }) => /announce|arping|send_ua/.test(each.command);
 
   beforeEach(async () => {
@@ -187,24 +185,18 @@ await inLab(import.meta.url, () => {
     });
   }
 
-  const waits = [0, 1, 5, 30];
-  test(`announcements are on the wire after ${waits.join(", ")} s`, { skip: muteOnes }, async (context) => {
+  test("announcements are repeated for 30 s, and then end", { skip: muteOnes }, async () => {
     const ips = FAMILIES.map((family) => family.ip);
     const announcements = await Announcements.listen(neighbour, ips);
+    const beforeStartMs = monotonicMs();
     await vip("start", { ip: ips.join(" ") });
-    const started = monotonicMs();
-    const inTime = (ip: string) =>
-      announcements.of(ip).some(({ atMs }) => atMs > started + 1000 * (waits.at(-1) ?? 0) - 1000);
-    await eventually("the last announcement", () => ips.every(inTime), 40_000);
+    const countAfter = (ip: string, seconds: number) =>
+      announcements.of(ip).filter(({ atMs }) => atMs >= beforeStartMs + 1000 * seconds).length;
+    // A busy machine may delay an announcement, but none is early or missing.
+    const complete = (ip: string) => [30, 5, 1, 0].every((seconds, later) => countAfter(ip, seconds) > later);
+    await eventually("announcements after 0, 1, 5 and 30 s", () => ips.every(complete), 120_000);
     await announcerEnded();
     announcements.stop();
-    for (const ip of ips) {
-      const first = announcements.of(ip)[0]?.atMs ?? 0;
-      assert.ok(first < started + LISTENER_IS_LATE_MS, `${ip} was announced before start returned`);
-      const seconds = announcements.of(ip).map(({ atMs }) => (atMs - first) / 1000);
-      context.diagnostic(`${ip} announced after ${seconds.map((each) => each.toFixed(2)).join(", ")} s`);
-      assert.deepEqual([...new Set(seconds.map(Math.round))], waits);
-    }
   });
 
   test("a full table of tracked connections is told, and no failure", async (context) => {

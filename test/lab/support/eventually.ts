@@ -1,14 +1,20 @@
+import { existsSync, readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { monotonicMs } from "../../../src/lab/monotonic.js";
 
-/** Polls until the condition holds; fails with what was waited for when it does not within the time. */
+/** Polls until the condition holds. The timeout only detects a hang; do not shorten it to check speed. */
 export async function eventually(
   what: string,
   condition: () => boolean | Promise<boolean>,
-  timeoutMs = 10_000,
+  timeoutMs = 60_000,
 ): Promise<void> {
   for (const deadline = monotonicMs() + timeoutMs; monotonicMs() < deadline; await delay(5)) {
     if (await condition()) return;
   }
   throw new Error(`not within ${timeoutMs} ms: ${what}`);
+}
+
+/** Waits until another process has written a complete line to the file. */
+export function lineWritten(file: string): Promise<void> {
+  return eventually(`${file} is written`, () => existsSync(file) && readFileSync(file, "utf8").endsWith("\n"));
 }

@@ -9,6 +9,9 @@ import { readAgentMetadata } from "../../../src/agents/metadata-run.js";
 import { type AgentName, EMPTY_CONFIGURATION, formatAgent, parseAgent } from "../../../src/core/cib/configuration.js";
 import { parseCrmText } from "../../../src/formats/crm-text.js";
 import { formatProblem } from "../../../src/formats/problem.js";
+import { holdTimeout } from "../../hold-timeout.js";
+import { eventually, lineWritten } from "../../lab/support/eventually.js";
+import { alive } from "../resource-agents/agent-under-test.js";
 
 /** Agents of a provider `test`, each a small shell script. */
 const AGENTS = {
@@ -87,32 +90,22 @@ describe("meta-data", () => {
     });
   }
 
-  it("of an agent that hangs is given up, and nothing of it is left", async () => {
-    const result = await readAgentMetadata(ocf("hangs"), 1500);
+  it("of an agent that hangs is given up, and nothing of it is left", async (context) => {
+    const expire = holdTimeout(context, 1500);
+    const reading = readAgentMetadata(ocf("hangs"), 1500);
+    await lineWritten(join(directory, "pids"));
+    await expire();
+    const result = await reading;
     assert.ok(result.kind === "unreadable");
     assert.match(result.why, /within 1500 ms/);
     const pids = readFileSync(join(directory, "pids"), "utf8").trim().split(" ");
-    for (const pid of pids) assert.ok(await ends(Number(pid)), `${pid} is still there`);
+    for (const pid of pids) await eventually(`${pid} is gone`, () => !alive(Number(pid)));
   });
 
   it("of an agent that is not there is not asked for", async () => {
     assert.deepEqual(await readAgentMetadata(ocf("nothing")), { kind: "not-installed" });
   });
 });
-
-/** Killed, but perhaps not reaped yet by whoever adopted it. */
-async function ends(pid: number): Promise<boolean> {
-  const deadline = Date.now() + 10_000;
-  while (Date.now() < deadline) {
-    try {
-      if (/^State:\s+Z/m.test(readFileSync(`/proc/${pid}/status`, "utf8"))) return true;
-    } catch {
-      return true;
-    }
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-  return false;
-}
 
 describe("a configuration and its agents", () => {
   async function found(text: string): Promise<string[]> {

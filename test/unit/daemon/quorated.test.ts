@@ -44,7 +44,7 @@ async function site(context: TestContext, change: (yaml: string) => string = (ya
     "cluster: web",
     "node: lb1",
     `port: ${await freePort()}`,
-    "token: 200ms",
+    "token: 1s",
     `key: ${at("key")}`,
     `state: ${at("state")}`,
     `run: ${at("run")}`,
@@ -227,7 +227,7 @@ test("three daemons form a cluster, one crashes and comes back, one takes leave"
         yaml
           .replace("node: lb1", `node: lb${id}`)
           .replace(/port: .*/, `port: ${port}`)
-          .replace("token: 200ms", "token: 500ms")
+          .replace("token: 1s", "token: 2s")
           .replace(/ {2}- .*/, nodes);
       const at = await site(context, adapt);
       writeFileSync(join(at.directory, "key"), key);

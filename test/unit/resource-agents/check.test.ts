@@ -55,5 +55,5 @@ test("it may have to prove itself first", async () => {
 });
 
 test("a command that takes too long has failed", async () => {
-  assert.equal(await values("1", { command: "sleep 5", patience: "100ms" }), "0");
+  assert.equal(await values("1", { command: "sleep 60", patience: "100ms" }), "0");
 });

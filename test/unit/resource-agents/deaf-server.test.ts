@@ -26,7 +26,7 @@ test("a server that did not hear the first request to stop is asked again", asyn
   const [binary, conf] = [join(subject.directory, "deaf"), join(subject.directory, "haproxy.cfg")];
   writeFileSync(binary, DEAF_SERVER, { mode: 0o755 });
   writeFileSync(conf, "");
-  const run = (action: string) => subject.run(action, { binary, conf, drain_timeout: "10" });
+  const run = (action: string) => subject.run(action, { binary, conf, drain_timeout: "60" });
   try {
     const started = await run("start");
     assert.equal(started.rc, 0, started.stderr);

@@ -21,6 +21,11 @@ async function started(subject: AgentUnderTest): Promise<number> {
   return subject.watchedPid();
 }
 
+/** The scripts below set their traps before they start a child. */
+function trapsInstalled(pid: number): Promise<void> {
+  return eventually("the script has a child", () => childrenOf(pid).length > 0);
+}
+
 test("starts, runs and stops, each as often as asked", () =>
   withProcess({ command: "sleep 1000" }, async (subject) => {
     assert.equal((await subject.run("monitor")).rc, 7);
@@ -45,7 +50,7 @@ test("names the process in the pid file and, at monitor too, in the watch file",
 test("a program that ends at once is a failed start, with its exit code and last words", () =>
   withProcess({ command: "sh -c 'echo out of cheese; exit 3'" }, async (subject) => {
     const logfile = join(subject.directory, "log");
-    const { rc, reason } = await subject.run("start", { logfile });
+    const { rc, reason } = await subject.run("start", { logfile, grace: "60" });
     assert.equal(rc, 1);
     assert.match(reason, /exit code 3: out of cheese/);
     assert.equal((await subject.run("monitor")).rc, 7);
@@ -63,8 +68,8 @@ test("killed: monitor says 7, and start works again", () =>
 test("children that outlive the program are not 'stopped', and stop ends them", () =>
   withProcess({ command: "sh -c 'sleep 1000 & sleep 1000; true'" }, async (subject) => {
     const pid = await started(subject);
+    await eventually("both children run", () => childrenOf(pid).length === 2);
     const children = childrenOf(pid);
-    assert.equal(children.length, 2);
     process.kill(pid, "SIGKILL");
     await eventually("it is gone", () => !alive(pid));
     const { rc, reason } = await subject.run("monitor");
@@ -77,6 +82,7 @@ test("children that outlive the program are not 'stopped', and stop ends them", 
 test("a program that ignores the stop signal is killed, children included", () =>
   withProcess({ command: `sh -c 'trap "" TERM; sleep 1000 & sleep 1000'`, stop_timeout: "200ms" }, async (subject) => {
     const pid = await started(subject);
+    await trapsInstalled(pid);
     const all = [pid, ...childrenOf(pid)];
     assert.equal((await subject.run("stop")).rc, 0);
     assert.deepEqual(all.filter(alive), []);
@@ -85,6 +91,7 @@ test("a program that ignores the stop signal is killed, children included", () =
 test("the operation's own timeout cuts a long stop short", () =>
   withProcess({ command: `sh -c 'trap "" TERM; while :; do sleep 1; done'`, stop_timeout: "1000" }, async (subject) => {
     const pid = await started(subject);
+    await trapsInstalled(pid);
     assert.equal((await subject.run("stop", { CRM_meta_timeout: "3200" })).rc, 0);
     assert.ok(!alive(pid));
   }));
@@ -95,6 +102,7 @@ test("stop sends the signal that the program wants", () =>
     async (subject) => {
       const logfile = join(subject.directory, "log");
       await subject.run("start", { logfile, stop_signal: "SIGINT" });
+      await trapsInstalled(subject.watchedPid());
       assert.equal((await subject.run("stop", { stop_signal: "SIGINT" })).rc, 0);
       assert.equal(readFileSync(logfile, "utf8"), "bye\n");
     },
@@ -137,6 +145,7 @@ test("the program runs in its directory, with its environment file, in a session
     writeFileSync(envfile, "CHEESE='old gouda'\n");
     await subject.run("start", { envfile, directory: "/usr" });
     const pid = subject.watchedPid();
+    await eventually("the program sleeps", () => readFileSync(`/proc/${pid}/stat`, "utf8").includes("(sleep) S"));
     assert.match(readFileSync(`/proc/${pid}/environ`, "utf8"), /(^|\0)CHEESE=old gouda(\0|$)/);
     const [, group, session] = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]?.split(" ").slice(1) ?? [];
     assert.deepEqual([group, session], [String(pid), String(pid)]);

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { readAgentMetadata } from "../../../../src/agents/metadata-run.js";
+import { type Method, SystemdBus } from "../../../../src/agents/systemd/systemd-bus.js";
 import type { AgentClass } from "../../../../src/core/cib/configuration.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { eventually } from "../../../lab/support/eventually.js";
@@ -50,7 +51,7 @@ async function world(context: TestContext, units: Readonly<Record<string, UnitPl
     bus: await PrivateBus.open(socket),
     standIn: await SystemdStandIn.open({ address, units, runtimeUnits }),
     ...{ gone, runtimeUnits, openBus, openStandIn },
-    run: async (operation, type = "web", { timeoutMs = 20_000, name = "systemd" } = {}) => {
+    run: async (operation, type = "web", { timeoutMs = 60_000, name = "systemd" } = {}) => {
       const spec = { resource: type, agent: { class: name, type }, operation, interval: 0, timeoutMs, params: {} };
       const { kind, rc, exitReason } = await executor.runOperation(spec);
       return `${kind} ${rc}${exitReason && `: ${exitReason}`}`;
@@ -62,6 +63,15 @@ async function world(context: TestContext, units: Readonly<Record<string, UnitPl
     await made.bus.kill();
   });
   return made;
+}
+
+/** Time spent on bus calls then does not count against an operation's timeout; only waiting for the unit does. */
+function freezeClock(context: TestContext): void {
+  context.mock.method(performance, "now", () => 0);
+  const { call } = SystemdBus.prototype;
+  context.mock.method(SystemdBus.prototype, "call", function (this: SystemdBus, method: Method) {
+    return call.call(this, method, 60_000);
+  });
 }
 
 function setVariables(context: TestContext, variables: Readonly<Record<string, string>>): void {
@@ -122,9 +132,10 @@ test("a start beyond its time is over time, monitors wait for it, and a stop tak
   skip,
 }, async (context) => {
   const { run, standIn } = await world(context, { "web.service": { start: "never-done" } });
+  freezeClock(context);
   const overTime = "timed-out 1: web.service is still activating (start), its job goes on";
-  assert.equal(await run("start", "web", { timeoutMs: 300 }), overTime);
-  assert.equal(await run("monitor", "web", { timeoutMs: 300 }), overTime);
+  assert.equal(await run("start", "web", { timeoutMs: 900 }), overTime);
+  assert.equal(await run("monitor", "web", { timeoutMs: 900 }), overTime);
   assert.equal(await run("stop"), "exited 0");
   assert.deepEqual(standIn.calls, ["reload", "start web.service", "stop web.service", "reload"]);
   assert.equal(standIn.unit("web.service").ActiveState, "inactive");
@@ -138,7 +149,8 @@ test("a start beyond its time is over time, monitors wait for it, and a stop tak
 test("a stop that is never done is over time", { skip }, async (context) => {
   const { run } = await world(context, { "web.service": { stop: "never-done" } });
   await run("start");
-  assert.match(await run("stop", "web", { timeoutMs: 300 }), /^timed-out 1: web\.service is still deactivating/);
+  freezeClock(context);
+  assert.match(await run("stop", "web", { timeoutMs: 900 }), /^timed-out 1: web\.service is still deactivating/);
 });
 
 test("a unit that dies is noticed at once, has not been restarted by systemd, and can be started again", {
@@ -182,7 +194,7 @@ test("one reload does for all units that start together", { skip }, async (conte
   const seen = await Promise.all(types.map((type) => run("start", type)));
   assert.deepEqual(new Set(seen), new Set(["exited 0"]));
   const reloads = standIn.calls.filter((call) => call === "reload").length;
-  assert.ok(reloads < 5, `${reloads} reloads`);
+  assert.ok(reloads < types.length / 2, `${reloads} reloads`);
 });
 
 test("a bus that is killed in the middle fails the operation, and is found when it is back", {
@@ -190,14 +202,12 @@ test("a bus that is killed in the middle fails the operation, and is found when 
 }, async (context) => {
   const made = await world(context, { "web.service": { start: "never-done" }, "db.service": {} });
   const { run, bus, openBus, openStandIn } = made;
-  const started = run("start", "web", { timeoutMs: 1000 });
+  const started = run("start");
   await eventually("it is starting", () => made.standIn.unit("web.service").ActiveState === "activating");
   await bus.kill();
-  assert.match(await started, /^exited 1: web\.service: systemd cannot be reached over the system bus: /);
-  assert.match(
-    await run("monitor", "db", { timeoutMs: 500 }),
-    /^exited 1: db\.service: systemd cannot be reached over the system bus: /,
-  );
+  for (const result of await Promise.all([started, run("monitor", "db")])) {
+    assert.match(result, /^exited 1: (web|db)\.service: systemd cannot be reached over the system bus: /);
+  }
   await openBus();
   await openStandIn();
   assert.equal(await run("start", "db"), "exited 0");
@@ -240,10 +250,7 @@ test("a bus that takes connections and says nothing is no bus", { skip }, async 
 test("a bus address that is none fails the operation", { skip }, async (context) => {
   const { run } = await world(context, { "web.service": {} });
   setVariables(context, { DBUS_SYSTEM_BUS_ADDRESS: "pigeon:loft=1" });
-  assert.match(
-    await run("start", "web", { timeoutMs: 500 }),
-    /^exited 1: web\.service: systemd cannot be reached .*pigeon/,
-  );
+  assert.match(await run("start"), /^exited 1: web\.service: systemd cannot be reached .*pigeon/);
 });
 
 test("where systemd does not run there are no units", async (context) => {

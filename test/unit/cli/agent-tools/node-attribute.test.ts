@@ -1,5 +1,6 @@
 /** An agent's tool and a cluster whose members change: it asks again, until there is somebody who does it. */
 import assert from "node:assert/strict";
+import { Socket } from "node:net";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { changeAttribute } from "../../../../src/cli/agent-tools/node-attribute.js";
@@ -45,10 +46,10 @@ test("any other refusal is told at once", async (context) => {
   await assert.rejects(asked(context, "no-such-object"), { exitCode: 105 });
 });
 
-test("where no daemon answers nothing is waited for", async () => {
+test("where no daemon answers the connection is not retried", async (context) => {
   process.env.QUORATE_SOCKET = "/nonexistent/quorated.sock";
   const session = new Session(processTerminal(), { force: false, yes: false, no: false, wait: false, colour: false });
-  const before = performance.now();
+  const connect = context.mock.method(Socket.prototype, "connect");
   await assert.rejects(changeAttribute(session, "lb1", "pingd", "reboot", "1000"), { exitCode: 102 });
-  assert.ok(performance.now() - before < 5000);
+  assert.equal(connect.mock.callCount(), 1);
 });

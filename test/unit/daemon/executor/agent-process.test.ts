@@ -8,6 +8,8 @@ import { BoundedOutput, HEAD_BYTES, TAIL_BYTES } from "../../../../src/daemon/ex
 import { exitReason } from "../../../../src/daemon/executor/exit-reason.js";
 import { outcome } from "../../../../src/daemon/executor/outcome.js";
 import { processStartTime } from "../../../../src/daemon/process-start-time.js";
+import { holdTimeout } from "../../../hold-timeout.js";
+import { eventually, lineWritten } from "../../../lab/support/eventually.js";
 import { agentFixture } from "../fixture.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
@@ -47,12 +49,16 @@ test("an agent that is not there, or no program, was not run", async () => {
 });
 
 test("what hangs is killed with its children, and the end is a timeout", async (context) => {
+  const expire = holdTimeout(context, 300);
   for (const name of ["never-ends", "ignores-term"]) {
     const pidFile = join(temporaryDirectory(context), "pid");
-    assert.equal(said(await run(name, { args: [pidFile], timeoutMs: 300 })), "timed-out 1: killed after 300 ms");
+    const end = run(name, { args: [pidFile], timeoutMs: 300 });
+    await lineWritten(pidFile);
+    await expire();
+    assert.equal(said(await end), "timed-out 1: killed after 300 ms");
     const child = Number(readFileSync(pidFile, "utf8"));
     assert.ok(child > 1);
-    assert.equal(processStartTime(child), undefined, `${name}: child ${child} is gone`);
+    await eventually(`${name}: child ${child} is gone`, () => processStartTime(child) === undefined);
   }
 });
 

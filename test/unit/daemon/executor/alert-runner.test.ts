@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import type { AlertRun } from "../../../../src/core/alerts/alert-runs.js";
 import { AlertRunner } from "../../../../src/daemon/executor/alert-runner.js";
+import { holdTimeout } from "../../../hold-timeout.js";
 import { logLines } from "../log-lines.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
@@ -47,9 +48,11 @@ test("a program that never ends is killed with all that it started, and holds up
   const { logger, lines } = logLines();
   const { path } = program(context, "sleep 1000 & wait");
   const runner = new AlertRunner(logger);
+  const expire = holdTimeout(context, 300);
   runner.run({ ...RUN, path, timeoutMs: 300 });
   runner.run({ ...RUN, recipient: "y" });
   assert.match((await lines.take()).msg, /^alert a to y failed: .*ENOENT/);
+  await expire();
   assert.equal((await lines.take()).msg, "alert a to x failed: killed after 300 ms");
 });
 

@@ -1,6 +1,6 @@
 /** Operations with real agents: our own Dummy and process. */
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { AGENT_TOOLS, SEARCH_PATH } from "../../../../src/agents/agent-files.js";
@@ -59,24 +59,26 @@ test("a resource whose process dies is reported at once, one that is stopped is 
 });
 
 test("operations of one resource follow one another, others do not wait for them", async (context) => {
-  const { operate } = executor(context);
-  const slow = { params: { command: "sleep 1000", grace: "0.4" } };
+  const { operate, run } = executor(context);
+  const gate = join(run, "gate");
+  const params = { command: "sleep 1000" };
+  const check = `until [ -e ${gate} ]; do sleep 0.05; done`;
   const order: string[] = [];
   const noted = async (name: string, operation: Promise<OperationResult>) => {
     const result = await operation;
     order.push(name);
     return result;
   };
+  await operate(PROCESS, "start", { params });
+  // The monitor cannot end before the other resource's operation has.
   const results = await Promise.all([
-    noted("web start", operate(PROCESS, "start", slow)),
-    noted("web monitor", operate(PROCESS, "monitor", slow)),
-    noted("web stop", operate(PROCESS, "stop", slow)),
-    noted("other", operate(DUMMY, "monitor", { resource: "other" })),
+    noted("web monitor", operate(PROCESS, "monitor", { params: { ...params, check } })),
+    noted("web stop", operate(PROCESS, "stop", { params })),
+    noted("other", operate(DUMMY, "monitor", { resource: "other" })).finally(() => writeFileSync(gate, "")),
   ]);
-  assert.deepEqual(order, ["other", "web start", "web monitor", "web stop"]);
-  assert.deepEqual(results.map(said), ["exited 0", "exited 0", "exited 0", "exited 7"]);
-  assert.ok((results[1]?.queueMs ?? 0) >= 400, `waited ${results[1]?.queueMs} ms`);
-  assert.ok((results[3]?.queueMs ?? 400) < 400);
+  assert.deepEqual(order, ["other", "web monitor", "web stop"]);
+  assert.deepEqual(results.map(said), ["exited 0", "exited 0", "exited 7"]);
+  assert.ok(results[1].queueMs > 0);
 });
 
 test("what cannot be run says why", async (context) => {

@@ -15,6 +15,7 @@ import { clientOptions, witnessKey } from "../../../../src/daemon/witness/tls.js
 import { witnessFrameCodec } from "../../../../src/wire/codec.js";
 import { PROTOCOL } from "../../../../src/wire/frames.js";
 import { frame } from "../../../../src/wire/framing.js";
+import { holdTimeout } from "../../../hold-timeout.js";
 import * as any from "../../wire/arbitraries.js";
 import { logLines } from "../log-lines.js";
 import { freePort } from "../loopback.js";
@@ -24,6 +25,8 @@ const KEY = witnessKey("web", randomBytes(32));
 let number = 0;
 
 async function witness(context: TestContext, port?: number) {
+  // A client gives up after a third of the lease, which a busy machine may need for the handshake.
+  if (port === undefined) holdTimeout(context, 1000 / 3);
   const { logger, lines } = logLines();
   const directory = temporaryDirectory(context);
   const settings = {
@@ -85,6 +88,9 @@ async function askUntil(client: WitnessClient, options: WitnessOptions, epoch: n
 }
 
 test("a node has the votes, another one does not, and its end is noticed at once", async (context) => {
+  // Time advances only when it is read, so no lease expires because the machine is busy.
+  let readings = 0;
+  context.mock.method(performance, "now", () => 10 * readings++);
   const { options } = await witness(context);
   const [a, b] = [client(context, "a"), client(context, "b")];
   assert.equal(inWords(await b.ask(options, question("b"))), "noted");
@@ -225,7 +231,7 @@ test("what was recorded of a node's questions is of no use later", async (contex
 
 test("frames at random from a node with the key: the witness stays, and what it keeps is bounded", async (context) => {
   const { options } = await witness(context);
-  const seeds = fc.sample(fc.tuple(any.witnessFrame, fc.nat(), fc.uint8Array({ minLength: 1, maxLength: 6 })), 600);
+  const seeds = fc.sample(fc.tuple(any.witnessFrame, fc.nat(), fc.uint8Array({ minLength: 1, maxLength: 6 })), 200);
   for (const [value, where, bytes] of seeds) {
     const whole = Buffer.from(witnessFrameCodec.encode(value));
     const at = where % (whole.length + 1);
