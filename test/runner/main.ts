@@ -1,4 +1,5 @@
 /** The test runner behind scripts/test.sh: `main.js fast|full [FILE...]`. Exits with 1 unless the run succeeded. */
+import { setMaxListeners } from "node:events";
 import { availableParallelism } from "node:os";
 import { relative, resolve } from "node:path";
 import { run } from "node:test";
@@ -15,6 +16,7 @@ const files = named.length > 0 ? named.map((file) => relative(".", file)) : suit
 const report = new Report(console.log, !["", "0", "false"].includes(process.env.CI ?? ""));
 
 const interruption = new AbortController();
+setMaxListeners(Number.POSITIVE_INFINITY, interruption.signal);
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, () => interruption.abort());
 
 async function runFiles(title: string, sources: readonly string[], concurrency: number): Promise<void> {
