@@ -15,11 +15,13 @@ import { labToolsMissing } from "../tools.js";
 import { type Bench, type CommonOptions, type Findings, parseOptions, UsageError, usageLines } from "./bench.js";
 import { detection } from "./detection.js";
 import { handover } from "./handover.js";
+import { heartbeat } from "./heartbeat.js";
 import { lease } from "./lease.js";
 import { proxy } from "./proxy.js";
 import { race } from "./race.js";
 import { resources } from "./resources.js";
 import { restart } from "./restart.js";
+import { secondOutage } from "./second-outage.js";
 import { summarize, tableLines } from "./series.js";
 import { soak } from "./soak.js";
 import { tools } from "./tools.js";
@@ -34,6 +36,8 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   race,
   lease,
   tools,
+  heartbeat,
+  "second-outage": secondOutage,
 };
 const DIRECTORY = "QUORATE_BENCH_DIRECTORY";
 const GRACE_MS = 5000;

@@ -70,10 +70,10 @@ class Trial {
     const areBack = (picture: StatusPicture) => this.names.every((name) => isMember(picture, name));
     await this.cluster.waitFor("all are members", areBack, COMES_UP_MS);
     await this.cluster.waitUntilSettled(COMES_UP_MS);
-    await this.cluster.load(this.configuration(0));
+    await this.cluster.load(dummyResources(this.lab, this.names, 0));
     await this.cluster.waitUntilSettled(COMES_UP_MS);
     const since = Date.now();
-    await this.cluster.load(this.configuration(this.count));
+    await this.cluster.load(dummyResources(this.lab, this.names, this.count));
     await this.allRun();
     const entries = await this.journal(since);
     this.overheads.push(...overheadsIn(entries));
@@ -107,26 +107,9 @@ class Trial {
   }
 
   private async allRun(): Promise<void> {
-    const runs = (picture: StatusPicture) => this.ids(this.count).every((id) => activeNode(picture, id) !== undefined);
+    const runs = (picture: StatusPicture) => dummyIds(this.count).every((id) => activeNode(picture, id) !== undefined);
     await this.cluster.waitFor("all run", runs, COMES_UP_MS);
     await this.cluster.waitUntilSettled(COMES_UP_MS);
-  }
-
-  private ids(count: number): readonly string[] {
-    return Array.from({ length: count }, (_, index) => `d${index + 1}`);
-  }
-
-  private configuration(count: number): string {
-    return stringify({
-      properties: { "stonith-enabled": true },
-      rsc_defaults: { "resource-stickiness": 100 },
-      resources: {
-        power: this.lab.fenceDevice(this.names),
-        ...Object.fromEntries(
-          this.ids(count).map((id) => [id, { agent: "ocf:quorate:Dummy", op: { monitor: { interval: "10s" } } }]),
-        ),
-      },
-    });
   }
 
   /** Of the DC; all machines have the same clock. */
@@ -156,4 +139,21 @@ function timeOf(entries: readonly JournalEntry[], isIt: (event: JournalEntry["ev
   const found = entries.findLast(({ event }) => isIt(event));
   if (!found) throw new LabError("the journal does not say when it began");
   return found.time;
+}
+
+function dummyIds(count: number): readonly string[] {
+  return Array.from({ length: count }, (_, index) => `d${index + 1}`);
+}
+
+/** A YAML configuration with a fence device and `count` monitored Dummy resources. */
+export function dummyResources(lab: Lab, nodes: readonly NodeName[], count: number): string {
+  const dummies = dummyIds(count).map((id) => [
+    id,
+    { agent: "ocf:quorate:Dummy", op: { monitor: { interval: "10s" } } },
+  ]);
+  return stringify({
+    properties: { "stonith-enabled": true },
+    rsc_defaults: { "resource-stickiness": 100 },
+    resources: { power: lab.fenceDevice(nodes), ...Object.fromEntries(dummies) },
+  });
 }

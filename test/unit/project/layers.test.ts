@@ -23,7 +23,7 @@ const ALLOWED: Readonly<Record<string, { folders: readonly string[]; packages: r
   sim: { folders: ["core", "formats"], packages: [] },
   cli: { folders: ["core", "formats", "agents", "client", "tui"], packages: ["commander", "prom-client"] },
   tui: { folders: ["core", "client"], packages: ["blessed"] },
-  lab: { folders: ["core", "formats", "client", "tui"], packages: ["http-proxy-3", "yaml"] },
+  lab: { folders: ["core", "formats", "client", "tui", "wire"], packages: ["http-proxy-3", "yaml"] },
 };
 
 interface Import {

@@ -1,0 +1,90 @@
+/**
+ * Power cuts at a short token, each watched for a while afterwards. A second outage is a surviving node that drops the
+ * address, or a service that stops answering after it had recovered.
+ */
+import { setTimeout as delay } from "node:timers/promises";
+import { AddressWatch } from "../address-watch.js";
+import { activeNode, Cluster } from "../cluster.js";
+import { LabError } from "../command.js";
+import { monotonicMs } from "../monotonic.js";
+import type { Prober } from "../prober.js";
+import { leasedSite, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../site.js";
+import { defineBench } from "./bench.js";
+import type { Series } from "./series.js";
+
+const TIMEOUT_MS = 60_000;
+const WATCH_PERIOD_MS = 10;
+
+const CASES = [
+  { name: "fencing, holder lost", leased: false, cutsHolder: true },
+  { name: "lease, holder lost", leased: true, cutsHolder: true },
+  { name: "lease, idle node lost", leased: true, cutsHolder: false },
+];
+
+export const secondOutage = defineBench(
+  "power cuts at a short token: does the service fail a second time?",
+  {
+    cases: {
+      about: CASES.map(({ name }, index) => `${index + 1}: ${name}`).join("; "),
+      byDefault: [1, 2, 3],
+      least: 1,
+      most: CASES.length,
+    },
+    repetitions: { about: "power cuts per case", byDefault: [10], least: 1, most: 1000 },
+    watch: { about: "seconds after each recovery", byDefault: [10], least: 1, most: 300 },
+    token: { about: "in ms", byDefault: [200], least: 100, most: 60_000 },
+  },
+  async (lab, { cases, repetitions: [repetitions = 0], watch: [seconds = 0], token: [tokenMs] }, say) => {
+    const cluster = await Cluster.start(lab, { size: 3, tokenMs });
+    const names = cluster.nodes.map(({ name }) => name);
+    const prober = lab.startProber({ machine: await lab.startClient("client"), host: SITE_ADDRESS, port: SITE_PORT });
+    const series: Series[] = [];
+    const problems: string[] = [];
+    for (const { name, leased, cutsHolder } of CASES.filter((_, index) => cases.includes(index + 1))) {
+      await cluster.waitUntilSettled(TIMEOUT_MS);
+      await cluster.load(leased ? leasedSite() : siteConfiguration(lab, names));
+      const gaps: number[] = [];
+      const problemsBefore = problems.length;
+      for (let run = 1; run <= repetitions; run++) {
+        const holder = await rebootAll(cluster, prober);
+        const victim = cutsHolder ? holder : (names.filter((node) => node !== holder)[run % 2] ?? "");
+        const { awayMs, outage } = await cutAndWatch(cluster, prober, victim, seconds * 1000);
+        gaps.push(awayMs);
+        if (outage) problems.push(`${name}, run ${run}: ${outage}`);
+        say(`${name}, ${run} of ${repetitions}: ${outage ?? "no second outage"}`);
+      }
+      series.push(
+        { what: `${name}: longest gap`, unit: "ms", values: gaps },
+        { what: `${name}: second outages`, unit: "runs", values: [problems.length - problemsBefore] },
+      );
+    }
+    return { series, problems };
+  },
+);
+
+/** Makes every failover the first one of its daemons, when none of that code has run yet. Returns the address's holder. */
+async function rebootAll(cluster: Cluster, prober: Prober): Promise<string> {
+  await Promise.all(cluster.nodes.map(({ machine }) => machine.cutPower()));
+  await Promise.all(cluster.nodes.map(({ machine }) => machine.powerOn()));
+  await prober.firstGood(monotonicMs(), TIMEOUT_MS);
+  await delay(1000 + Math.random() * 1000);
+  return activeNode(await cluster.waitUntilSettled(TIMEOUT_MS), "vip") ?? "";
+}
+
+async function cutAndWatch(cluster: Cluster, prober: Prober, victim: string, watchMs: number) {
+  const { machine } = cluster.node(victim);
+  const survivors = cluster.nodes.map((node) => node.machine).filter((other) => other !== machine);
+  const watch = new AddressWatch(SITE_ADDRESS, survivors, WATCH_PERIOD_MS);
+  const cutAt = monotonicMs();
+  await machine.cutPower();
+  const recovered = await prober.firstGood(monotonicMs(), TIMEOUT_MS);
+  if (!recovered) throw new LabError(`the service did not recover from the loss of ${victim}`);
+  const toMs = recovered.endedMs + watchMs;
+  const { failed } = await prober.measure({ fromMs: recovered.endedMs, toMs });
+  watch.stop();
+  if (!machine.powered) await machine.powerOn();
+  const [holding, next] = watch.holdings;
+  const dropped = next && `${holding?.holder} dropped the address ${Math.round(next.atMs - cutAt)} ms after the cut`;
+  const outage = dropped ?? (failed > 0 ? `${failed} requests failed after the recovery` : undefined);
+  return { awayMs: prober.measureSoFar({ fromMs: cutAt, toMs }).awayMs, outage };
+}
