@@ -40,6 +40,8 @@ const COMMANDS = {
   cibsecret: { module: "dist/src/cli/agent-tools/renamed-tools.js", name: "cibsecret" },
   stonith_admin: { module: "dist/src/cli/stonith-admin.js", name: "stonithAdmin" },
   // Parts of the daemon, started through tool.js.
+  "executor-worker": { module: "dist/src/daemon/executor/executor-worker.js", name: "runExecutorWorker" },
+  "tool-server": { module: "dist/src/cli/agent-tools/tool-server.js", name: "serveTools" },
   "ipc-worker": { module: "dist/src/daemon/ipc/ipc-worker.js", name: "runIpcWorker" },
   "store-worker": { module: "dist/src/daemon/store/store-worker.js", name: "runStoreWorker" },
 };

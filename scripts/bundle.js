@@ -12,6 +12,8 @@ import { BUNDLES, COMMANDS, currentBundle, ROOT } from "../bin/command.js";
 /** The programs whose start-up time matters. The others start from their modules. */
 const BUNDLED = [
   "quorated",
+  "executor-worker",
+  "tool-server",
   "ipc-worker",
   "store-worker",
   "crm",

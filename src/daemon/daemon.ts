@@ -6,7 +6,6 @@
  * order. Inputs that arrive while it starts wait in the loop.
  */
 import { mkdir } from "node:fs/promises";
-import { join } from "node:path";
 import type { TLSSocket } from "node:tls";
 import type { Invitation } from "../core/joining/invitation.js";
 import type { NodeName } from "../core/model/names.js";
@@ -14,9 +13,8 @@ import type { NodeSettings } from "../core/node/io.js";
 import type { Request } from "../core/node/requests.js";
 import type { TraceEvent } from "../core/node/trace.js";
 import type { QuorateConfig } from "../formats/quorate-config.js";
-import { AlertRunner } from "./executor/alert-runner.js";
-import { Executor } from "./executor/executor.js";
-import { ToolThread } from "./executor/tool-thread.js";
+import { AddressLifetimes } from "./executor/address-lifetimes.js";
+import type { ExecutorEvents, ExecutorService } from "./executor/executor-worker.js";
 import { type DeskSettings, GuestDesk, newToken } from "./guest-desk.js";
 import { IpcServer } from "./ipc/ipc-server.js";
 import { IpcThread, type IpcThreadHost } from "./ipc/ipc-thread.js";
@@ -29,6 +27,7 @@ import { Loop, type World } from "./loop.js";
 import { rebootMachine } from "./reboot.js";
 import { StoreThread } from "./store/store-thread.js";
 import { Thinker } from "./thinker.js";
+import { Thread } from "./threads/thread.js";
 import { WatchdogDevice } from "./watchdog-device.js";
 import { WitnessClient } from "./witness/client.js";
 import { witnessKey } from "./witness/tls.js";
@@ -55,7 +54,8 @@ interface Parts {
   readonly messages: PeerLinks;
   readonly heartbeats: HeartbeatLinks;
   readonly carriers: CarrierWatch;
-  readonly executor: Executor;
+  readonly executor: Thread<ExecutorService>;
+  readonly lifetimes: AddressLifetimes;
   readonly thinker: Thinker;
   readonly commands: IpcThread;
   readonly witness: WitnessClient;
@@ -102,17 +102,9 @@ export class Daemon {
     const loop = new Loop(this.nodeSettings(store, watchdog), store.disk);
     this.loop = loop;
     const links = await this.openLinks(loop, store.incarnation);
-    const socket = IpcServer.socketPath(config.runDir);
-    const tools = new ToolThread(join(config.runDir, "tools"), socket, this.logger);
-    this.closers.unshift(() => tools.close());
-    const places = { runDirectory: config.runDir, stateDirectory: config.stateDir, socket, tools };
-    const executor = new Executor(places, {
-      processGone: (resource) => loop.input({ kind: "process-gone", resource }),
-      addressGone: (resource, what) => loop.input({ kind: "address-gone", resource, what }),
-      bequest: (resource, text) => loop.input({ kind: "bequest", resource, text }),
-      untraced: (why) => this.logger.warn(why),
-    });
-    this.closers.unshift(() => executor.close());
+    const lifetimes = new AddressLifetimes();
+    this.closers.unshift(() => lifetimes.close());
+    const executor = this.startExecutor(loop, lifetimes);
     const thinker = new Thinker(this.logger);
     this.closers.unshift(() => thinker.close());
     store.openDecisions(config.stateDir, config.runDir);
@@ -128,7 +120,9 @@ export class Daemon {
         return newToken(this.deskSettings(), loop.state().layout);
       },
     };
+    const socket = IpcServer.socketPath(config.runDir);
     const commands = await this.opened(IpcThread.open(config.runDir, host, this.logger));
+    await executor.call("open", { runDirectory: config.runDir, stateDirectory: config.stateDir, socket });
     const deskHost = {
       layout: () => loop.state().layout,
       request: (author: string, request: Request) => commands.request(author, request),
@@ -140,7 +134,20 @@ export class Daemon {
     this.logger.info(facts, `quorated ${version} starts`);
     const file = new LayoutInFile(configFile, config.layout, loop.state().layout, this.logger);
     this.closers.unshift(() => file.close());
-    loop.run(this.world({ store, ...links, executor, thinker, commands, witness, watchdog, file }));
+    loop.run(this.world({ store, ...links, executor, lifetimes, thinker, commands, witness, watchdog, file }));
+  }
+
+  /** Agents run on a worker thread. Lease renewals are as urgent as heartbeats and stay on this one. */
+  private startExecutor(loop: Loop, lifetimes: AddressLifetimes): Thread<ExecutorService> {
+    const events: ExecutorEvents = {
+      processGone: (resource) => loop.input({ kind: "process-gone", resource }),
+      addressGone: (resource, what) => loop.input({ kind: "address-gone", resource, what }),
+      bequest: (resource, text) => loop.input({ kind: "bequest", resource, text }),
+      addressesChanged: async (resource, addresses) => lifetimes.track(resource, addresses),
+    };
+    const executor = new Thread<ExecutorService>("executor-worker", events, this.logger, this.ends.onFatal);
+    this.closers.unshift(() => executor.call("close").then(() => executor.terminate()));
+    return executor;
   }
 
   private nodeSettings({ incarnation }: StoreThread, watchdog: WatchdogDevice | undefined): NodeSettings {
@@ -201,13 +208,12 @@ export class Daemon {
 
   private world(parts: Parts): World {
     const { store, messages, heartbeats, carriers, executor, thinker, commands, witness, watchdog, file } = parts;
-    const alerts = new AlertRunner(this.logger);
     return {
       heartbeat: (to, heartbeat) => heartbeats.send(to, heartbeat),
       send: (to, message) => messages.send(to, message),
       persist: (record) => store.persist(record),
-      runOperation: (operation) => executor.runOperation(operation),
-      runFenceAgent: (run) => executor.runFenceAgent(run),
+      runOperation: (operation) => executor.call("runOperation", operation),
+      runFenceAgent: (run) => executor.call("runFenceAgent", run),
       think: async (question) => {
         const answer = await thinker.think(question);
         store.saveDecision(question, answer);
@@ -229,10 +235,10 @@ export class Daemon {
         if (reboot) rebootMachine(reboot, this.logger);
       },
       route: (peer, links) => messages.route(peer, links),
-      announce: () => executor.announceAddresses(),
-      lease: (resource, seconds) => executor.lease(resource, seconds),
-      bequest: (resource, text) => executor.keepBequest(resource, text),
-      alert: (run) => alerts.run(run),
+      announce: () => executor.notify("announceAddresses"),
+      lease: (resource, seconds) => parts.lifetimes.set(resource, seconds),
+      bequest: (resource, text) => executor.notify("keepBequest", resource, text),
+      alert: (run) => executor.notify("alert", run),
       changed: () => commands.changed(),
       trace: (event) => logTrace(this.logger, event),
       exit: (why, final) => void this.close().then(() => this.ends.onExit(why, final)),

@@ -76,8 +76,6 @@ export class Loop {
   private readonly urgent: NodeInput[] = [];
   private continuation: NodeJS.Immediate | undefined;
   private node: NodeState;
-  /** What the node asked for when it was made. */
-  private unbegun: readonly NodeEffect[];
   private world: World | undefined;
   private stepping = false;
   private ended = false;
@@ -85,17 +83,17 @@ export class Loop {
   private timerFor = Number.POSITIVE_INFINITY;
 
   /** The node exists and can be looked at; nothing that it asks for is carried out yet. */
-  constructor(settings: NodeSettings, disk: DiskState) {
-    const { state, effects } = createNode(settings, disk, now());
-    this.node = state;
-    this.unbegun = effects;
+  constructor(
+    private readonly settings: NodeSettings,
+    private readonly disk: DiskState,
+  ) {
+    this.node = createNode(settings, disk, now()).state;
   }
 
+  /** The node is created anew, so that the time the daemon took to start counts neither as a stall nor as silence. */
   run(world: World): void {
     this.world = world;
-    const effects = this.unbegun;
-    this.unbegun = [];
-    this.step(world, () => ({ state: this.node, effects }));
+    this.step(world, () => createNode(this.settings, this.disk, now()));
     this.drain();
   }
 

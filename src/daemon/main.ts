@@ -9,7 +9,6 @@ import { type QuorateConfig, STANDARD_PLACES } from "../formats/quorate-config.j
 import { parseQuorateYaml } from "../formats/quorate-yaml.js";
 import { readClusterKey } from "./cluster-key.js";
 import { Daemon, type DaemonSettings } from "./daemon.js";
-import { terminateRunningAgents } from "./executor/agent-process.js";
 import { type Log, openLog } from "./log.js";
 import { ownName, thisMachine } from "./own-name.js";
 import { goFirst } from "./priority.js";
@@ -126,6 +125,5 @@ function startRefusal(config: QuorateConfig, error: Error): Refusal {
 function failStop(log: Log, error: unknown): void {
   log.logger.fatal({ err: error }, `stops at once, after a fault of this program: ${error}`);
   log.flush();
-  terminateRunningAgents();
   process.exit(ExitCode.internal);
 }

@@ -2,17 +2,25 @@
 import protobuf from "protobufjs/minimal.js";
 import { quorate } from "#messages";
 import type { Revision } from "../core/cib/revision.js";
+import { MAX_FRAME_BYTES } from "./framing.js";
 import { revision } from "./model-shapes.js";
 
 /** Tags of length-delimited fields in proto/: ServerFrame.response, ServerResponse.response and Response.history. */
 const [FRAME_RESPONSE, RESPONSE_BODY, HISTORY] = [(1 << 3) | 2, (2 << 3) | 2, (3 << 3) | 2];
+const ENVELOPE_BYTES = 64;
 
 export class HistoryFrameEncoder {
   private readonly parts: Uint8Array[] = [];
+  private freeBytes = MAX_FRAME_BYTES - ENVELOPE_BYTES;
 
-  add(revisions: readonly Revision[]): void {
+  /** Returns false, and adds nothing, if the frame would become too large. */
+  prepend(revisions: readonly Revision[]): boolean {
     const wire: object = { revisions: revisions.map(revision.toWire) };
-    this.parts.push(quorate.HistoryResponse.encode(wire).finish());
+    const part = quorate.HistoryResponse.encode(wire).finish();
+    if (part.length > this.freeBytes) return false;
+    this.freeBytes -= part.length;
+    this.parts.unshift(part);
+    return true;
   }
 
   /** The ServerFrame that answers request `id`. Concatenating protobuf messages concatenates their repeated fields. */

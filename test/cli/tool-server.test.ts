@@ -1,4 +1,4 @@
-/** What an agent's call comes to, answered by the thread that has the tools loaded: the same as by a process of its own. */
+/** What an agent's call comes to, answered by the helper that has the tools loaded: the same as by a process of its own. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -9,7 +9,7 @@ import { text } from "node:stream/consumers";
 import { type TestContext, test } from "node:test";
 import { pino } from "pino";
 import { AGENT_TOOLS } from "../../src/agents/agent-files.js";
-import { ToolThread } from "../../src/daemon/executor/tool-thread.js";
+import { ToolProcess } from "../../src/daemon/executor/tool-process.js";
 import { eventually } from "../lab/support/eventually.js";
 import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";
 import { clusterState } from "../unit/tui/cluster-states.js";
@@ -17,10 +17,10 @@ import { cannedDaemon } from "./support/canned-daemon.js";
 
 async function agent(context: TestContext) {
   const daemon = await cannedDaemon(clusterState());
-  const thread = new ToolThread(join(temporaryDirectory(context), "tools"), daemon.socket, pino({ level: "silent" }));
-  context.after(() => Promise.all([thread.close(), daemon.close()]));
-  thread.begin();
-  await eventually("it listens", () => existsSync(thread.path));
+  const helper = new ToolProcess(join(temporaryDirectory(context), "tools"), daemon.socket, pino({ level: "silent" }));
+  context.after(() => Promise.all([helper.close(), daemon.close()]));
+  helper.begin();
+  await eventually("it listens", () => existsSync(helper.path));
   const call = async (environment: Readonly<Record<string, string>>, name: string, ...args: readonly string[]) => {
     const env = { ...process.env, QUORATE_SOCKET: daemon.socket, OCF_RESOURCE_INSTANCE: "db", ...environment };
     const before = daemon.requests.length;
@@ -28,7 +28,7 @@ async function agent(context: TestContext) {
     const [stdout, stderr, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
     return { stdout, stderr, code, asked: daemon.requests.slice(before) };
   };
-  return { thread, call };
+  return { helper, call };
 }
 
 const CALLS = [
@@ -41,45 +41,45 @@ const CALLS = [
   ["crm_node", "--nam"],
 ] as const;
 
-test("the thread answers as the tool does by itself", async (context) => {
-  const { thread, call } = await agent(context);
+test("the helper answers as the tool does by itself", async (context) => {
+  const { helper, call } = await agent(context);
   for (const [name, ...args] of CALLS) {
-    // With a socket that nobody hears there is no other way to an answer than the thread.
-    const answered = await call({ QUORATE_TOOLS: thread.path, QUORATE_SOCKET: "/nowhere" }, name, ...args);
+    // With a socket that nobody hears there is no other way to an answer than the helper.
+    const answered = await call({ QUORATE_TOOLS: helper.path, QUORATE_SOCKET: "/nowhere" }, name, ...args);
     assert.deepEqual(answered, await call({}, name, ...args), [name, ...args].join(" "));
   }
 });
 
-test("where no thread answers the tool runs by itself", async (context) => {
+test("where no helper answers the tool runs by itself", async (context) => {
   const { call } = await agent(context);
   assert.equal((await call({ QUORATE_TOOLS: "/nowhere" }, "crm_node", "-n")).stdout, "lb1\n");
 });
 
-test("a thread that cannot be begun keeps no agent from running, and is complained of once", () => {
+test("a helper that cannot be begun keeps no agent from running, and is complained of once", () => {
   const said: string[] = [];
   const logger = pino({ level: "warn" }, { write: (line) => said.push(line) });
-  const thread = new ToolThread("/dev/null/tools", "/nowhere", logger);
-  thread.begin();
-  thread.begin();
+  const helper = new ToolProcess("/dev/null/tools", "/nowhere", logger);
+  helper.begin();
+  helper.begin();
   assert.equal(said.length, 1);
-  assert.match(said[0] ?? "", /run by themselves.*ENOTDIR/);
+  assert.match(said[0] ?? "", /unavailable.*ENOTDIR/);
 });
 
-test("garbage and callers that were killed leave the thread at work", async (context) => {
-  const { thread, call } = await agent(context);
+test("garbage and callers that were killed leave the helper at work", async (context) => {
+  const { helper, call } = await agent(context);
   const question = Buffer.alloc(2 ** 22, "x");
   const odd = ["", "\0", "crm_node", "crm_node\0-3\0-n", "cibadmin\x001\0-Q", "crm_node\x001\0-n\0=\0\0", question];
   for (const bytes of odd) {
-    const caller = connect(thread.path);
+    const caller = connect(helper.path);
     const closed = new Promise((resolve) => caller.on("error", () => undefined).once("close", resolve));
     caller.end(bytes);
     caller.resume();
     await closed;
   }
-  const killed = connect(thread.path);
+  const killed = connect(helper.path);
   killed.write("crm_node\x001\0-n");
   await once(killed, "connect");
   killed.destroy();
-  const answered = await call({ QUORATE_TOOLS: thread.path, QUORATE_SOCKET: "/nowhere" }, "crm_node", "-n");
+  const answered = await call({ QUORATE_TOOLS: helper.path, QUORATE_SOCKET: "/nowhere" }, "crm_node", "-n");
   assert.deepEqual([answered.stdout, answered.code], ["lb1\n", 0]);
 });

@@ -1,13 +1,12 @@
 /**
- * The tools that agents call back with again and again, answered by a thread that has them loaded: for most calls Node.js takes ten times as
- * long to start as the tool takes. quorated runs the thread (daemon/executor/tool-thread.ts), bin/agent-call asks it.
+ * The tools that agents call back with again and again, answered by a process that has them loaded: for most calls Node.js takes ten times as
+ * long to start as the tool takes. quorated runs the process (daemon/executor/tool-process.ts), bin/agent-call asks it.
  *
  * A connection for each call. In: the tool's name, how many arguments, those, and the caller's OCF_ variables, with a zero byte between any
  * two; then the caller closes its half. Out: frames, each with the length of its text in 32 bits, a letter and the text: `1` for standard
  * output, `2` for standard error, `x` with the exit code at the end.
  */
-import { createServer, type Socket } from "node:net";
-import { workerData } from "node:worker_threads";
+import type { Socket } from "node:net";
 import { ExitCode } from "../exit-code.js";
 import type { Terminal } from "../terminal.js";
 import { attrdUpdater } from "./attrd-updater.js";
@@ -29,11 +28,14 @@ const TOOLS: ReadonlyMap<string, Run> = new Map([
 /** As much as the kernel lets a program be given. */
 const LONGEST_QUESTION = 2 ** 21;
 
-export function serveTools(path: string): void {
-  createServer({ allowHalfOpen: true }, serve).listen(path);
+/** Serves the connections that the parent process passes on, until the parent is gone. */
+export function serveTools(): void {
+  process.on("message", (_message, connection) => connection && serve(connection as Socket));
+  process.on("disconnect", () => process.exit());
 }
 
 function serve(connection: Socket): void {
+  connection.allowHalfOpen = true;
   const pieces: Buffer[] = [];
   let length = 0;
   // Whoever was killed while it asked wants no answer any more.
@@ -67,5 +69,3 @@ async function answer(question: string, connection: Socket): Promise<void> {
   say("x", String(exitCode));
   connection.end();
 }
-
-if (typeof workerData?.toolSocket === "string") serveTools(workerData.toolSocket);

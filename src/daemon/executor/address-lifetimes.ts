@@ -1,20 +1,33 @@
 /**
  * Lifetimes of leased addresses: tells the kernel when to take them away by itself (core/lease/lease.ts says what for).
  *
- * One `ip -batch` reads what is to be set, so that a renewal costs a line and not a process. It is started when it is needed first, and
+ * One `ip -batch` reads what is to be set, so that a renewal costs a line and not a process. It is started with the daemon, and
  * again if it has ended. What it cannot set (an interface that is gone) ends by the lifetime that it has.
  */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import type { Writable } from "node:stream";
 import { SEARCH_PATH } from "../../agents/agent-files.js";
-import { goFirst } from "../priority.js";
+import type { ResourceId } from "../../core/model/names.js";
+import { HELPER_PRIORITY } from "../priority.js";
 import type { WatchedAddress } from "./address-watch.js";
 
 export class AddressLifetimes {
   private ip: ChildProcessByStdio<Writable, null, null> | undefined;
+  private readonly addresses = new Map<ResourceId, readonly WatchedAddress[]>();
+
+  /** Starting a process blocks the main thread, which must not happen in the middle of a failover. */
+  constructor() {
+    this.running();
+  }
+
+  track(resource: ResourceId, addresses: readonly WatchedAddress[]): void {
+    if (addresses.length > 0) this.addresses.set(resource, addresses);
+    else this.addresses.delete(resource);
+  }
 
   /** Whole seconds from now on; 0: taken away at once, Infinity: for good. */
-  set(addresses: readonly WatchedAddress[], seconds: number): void {
+  set(resource: ResourceId, seconds: number): void {
+    const addresses = this.addresses.get(resource) ?? [];
     const lines = addresses.map((address) => commandFor(address, seconds));
     if (lines.length > 0) this.running().stdin.write(lines.join(""));
   }
@@ -26,7 +39,7 @@ export class AddressLifetimes {
 
   private running(): ChildProcessByStdio<Writable, null, null> {
     if (this.ip) return this.ip;
-    const ip = spawn("ip", ["-force", "-batch", "-"], {
+    const ip = spawn("sh", ["-c", `chrt --rr --pid ${HELPER_PRIORITY} $$; exec ip -force -batch -`], {
       stdio: ["pipe", "ignore", "ignore"],
       env: { PATH: SEARCH_PATH, LC_ALL: "C" },
     });
@@ -35,7 +48,6 @@ export class AddressLifetimes {
     };
     ip.once("error", ended).once("exit", ended);
     ip.stdin.on("error", ended);
-    if (ip.pid) goFirst(ip.pid);
     this.ip = ip;
     return ip;
   }

@@ -32,7 +32,6 @@ import type {
   OperationRun,
   OperationSpec,
 } from "../../core/node/io.js";
-import { AddressLifetimes } from "./address-lifetimes.js";
 import { AddressWatch, type WatchedAddress } from "./address-watch.js";
 import { followEarlierAgents } from "./agent-launcher.js";
 import { type AgentEnd, terminateRunningAgents } from "./agent-process.js";
@@ -47,7 +46,7 @@ import { outcome } from "./outcome.js";
 import { ProcessWatch } from "./process-watch.js";
 import { RunTraces } from "./run-traces.js";
 import { SystemdExecutor } from "./systemd-unit.js";
-import type { ToolThread } from "./tool-thread.js";
+import type { ToolProcess } from "./tool-process.js";
 import { readWatchFile } from "./watch-file.js";
 
 /** Operations after which the resource does not run here. */
@@ -66,6 +65,8 @@ export interface ExecutorNews {
   readonly addressGone: (resource: ResourceId, what: string) => void;
   /** For the other nodes. */
   readonly bequest: (resource: ResourceId, text: string) => void;
+  /** The addresses whose leases may be renewed. Resolves once no others will be. */
+  readonly addressesChanged?: (resource: ResourceId, addresses: readonly WatchedAddress[]) => Promise<void>;
   /** A trace that was wanted could not be written. */
   readonly untraced: (why: string) => void;
 }
@@ -77,16 +78,15 @@ export interface ExecutorPlaces {
   /** Of the daemon, for agents that call back. */
   readonly socket: string;
   /** Answers the tools that they call back with; without it each is a process of its own. */
-  readonly tools?: ToolThread;
+  readonly tools?: ToolProcess;
 }
 
 export class Executor {
   private readonly directories: Omit<AgentDirectories, "sbin">;
   private readonly sbin: AgentSbin;
-  private readonly tools: ToolThread | undefined;
+  private readonly tools: ToolProcess | undefined;
   private readonly processes: ProcessWatch;
   private readonly addresses: AddressWatch;
-  private readonly lifetimes = new AddressLifetimes();
   /** Of resources whose addresses are watched: an operation that found or made them so, and where they are. */
   private readonly announced = new Map<ResourceId, { spec: OperationSpec; addresses: readonly WatchedAddress[] }>();
   private readonly restartParameters = new RestartParameters();
@@ -144,11 +144,6 @@ export class Executor {
     for (const resource of this.announced.keys()) this.announce(resource);
   }
 
-  /** How long the kernel keeps the resource's addresses from now on: whole seconds, 0 for no longer, Infinity for good. */
-  lease(resource: ResourceId, seconds: number): void {
-    this.lifetimes.set(this.announced.get(resource)?.addresses ?? [], seconds);
-  }
-
   /** From another node, where the resource was last. */
   keepBequest(resource: ResourceId, text: string): void {
     if (isFileName(resource)) this.bequests.keep(resource, text);
@@ -158,7 +153,6 @@ export class Executor {
   close(): void {
     this.processes.close();
     this.addresses.close();
-    this.lifetimes.close();
     this.systemd.close();
     terminateRunningAgents();
   }
@@ -172,7 +166,7 @@ export class Executor {
 
   private async carryOut(spec: OperationRun, queueMs: number): Promise<OperationResult> {
     const began = performance.now();
-    if (!ONLY_LOOKING.has(spec.operation)) this.forget(spec.resource);
+    if (!ONLY_LOOKING.has(spec.operation)) await this.forget(spec.resource);
     // Beside the operation, which mostly takes longer.
     const restartNames = BEGINNING.has(spec.operation) ? this.restartNames(spec) : undefined;
     const end = await this.agentEnd(spec);
@@ -259,13 +253,16 @@ export class Executor {
     const { pids, addresses } = readWatchFile(file);
     this.processes.watch(spec.resource, pids);
     this.addresses.watch(spec.resource, addresses);
-    if (addresses.length > 0) this.announced.set(spec.resource, { spec, addresses });
+    if (addresses.length === 0) return;
+    this.announced.set(spec.resource, { spec, addresses });
+    void this.news.addressesChanged?.(spec.resource, addresses);
   }
 
-  private forget(resource: ResourceId): void {
+  private async forget(resource: ResourceId): Promise<void> {
     this.processes.forget(resource);
     this.addresses.forget(resource);
-    this.announced.delete(resource);
+    // A renewal after the agent has removed an address would add it again.
+    if (this.announced.delete(resource)) await this.news.addressesChanged?.(resource, []);
   }
 
   private announce(resource: ResourceId): void {

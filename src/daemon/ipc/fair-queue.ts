@@ -21,9 +21,14 @@ export class FairQueue {
   }
 }
 
+export interface Owner {
+  /** Closes the connection at once and frees its buffers. */
+  evict(reason: string): void;
+}
+
 /** The jobs of one user. Only one at a time is in the shared queue, which is what makes that queue fair. */
 export class Lane {
-  private jobs: { readonly owner: object; readonly run: () => void }[] = [];
+  private jobs: { readonly owner: Owner; readonly run: () => void }[] = [];
   private draining = false;
 
   /** A throttled lane pauses after each job for as long as the job took, and for at least 1 ms. */
@@ -32,19 +37,29 @@ export class Lane {
     private readonly throttled: boolean,
   ) {}
 
-  add(owner: object, run: () => void): void {
+  add(owner: Owner, run: () => void): void {
     this.jobs.push({ owner, run });
     if (!this.draining) void this.drain();
   }
 
-  cancel(owner: object): void {
+  cancel(owner: Owner): void {
     this.jobs = this.jobs.filter((job) => job.owner !== owner);
+  }
+
+  /** An exception costs only the connection that caused it. */
+  private runNext(): void {
+    const job = this.jobs.shift();
+    try {
+      job?.run();
+    } catch (error) {
+      job?.owner.evict(`internal error while serving this connection: ${error}`);
+    }
   }
 
   private async drain(): Promise<void> {
     this.draining = true;
     while (this.jobs.length > 0) {
-      const durationMs = await this.queue.run(() => this.jobs.shift()?.run());
+      const durationMs = await this.queue.run(() => this.runNext());
       if (this.throttled) await sleep(durationMs);
     }
     this.draining = false;

@@ -170,13 +170,13 @@ export class IpcServer {
     this.host.request(this.lastId, caller.name, judged.request);
   }
 
-  /** Filters and encodes one revision per step. */
+  /** Filters and encodes one revision per step. The oldest are left out if they do not fit into a frame. */
   private *sendHistory(client: IpcClient, id: number, revisions: readonly Revision[]): Generator<void> {
     const encoder = new HistoryFrameEncoder();
-    for (const revision of revisions) {
+    for (const revision of [...revisions].reverse()) {
       const seen = this.visible(client, { kind: "history", revisions: [revision] });
       if (seen.kind !== "history") return client.answer(id, seen);
-      encoder.add(seen.revisions);
+      if (!encoder.prepend(seen.revisions)) break;
       yield;
     }
     client.answerEncoded(id, encoder.finish(id));

@@ -21,6 +21,8 @@ export async function listenAt(path: string, group: string, accept: (socket: Soc
   await rm(path, { force: true });
   const server = createServer(accept);
   await listen(server, path);
+  // A failed accept, as when descriptors run out, affects only that client.
+  server.on("error", () => undefined);
   await giveTo(group, path);
   await chmod(path, group === READERS && groupId(READERS) === undefined ? 0o666 : 0o660);
   return server;

@@ -1,7 +1,7 @@
 /** Limits on what one user's connections may consume together. SECURITY.md lists them. */
 import { MAX_FRAME_BYTES } from "../../wire/framing.js";
 import type { Caller } from "./client-names.js";
-import type { Lane } from "./fair-queue.js";
+import type { Lane, Owner } from "./fair-queue.js";
 
 const MIB = 1024 * 1024;
 
@@ -32,10 +32,8 @@ export function quotaKey(readOnly: boolean, caller: Caller | undefined): string 
   return `${readOnly ? "ro" : "rw"} ${user}`;
 }
 
-export interface Connection {
+export interface Connection extends Owner {
   readonly bufferedBytes: number;
-  /** Closes it at once and frees its buffers. */
-  evict(reason: string): void;
 }
 
 export class Quota {

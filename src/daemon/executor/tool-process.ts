@@ -1,0 +1,78 @@
+/**
+ * The helper process that answers the tools that agents call (cli/agent-tools/tool-server.ts). It is an ordinary client
+ * of the daemon's socket.
+ *
+ * Most agents never call a tool, so the helper is socket-activated: the daemon listens, starts it for the first
+ * connection or after it has died, and passes each connection on. It exits with the daemon.
+ */
+import { type ChildProcess, fork } from "node:child_process";
+import { mkdirSync, rmSync } from "node:fs";
+import { createServer, type Server, type Socket } from "node:net";
+import { join } from "node:path";
+import { PACKAGE } from "../../agents/agent-files.js";
+import type { ThreadLogger } from "../log.js";
+
+export class ToolProcess {
+  readonly path: string;
+  private server: Server | undefined;
+  private helper: ChildProcess | undefined;
+  /** Connections that have not reached the helper yet. */
+  private readonly inTransit = new Set<Socket>();
+  private lastError: string | undefined;
+
+  /** `socket` is the daemon's. Only the daemon's user may connect, because the helper acts as that user. */
+  constructor(
+    private readonly directory: string,
+    private readonly socket: string,
+    private readonly logger: ThreadLogger,
+  ) {
+    this.path = join(directory, "socket");
+  }
+
+  /** Starts listening, unless it does already. Never throws: without the socket, each tool runs as its own process. */
+  begin(): void {
+    if (this.server?.listening) return;
+    try {
+      rmSync(this.directory, { recursive: true, force: true });
+      mkdirSync(this.directory, { mode: 0o700 });
+      this.server = createServer({ pauseOnConnect: true }, (connection) => this.pass(connection));
+      this.server.on("error", (error) => this.warn(error)).listen(this.path);
+    } catch (error) {
+      this.warn(error as Error);
+    }
+  }
+
+  close(): void {
+    this.server?.close();
+    this.helper?.kill();
+  }
+
+  private pass(connection: Socket): void {
+    this.inTransit.add(connection.on("error", () => undefined));
+    const release = () => this.inTransit.delete(connection.destroy());
+    try {
+      if (!this.helper?.connected) this.helper = this.startHelper();
+      this.helper.send("call", connection, { keepOpen: true }, release);
+    } catch (error) {
+      release();
+      this.warn(error as Error);
+    }
+  }
+
+  private startHelper(): ChildProcess {
+    const env = { ...process.env, QUORATE_SOCKET: this.socket };
+    // Detached, so that Ctrl-C on a foreground daemon leaves it to the agents that run during shutdown.
+    return fork(join(PACKAGE, "bin/tool.js"), ["tool-server"], { env, execArgv: [], detached: true })
+      .on("error", (error) => this.warn(error))
+      .on("exit", () => {
+        for (const connection of this.inTransit) connection.destroy();
+        this.inTransit.clear();
+      });
+  }
+
+  private warn({ message }: Error): void {
+    // Agents run every second, and each would log it again.
+    if (message !== this.lastError) this.logger.warn(`the helper for agents' tools is unavailable: ${message}`);
+    this.lastError = message;
+  }
+}
