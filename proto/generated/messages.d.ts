@@ -2256,6 +2256,7 @@ export namespace quorate {
         requestIds?: (quorate.RequestIds.$Properties|null);
         quorum?: (quorate.QuorumWord.$Properties|null);
         leases?: (quorate.LeaseWord.$Properties|null);
+        schedulerError?: (string|null);
         static encode(message: quorate.ClusterStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClusterStatus & quorate.ClusterStatus.$Shape;
     }
@@ -2268,6 +2269,7 @@ export namespace quorate {
             requestIds?: (quorate.RequestIds.$Properties|null);
             quorum?: (quorate.QuorumWord.$Properties|null);
             leases?: (quorate.LeaseWord.$Properties|null);
+            schedulerError?: (string|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -2277,8 +2279,28 @@ export namespace quorate {
           requestIds?: quorate.RequestIds.$Shape|null;
           quorum?: quorate.QuorumWord.$Shape|null;
           leases?: quorate.LeaseWord.$Shape|null;
+          schedulerError?: string|null;
           $unknowns?: Uint8Array[];
         };
+    }
+
+    interface ISchedulerHealth extends quorate.SchedulerHealth.$Properties {
+    }
+
+    class SchedulerHealth {
+        constructor(properties?: quorate.SchedulerHealth.$Properties);
+        $unknowns?: Uint8Array[];
+        error?: (string|null);
+        static encode(message: quorate.SchedulerHealth.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.SchedulerHealth & quorate.SchedulerHealth.$Shape;
+    }
+
+    namespace SchedulerHealth {
+        interface $Properties {
+            error?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.SchedulerHealth.$Properties;
     }
 
     interface ILeaseWord extends quorate.LeaseWord.$Properties {
@@ -4147,8 +4169,9 @@ export namespace quorate {
         stopping?: (quorate.StoppingEvent.$Properties|null);
         awaited?: (quorate.AwaitedEvent.$Properties|null);
         repair?: (quorate.RepairEvent.$Properties|null);
+        scheduler?: (quorate.SchedulerHealth.$Properties|null);
         fault?: (quorate.FaultEvent.$Properties|null);
-        kind?: ("view"|"quorum"|"decided"|"ordered"|"operation"|"transitionEnded"|"revision"|"fencing"|"command"|"stall"|"disk"|"link"|"stopping"|"awaited"|"repair"|"fault");
+        kind?: ("view"|"quorum"|"decided"|"ordered"|"operation"|"transitionEnded"|"revision"|"fencing"|"command"|"stall"|"disk"|"link"|"stopping"|"awaited"|"repair"|"scheduler"|"fault");
         static encode(message: quorate.JournalEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalEvent & quorate.JournalEvent.$Shape;
     }
@@ -4170,8 +4193,9 @@ export namespace quorate {
             stopping?: (quorate.StoppingEvent.$Properties|null);
             awaited?: (quorate.AwaitedEvent.$Properties|null);
             repair?: (quorate.RepairEvent.$Properties|null);
+            scheduler?: (quorate.SchedulerHealth.$Properties|null);
             fault?: (quorate.FaultEvent.$Properties|null);
-            kind?: ("view"|"quorum"|"decided"|"ordered"|"operation"|"transitionEnded"|"revision"|"fencing"|"command"|"stall"|"disk"|"link"|"stopping"|"awaited"|"repair"|"fault");
+            kind?: ("view"|"quorum"|"decided"|"ordered"|"operation"|"transitionEnded"|"revision"|"fencing"|"command"|"stall"|"disk"|"link"|"stopping"|"awaited"|"repair"|"scheduler"|"fault");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -4190,10 +4214,11 @@ export namespace quorate {
           stopping?: quorate.StoppingEvent.$Shape|null;
           awaited?: quorate.AwaitedEvent.$Shape|null;
           repair?: quorate.RepairEvent.$Shape|null;
+          scheduler?: quorate.SchedulerHealth.$Shape|null;
           fault?: quorate.FaultEvent.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "view"; view: quorate.ViewEvent.$Shape; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "quorum"; view?: null; quorum: quorate.QuorumEvent.$Shape; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "decided"; view?: null; quorum?: null; decided: quorate.DecidedEvent.$Shape; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "ordered"; view?: null; quorum?: null; decided?: null; ordered: quorate.OrderedEvent.$Shape; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "operation"; view?: null; quorum?: null; decided?: null; ordered?: null; operation: quorate.OperationEvent.$Shape; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "transitionEnded"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded: quorate.TransitionEndedEvent.$Shape; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "revision"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision: quorate.RevisionEvent.$Shape; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "fencing"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing: quorate.FencingEvent.$Shape; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "command"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command: quorate.CommandEvent.$Shape; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "stall"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall: quorate.StallEvent.$Shape; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "disk"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk: quorate.DiskEvent.$Shape; link?: null; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "link"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link: quorate.LinkEvent.$Shape; stopping?: null; awaited?: null; repair?: null; fault?: null }|{ kind?: "stopping"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping: quorate.StoppingEvent.$Shape; awaited?: null; repair?: null; fault?: null }|{ kind?: "awaited"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited: quorate.AwaitedEvent.$Shape; repair?: null; fault?: null }|{ kind?: "repair"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair: quorate.RepairEvent.$Shape; fault?: null }|{ kind?: "fault"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; fault: quorate.FaultEvent.$Shape })
+          ({ kind?: undefined; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "view"; view: quorate.ViewEvent.$Shape; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "quorum"; view?: null; quorum: quorate.QuorumEvent.$Shape; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "decided"; view?: null; quorum?: null; decided: quorate.DecidedEvent.$Shape; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "ordered"; view?: null; quorum?: null; decided?: null; ordered: quorate.OrderedEvent.$Shape; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "operation"; view?: null; quorum?: null; decided?: null; ordered?: null; operation: quorate.OperationEvent.$Shape; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "transitionEnded"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded: quorate.TransitionEndedEvent.$Shape; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "revision"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision: quorate.RevisionEvent.$Shape; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "fencing"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing: quorate.FencingEvent.$Shape; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "command"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command: quorate.CommandEvent.$Shape; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "stall"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall: quorate.StallEvent.$Shape; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "disk"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk: quorate.DiskEvent.$Shape; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "link"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link: quorate.LinkEvent.$Shape; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "stopping"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping: quorate.StoppingEvent.$Shape; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "awaited"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited: quorate.AwaitedEvent.$Shape; repair?: null; scheduler?: null; fault?: null }|{ kind?: "repair"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair: quorate.RepairEvent.$Shape; scheduler?: null; fault?: null }|{ kind?: "scheduler"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler: quorate.SchedulerHealth.$Shape; fault?: null }|{ kind?: "fault"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault: quorate.FaultEvent.$Shape })
         );
     }
 
@@ -6205,7 +6230,8 @@ export namespace quorate {
         quorum?: (quorate.QuorumChange.$Properties|null);
         watchdog?: (quorate.WatchdogChange.$Properties|null);
         leases?: (quorate.LeasesChange.$Properties|null);
-        kind?: ("operation"|"forgetOperations"|"attributes"|"node"|"fencing"|"wishes"|"requestApplied"|"quorum"|"watchdog"|"leases");
+        scheduler?: (quorate.SchedulerHealth.$Properties|null);
+        kind?: ("operation"|"forgetOperations"|"attributes"|"node"|"fencing"|"wishes"|"requestApplied"|"quorum"|"watchdog"|"leases"|"scheduler");
         static encode(message: quorate.StatusChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StatusChange & quorate.StatusChange.$Shape;
     }
@@ -6222,7 +6248,8 @@ export namespace quorate {
             quorum?: (quorate.QuorumChange.$Properties|null);
             watchdog?: (quorate.WatchdogChange.$Properties|null);
             leases?: (quorate.LeasesChange.$Properties|null);
-            kind?: ("operation"|"forgetOperations"|"attributes"|"node"|"fencing"|"wishes"|"requestApplied"|"quorum"|"watchdog"|"leases");
+            scheduler?: (quorate.SchedulerHealth.$Properties|null);
+            kind?: ("operation"|"forgetOperations"|"attributes"|"node"|"fencing"|"wishes"|"requestApplied"|"quorum"|"watchdog"|"leases"|"scheduler");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -6236,9 +6263,10 @@ export namespace quorate {
           quorum?: quorate.QuorumChange.$Shape|null;
           watchdog?: quorate.WatchdogChange.$Shape|null;
           leases?: quorate.LeasesChange.$Shape|null;
+          scheduler?: quorate.SchedulerHealth.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "operation"; operation: quorate.OperationChange.$Shape; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "forgetOperations"; operation?: null; forgetOperations: quorate.ForgetOperationsChange.$Shape; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "attributes"; operation?: null; forgetOperations?: null; attributes: quorate.AttributesRequest.$Shape; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "node"; operation?: null; forgetOperations?: null; attributes?: null; node: quorate.NodeChange.$Shape; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "fencing"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing: quorate.FencingChange.$Shape; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "wishes"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes: quorate.WishesChange.$Shape; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "requestApplied"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied: quorate.RequestAppliedChange.$Shape; quorum?: null; watchdog?: null; leases?: null }|{ kind?: "quorum"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum: quorate.QuorumChange.$Shape; watchdog?: null; leases?: null }|{ kind?: "watchdog"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog: quorate.WatchdogChange.$Shape; leases?: null }|{ kind?: "leases"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases: quorate.LeasesChange.$Shape })
+          ({ kind?: undefined; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "operation"; operation: quorate.OperationChange.$Shape; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "forgetOperations"; operation?: null; forgetOperations: quorate.ForgetOperationsChange.$Shape; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "attributes"; operation?: null; forgetOperations?: null; attributes: quorate.AttributesRequest.$Shape; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "node"; operation?: null; forgetOperations?: null; attributes?: null; node: quorate.NodeChange.$Shape; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "fencing"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing: quorate.FencingChange.$Shape; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "wishes"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes: quorate.WishesChange.$Shape; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "requestApplied"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied: quorate.RequestAppliedChange.$Shape; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "quorum"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum: quorate.QuorumChange.$Shape; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "watchdog"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog: quorate.WatchdogChange.$Shape; leases?: null; scheduler?: null }|{ kind?: "leases"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases: quorate.LeasesChange.$Shape; scheduler?: null }|{ kind?: "scheduler"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler: quorate.SchedulerHealth.$Shape })
         );
     }
 

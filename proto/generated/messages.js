@@ -9601,6 +9601,7 @@ export const quorate = $root.quorate = (() => {
         ClusterStatus.prototype.requestIds = null;
         ClusterStatus.prototype.quorum = null;
         ClusterStatus.prototype.leases = null;
+        ClusterStatus.prototype.schedulerError = null;
 
         let $oneOfFields;
 
@@ -9619,6 +9620,12 @@ export const quorate = $root.quorate = (() => {
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(ClusterStatus.prototype, "_leases", {
             get: $util.oneOfGetter($oneOfFields = ["leases"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ClusterStatus.prototype, "_schedulerError", {
+            get: $util.oneOfGetter($oneOfFields = ["schedulerError"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -9642,6 +9649,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.QuorumWord.encode(message.quorum, writer.uint32(34).fork(), _depth + 1).ldelim();
             if (message.leases != null && $Object.hasOwnProperty.call(message, "leases"))
                 $root.quorate.LeaseWord.encode(message.leases, writer.uint32(42).fork(), _depth + 1).ldelim();
+            if (message.schedulerError != null && $Object.hasOwnProperty.call(message, "schedulerError"))
+                writer.uint32(82).string(message.schedulerError);
             if (message.requestIds != null && $Object.hasOwnProperty.call(message, "requestIds"))
                 $root.quorate.RequestIds.encode(message.requestIds, writer.uint32(242).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -9722,6 +9731,13 @@ export const quorate = $root.quorate = (() => {
                         message._leases = "leases";
                         continue;
                     }
+                case 10: {
+                        if (wireType !== 2)
+                            break;
+                        message.schedulerError = reader.stringVerify();
+                        message._schedulerError = "schedulerError";
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -9740,6 +9756,94 @@ export const quorate = $root.quorate = (() => {
         };
 
         return ClusterStatus;
+    })();
+
+    quorate.SchedulerHealth = (function() {
+
+        const SchedulerHealth = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        SchedulerHealth.prototype.error = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(SchedulerHealth.prototype, "_error", {
+            get: $util.oneOfGetter($oneOfFields = ["error"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        SchedulerHealth.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.error != null && $Object.hasOwnProperty.call(message, "error"))
+                writer.uint32(10).string(message.error);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        SchedulerHealth.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.SchedulerHealth();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.error = reader.stringVerify();
+                        message._error = "error";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return SchedulerHealth;
     })();
 
     quorate.LeaseWord = (function() {
@@ -17704,12 +17808,13 @@ export const quorate = $root.quorate = (() => {
         JournalEvent.prototype.stopping = null;
         JournalEvent.prototype.awaited = null;
         JournalEvent.prototype.repair = null;
+        JournalEvent.prototype.scheduler = null;
         JournalEvent.prototype.fault = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(JournalEvent.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["view", "quorum", "decided", "ordered", "operation", "transitionEnded", "revision", "fencing", "command", "stall", "disk", "link", "stopping", "awaited", "repair", "fault"]),
+            get: $util.oneOfGetter($oneOfFields = ["view", "quorum", "decided", "ordered", "operation", "transitionEnded", "revision", "fencing", "command", "stall", "disk", "link", "stopping", "awaited", "repair", "scheduler", "fault"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -17752,6 +17857,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.RepairEvent.encode(message.repair, writer.uint32(122).fork(), _depth + 1).ldelim();
             if (message.fault != null && $Object.hasOwnProperty.call(message, "fault"))
                 $root.quorate.FaultEvent.encode(message.fault, writer.uint32(162).fork(), _depth + 1).ldelim();
+            if (message.scheduler != null && $Object.hasOwnProperty.call(message, "scheduler"))
+                $root.quorate.SchedulerHealth.encode(message.scheduler, writer.uint32(210).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -17888,6 +17995,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.repair = $root.quorate.RepairEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.repair);
                         message.kind = "repair";
+                        continue;
+                    }
+                case 26: {
+                        if (wireType !== 2)
+                            break;
+                        message.scheduler = $root.quorate.SchedulerHealth.decode(reader, reader.size(), $undefined, _depth + 1, message.scheduler);
+                        message.kind = "scheduler";
                         continue;
                     }
                 case 20: {
@@ -26234,11 +26348,12 @@ export const quorate = $root.quorate = (() => {
         StatusChange.prototype.quorum = null;
         StatusChange.prototype.watchdog = null;
         StatusChange.prototype.leases = null;
+        StatusChange.prototype.scheduler = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(StatusChange.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["operation", "forgetOperations", "attributes", "node", "fencing", "wishes", "requestApplied", "quorum", "watchdog", "leases"]),
+            get: $util.oneOfGetter($oneOfFields = ["operation", "forgetOperations", "attributes", "node", "fencing", "wishes", "requestApplied", "quorum", "watchdog", "leases", "scheduler"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -26267,6 +26382,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.WatchdogChange.encode(message.watchdog, writer.uint32(66).fork(), _depth + 1).ldelim();
             if (message.leases != null && $Object.hasOwnProperty.call(message, "leases"))
                 $root.quorate.LeasesChange.encode(message.leases, writer.uint32(74).fork(), _depth + 1).ldelim();
+            if (message.scheduler != null && $Object.hasOwnProperty.call(message, "scheduler"))
+                $root.quorate.SchedulerHealth.encode(message.scheduler, writer.uint32(122).fork(), _depth + 1).ldelim();
             if (message.requestApplied != null && $Object.hasOwnProperty.call(message, "requestApplied"))
                 $root.quorate.RequestAppliedChange.encode(message.requestApplied, writer.uint32(242).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -26370,6 +26487,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.leases = $root.quorate.LeasesChange.decode(reader, reader.size(), $undefined, _depth + 1, message.leases);
                         message.kind = "leases";
+                        continue;
+                    }
+                case 15: {
+                        if (wireType !== 2)
+                            break;
+                        message.scheduler = $root.quorate.SchedulerHealth.decode(reader, reader.size(), $undefined, _depth + 1, message.scheduler);
+                        message.kind = "scheduler";
                         continue;
                     }
                 }

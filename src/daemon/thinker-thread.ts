@@ -1,7 +1,13 @@
-/** The thread that thinks about large questions (thinker.ts): one after the other, in the order in which they came. */
+/** The scheduler thread (see thinker.ts). Replies to each question with an answer or an exception. */
 import { parentPort } from "node:worker_threads";
-import { type Question, think } from "../core/node/thinking.js";
+import { type Answer, type Question, think } from "../core/node/thinking.js";
 
-parentPort?.on("message", ({ id, question }: { id: number; question: Question }) => {
-  parentPort?.postMessage({ id, answer: think(question) });
+export type Reply = { readonly answer: Answer } | { readonly error: unknown };
+
+parentPort?.on("message", (question: Question) => {
+  try {
+    parentPort?.postMessage({ answer: think(question) } satisfies Reply);
+  } catch (error) {
+    parentPort?.postMessage({ error } satisfies Reply);
+  }
 });

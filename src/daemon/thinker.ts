@@ -1,74 +1,92 @@
 /**
- * Where a node's questions are thought about: small ones at once, large ones on a thread of their own, so that no heartbeat
- * and no renewal waits for a schedule. The thread is begun with the first large question and kept.
+ * Runs the scheduler on a worker thread, one question at a time, with limits on time and memory.
  *
- * The answer is the same either way. A thread that dies (it may have run out of memory) is replaced; its questions are answered here.
+ * An exception, a timeout or the death of the thread becomes a `failed` answer. There is no fallback to the main
+ * thread, where the same input would stop heartbeats. Every node starts the thread with the daemon, so that a new DC
+ * does not load the scheduler during a failover.
  */
+import { totalmem } from "node:os";
 import { Worker } from "node:worker_threads";
-import type { Logger } from "pino";
-import { primitivesOf } from "../core/cib/configuration.js";
-import { type Answer, type Question, think } from "../core/node/thinking.js";
+import { formatDuration } from "../core/model/duration.js";
+import { errorSummary } from "../core/model/invariant.js";
+import type { Answer, Question } from "../core/node/thinking.js";
+import type { Logger } from "./log.js";
+import type { Reply } from "./thinker-thread.js";
 
-/** Resources times nodes; below that a schedule takes a few milliseconds, and handing it over as long. */
-const LARGE = 400;
-
-interface Asked {
-  readonly question: Question;
-  readonly answer: (answer: Answer) => void;
-}
+const DEFAULTS = {
+  timeoutMs: 30_000,
+  /** Low enough that the thread hits this limit before the kernel kills the daemon. */
+  heapMiB: Math.min(2048, Math.floor(Math.min(totalmem(), process.constrainedMemory() || totalmem()) / 2 ** 21)),
+  script: new URL("./thinker-thread.js", import.meta.url),
+};
 
 export class Thinker {
+  private readonly settings: typeof DEFAULTS;
   private worker: Worker | undefined;
-  private readonly asked = new Map<number, Asked>();
-  private next = 1;
+  /** The first entry is running. */
+  private readonly queue: { readonly question: Question; readonly resolve: (answer: Answer) => void }[] = [];
+  private timer: NodeJS.Timeout | undefined;
 
-  constructor(private readonly logger: Logger) {}
+  constructor(
+    private readonly logger: Logger,
+    settings: Partial<typeof DEFAULTS> = {},
+  ) {
+    this.settings = { ...DEFAULTS, ...settings };
+    this.worker = this.startWorker();
+  }
 
+  /** Never rejects. */
   think(question: Question): Promise<Answer> {
-    if (!isLarge(question)) return Promise.resolve(think(question));
-    const id = this.next++;
-    return new Promise((answer) => {
-      this.asked.set(id, { question, answer });
-      this.thread().postMessage({ id, question });
+    return new Promise((resolve) => {
+      if (this.queue.push({ question, resolve }) === 1) this.run(question);
     });
   }
 
-  /** Questions that are still open are never answered: who asked has ended. */
+  /** Pending questions are never answered. */
   async close(): Promise<void> {
-    this.asked.clear();
-    const worker = this.worker;
-    this.worker = undefined;
-    await worker?.terminate();
+    this.queue.length = 0;
+    clearTimeout(this.timer);
+    await this.stopWorker();
   }
 
-  private thread(): Worker {
-    if (this.worker) return this.worker;
-    const worker = new Worker(new URL("./thinker-thread.js", import.meta.url));
-    this.worker = worker;
-    worker.on("message", ({ id, answer }: { id: number; answer: Answer }) => {
-      this.asked.get(id)?.answer(answer);
-      this.asked.delete(id);
-    });
-    worker.on("error", (error) => this.logger.error({ err: error }, "the scheduler's thread has died"));
-    worker.on("exit", () => this.takeOver(worker));
+  private run(question: Question): void {
+    const { timeoutMs } = this.settings;
+    this.timer = setTimeout(() => this.abort(new Error(`timed out after ${formatDuration(timeoutMs)}`)), timeoutMs);
+    try {
+      this.worker ??= this.startWorker();
+      this.worker.postMessage(question);
+    } catch (error) {
+      this.abort(error);
+    }
+  }
+
+  private finish(reply: Reply): void {
+    clearTimeout(this.timer);
+    if ("error" in reply) this.logger.error({ err: reply.error }, "error in the scheduler thread");
+    this.queue.shift()?.resolve("error" in reply ? { kind: "failed", error: errorSummary(reply.error) } : reply.answer);
+    if (this.queue[0]) this.run(this.queue[0].question);
+  }
+
+  /** Fails the running question. The next one gets a new thread. */
+  private abort(error: unknown): void {
+    void this.stopWorker();
+    this.finish({ error });
+  }
+
+  private startWorker(): Worker {
+    const { script, heapMiB } = this.settings;
+    const worker = new Worker(script, { resourceLimits: { maxOldGenerationSizeMb: heapMiB } });
+    const failed = (error: Error) => this.worker === worker && this.abort(error);
+    worker.on("message", (reply: Reply) => this.worker === worker && this.finish(reply));
+    worker.on("error", failed).on("messageerror", failed);
+    worker.on("exit", (code) => failed(new Error(`its thread exited with code ${code}`)));
     worker.unref();
     return worker;
   }
 
-  private takeOver(worker: Worker): void {
-    if (this.worker !== worker) return;
+  private async stopWorker(): Promise<void> {
+    const { worker } = this;
     this.worker = undefined;
-    const left = [...this.asked.values()];
-    this.asked.clear();
-    for (const { question, answer } of left) answer(think(question));
+    await worker?.terminate();
   }
-}
-
-/** It is handed over, which takes the loop longer than a heartbeat may wait in a very large cluster. */
-export function isLarge({ input }: Question): boolean {
-  const primitives = input.configuration.resources.reduce(
-    (count, resource) => count + primitivesOf(resource).length,
-    0,
-  );
-  return primitives * Object.keys(input.nodeIds).length >= LARGE;
 }

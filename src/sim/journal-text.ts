@@ -44,6 +44,8 @@ function facts(event: JournalEvent): string {
       return `${event.link} to ${event.peer} ${event.up ? "up" : "down"}`;
     case "fault":
       return event.message;
+    case "scheduler":
+      return event.error ?? "works again";
     case "awaited":
       return `${event.peer} for ${(event.forMs / 1000).toFixed(1)} s`;
     case "repair":

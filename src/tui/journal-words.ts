@@ -3,6 +3,7 @@
  */
 import { formatVersion } from "../core/cib/revision.js";
 import type { FencingRecord } from "../core/cib/status.js";
+import { schedulerText } from "../core/cib/status.js";
 import type { EntryId, JournalEntry } from "../core/journal/entry.js";
 import type { AskedCommand, JournalEvent, OrderedAction } from "../core/journal/event.js";
 import { formatViewId } from "../core/membership/view.js";
@@ -64,6 +65,8 @@ export function tell(entry: JournalEntry, find: FindEntry): Told {
       return plain(`link ${event.link} from ${node} to ${event.peer} is ${event.up ? "up again" : "down"}`, "warning");
     case "fault":
       return plain(event.message, "bad");
+    case "scheduler":
+      return plain(schedulerText(event.error), event.error === undefined ? "good" : "bad");
     case "awaited":
       return plain(awaitedText(event), "warning");
     case "repair":

@@ -48,12 +48,14 @@ export function troublesOf(picture: StatusPicture): Trouble[] {
 function criticalTroubles(picture: StatusPicture): Trouble[] {
   const { state, view } = picture;
   const instances = view.resources.flatMap(instanceViews);
+  const { schedulerError } = state.status;
   const unclean = view.nodes.filter((node) => node.unclean !== undefined);
   const failed = instances.filter(({ on }) => on.some((place) => place.failed));
   const blocked = instances.filter((instance) => instance.blocked);
   const doubled = instances.filter(({ on }) => on.length > 1 && on.every(({ pending }) => pending === undefined));
   return [
     ...(state.quorate ? [] : [{ critical: true, text: `no quorum (${state.quorumNote})` }]),
+    ...(schedulerError === undefined ? [] : [{ critical: true, text: `scheduler failed: ${schedulerError}` }]),
     ...unclean.map(({ name }) => aboutNode(`unclean node: ${name}`, name, true)),
     ...failed.map(({ id, historyId }) => aboutResource(`failed resource: ${id}`, historyId, true)),
     ...doubled.map(({ id, historyId, on }) => aboutResource(`active on ${on.length} nodes: ${id}`, historyId, true)),

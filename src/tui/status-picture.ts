@@ -2,6 +2,11 @@
  * A status picture: one node's picture of its cluster, with what the scheduler's own rules make of it. Every display is
  * made from it; none looks at a record of what an agent said and draws a conclusion of its own.
  */
+
+import { EMPTY_CONFIGURATION } from "../core/cib/configuration.js";
+import { plainProperties } from "../core/cib/plain-values.js";
+import { errorSummary } from "../core/model/invariant.js";
+import { checkedView } from "../core/node/guarded-view.js";
 import type { ClusterState } from "../core/node/requests.js";
 import { factsOf } from "../core/node/schedule-input.js";
 import type { Cluster } from "../core/scheduler/cluster/cluster.js";
@@ -15,7 +20,17 @@ export interface StatusPicture {
   readonly cluster: Cluster;
 }
 
+/** If the scheduler cannot read the configuration, the picture shows the nodes and the error, but no resources. */
 export function takePicture(state: ClusterState, now: number): StatusPicture {
-  const view = currentView(factsOf(state, now));
-  return { state, now, view, cluster: view.cluster };
+  const facts = factsOf(state, now);
+  try {
+    const view = checkedView(facts);
+    return { state, now, view, cluster: view.cluster };
+  } catch (error) {
+    const nodes = Object.entries(state.status.nodes).map(([name, node]) => [name, { ...node, operations: {} }]);
+    const status = { ...state.status, nodes: Object.fromEntries(nodes), schedulerError: errorSummary(error) };
+    const configuration = { ...EMPTY_CONFIGURATION, properties: plainProperties(facts.configuration) };
+    const view = currentView({ ...facts, status, configuration });
+    return { state: { ...state, status }, now, view, cluster: view.cluster };
+  }
 }

@@ -1,5 +1,6 @@
 /** The head of a status display: who leads, whether there is quorum, when all this was so, how much there is of it. */
 
+import { schedulerText } from "../core/cib/status.js";
 import { instanceViews } from "../core/scheduler/current.js";
 import { formatDate } from "./date.js";
 import type { DisplayOptions, Section } from "./display-options.js";
@@ -87,10 +88,12 @@ const NO_DEVICE_YET = { style: "warning", text: ADD_DEVICE } as const;
 /** What nobody may overlook, and whether fencing would work. */
 function warningLines(picture: StatusPicture): Line[] {
   const { state, cluster } = picture;
+  const { schedulerError } = state.status;
   // Also of a cluster that has nothing to run yet: it is the next thing to do there.
   const fencing = cluster.haveFencing ? fencingTrust(picture) : (fencingTrust(picture) ?? NO_DEVICE_YET);
   return [
     ...(state.quorate ? [] : [item(1, "Quorum: ", styled(`no, ${state.quorumNote}`, "bad"))]),
+    ...(schedulerError === undefined ? [] : [item(1, styled(schedulerText(schedulerError), "bad"))]),
     ...(fencing === undefined ? [] : [item(1, "Fencing: ", styled(fencing.text, fencing.style))]),
     ...stallLines(picture),
     ...(picture.state.faults ?? []).map(({ message }) => item(1, styled(message, "bad"))),

@@ -135,6 +135,7 @@ const event = union<JournalEvent>({
   },
   link: { peer: text, link: count, up: flag },
   fault: { peer: text, message: text },
+  scheduler: { error: optional(text) },
   awaited: { peer: text, forMs: number },
   repair: {
     resource: text,

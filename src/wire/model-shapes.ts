@@ -459,6 +459,7 @@ export const clusterStatus = record<ClusterStatus>({
   requestIds: optionally(list(text)),
   quorum: optional(quorumWord),
   leases: optional(leaseWord),
+  schedulerError: optional(text),
 });
 
 export const operationSpec = record<OperationSpec>({

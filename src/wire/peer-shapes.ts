@@ -103,6 +103,7 @@ const statusChange = union<StatusChange>({
   wishes: { wishes: list(wish) },
   quorum: { word: quorumWord },
   watchdog: { node: text, watchdogMs: number },
+  scheduler: { error: optional(text) },
   leases: { word: optional(leaseWord) },
 });
 

@@ -58,7 +58,8 @@ function walk(start: string, from: ReadonlyMap<string, readonly Arrow[]>, done: 
 }
 
 function describe(circle: readonly Arrow[], arrows: readonly Arrow[]): Circle {
-  const named = [...circle].sort((a, b) => arrows.indexOf(a) - arrows.indexOf(b));
+  const inCircle = new Set(circle);
+  const named = arrows.filter((arrow) => inCircle.has(arrow));
   const id = named.findLast((arrow) => arrow.id !== undefined)?.id ?? "";
   const [first] = circle;
   return { id, names: [...(first ? [first.from] : []), ...circle.map((arrow) => arrow.to)] };

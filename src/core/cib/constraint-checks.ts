@@ -148,7 +148,14 @@ function checkResourceSets(issues: Issues, path: Path, sets: readonly ResourceSe
 /** A resource; or a template or a tag, which stand for several. */
 function checkReference(issues: Issues, path: Path, id: ResourceId, known: Known): void {
   if (known.resources.has(id) || known.templates.includes(id) || known.tags.includes(id)) return;
-  unknownName(issues, path, "value", "resource", id, [...known.resources.keys(), ...known.templates, ...known.tags]);
+  unknownName(issues, path, "value", "resource", id, referableIds(known));
+}
+
+/** Lazy, because only the first few of possibly thousands of errors get a hint. */
+function* referableIds({ resources, templates, tags }: Known): Iterable<string> {
+  yield* resources.keys();
+  yield* templates;
+  yield* tags;
 }
 
 // ---- tags ----

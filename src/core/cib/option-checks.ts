@@ -7,30 +7,28 @@
 
 import type { Values } from "./configuration.js";
 import { type Issues, shown, unknownName } from "./issue.js";
+import { LIMITS, utf8Length } from "./limits.js";
 import { checkValue, type OptionSpec, type ValueKind } from "./option.js";
 import { findOption } from "./option-tables.js";
 import type { Path } from "./path.js";
 import { whyUnsupported } from "./unsupported.js";
 
-const LONGEST_NAME = 255;
-const LONGEST_VALUE = 64 * 1024;
-
 /** Ids of resources and constraints: XML ids of plain letters, so that every tool can write them unquoted. */
 export function checkId(issues: Issues, path: Path, what: string, id: string): void {
-  if (/^[A-Za-z_][A-Za-z0-9_.-]*$/.test(id) && id.length <= LONGEST_NAME && !(id in {})) return;
+  if (/^[A-Za-z_][A-Za-z0-9_.-]*$/.test(id) && id.length <= LIMITS.nameLength && !(id in {})) return;
   const rule = 'begin with a letter and use letters, digits, ".", "_" and "-"';
   issues.keyError(path, `${what} ${shown(id)} is no name: ${rule}`);
 }
 
 /** Names of parameters and attributes; `:` and `#` as in `master-db:0` and `#health-disk`. */
 export function checkName(issues: Issues, path: Path, name: string): boolean {
-  if (/^[A-Za-z_#][A-Za-z0-9_.:#-]*$/.test(name) && name.length <= LONGEST_NAME && !(name in {})) return true;
+  if (/^[A-Za-z_#][A-Za-z0-9_.:#-]*$/.test(name) && name.length <= LIMITS.nameLength && !(name in {})) return true;
   issues.keyError(path, `${shown(name)} is no name: use letters, digits, ".", "_" and "-"`);
   return false;
 }
 
 export function checkText(issues: Issues, path: Path, what: string, text: string): boolean {
-  if (text.length > LONGEST_VALUE) issues.error(path, `${what} is longer than ${LONGEST_VALUE} characters`);
+  if (utf8Length(text) > LIMITS.valueBytes) issues.error(path, `${what} is longer than ${LIMITS.valueBytes} bytes`);
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
   else if (/[\0-\x08\x0a-\x1f\x7f]/.test(text))
     issues.error(path, `${what} is ${shown(text)}, but must be one line without control characters`);

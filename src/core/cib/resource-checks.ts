@@ -3,7 +3,7 @@
  * decided here but where its meta-data can be read.
  */
 
-import { parseDuration } from "../model/duration.js";
+import { isValidDuration, MAX_DURATION_DAYS, parseDuration } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import type {
   AgentName,
@@ -265,6 +265,11 @@ function operationPaths(path: Path, operations: readonly OperationConfig[]): Pat
 function checkOperation(issues: Issues, path: Path, operation: OperationConfig): void {
   const { name, interval, options } = operation;
   if (!OPERATION_NAMES.includes(name)) unknownName(issues, path, "key", "operation", name, OPERATION_NAMES);
+  else if (!Number.isInteger(interval) || !isValidDuration(interval))
+    issues.error(
+      [...path, "interval"],
+      `interval must be between 0 and ${MAX_DURATION_DAYS} days, in whole milliseconds`,
+    );
   else if (name !== "monitor" && interval > 0)
     issues.error([...path, "interval"], `only a monitor can have an interval, not ${name}`);
   checkOptions(issues, path, "operation", OPERATION_OPTIONS, options);

@@ -1,5 +1,5 @@
 /** Checks of sets of options and of rules: that they can be read, and that each condition says what it needs to say. */
-import { parseTime } from "../scheduler/unpack/iso-time.js";
+import { calendarFields, parseTime } from "../scheduler/unpack/iso-time.js";
 import type { AttributeSet, Condition, DateCondition, Rule, Values } from "./configuration.js";
 import { type Issues, shown } from "./issue.js";
 import { checkText } from "./option-checks.js";
@@ -51,11 +51,38 @@ function checkCondition(issues: Issues, path: Path, condition: Condition): void 
   }
 }
 
+const MAX_TIME_LENGTH = 64;
+const DURATION_FIELDS = ["years", "months", "weeks", "days", "hours", "minutes", "seconds"];
+const SPEC_FIELDS = Object.keys(calendarFields(0));
+
+function checkDateFields(
+  issues: Issues,
+  path: Path,
+  fields: Values,
+  known: readonly string[],
+  form: RegExp,
+  example: string,
+): void {
+  for (const [name, text] of Object.entries(fields)) {
+    if (!known.includes(name)) issues.warning(path, `the date field ${shown(name)} has no effect`);
+    else if (!form.test(text.trim())) issues.error(path, `${name} is ${shown(text)}, but must be ${example}`);
+  }
+}
+
 function checkDate(issues: Issues, path: Path, { operation, start, end, duration, spec }: DateCondition): void {
   for (const [what, text] of Object.entries({ start, end })) {
-    if (text !== undefined && parseTime(text) === undefined)
+    if (text !== undefined && (text.length > MAX_TIME_LENGTH || parseTime(text) === undefined))
       issues.error(path, `${what} is ${shown(text)}, but must be a time, such as 2026-11-21T09:20:30Z`);
   }
+  checkDateFields(issues, path, duration ?? {}, DURATION_FIELDS, /^-?\d{1,9}$/, "a whole number of at most 9 digits");
+  checkDateFields(
+    issues,
+    path,
+    spec ?? {},
+    SPEC_FIELDS,
+    /^(?=.)\d{0,4}( ?- ?\d{0,4})?$/,
+    "a number or a range, such as 9-16",
+  );
   const missing = {
     gt: start === undefined && "start",
     lt: end === undefined && "end",

@@ -10,6 +10,7 @@
 import type { ResourceId } from "../model/names.js";
 import { allResources, type Configuration, type Values } from "./configuration.js";
 import { applyEdit } from "./edits.js";
+import { LIMITS, utf8Length } from "./limits.js";
 import type { Revision } from "./revision.js";
 import { withParams } from "./secrets.js";
 
@@ -85,6 +86,9 @@ export function changeSecret(
   });
   switch (change) {
     case "set":
+      // No agent could be started with such a value in its environment, not even to stop the resource.
+      if (value !== undefined && (utf8Length(value) > LIMITS.valueBytes || value.includes("\0")))
+        return refused("invalid", `the value of ${name} must have at most ${LIMITS.valueBytes} bytes and no NUL`);
       return value === undefined ? refused("invalid", `the value of ${name} is missing`) : kept(value);
     case "stash":
       if (written === SECRET_MARK) return refused("invalid", `${name} of ${resource} is a secret already`);

@@ -25,6 +25,8 @@ export interface ClusterStatus {
   readonly quorum?: QuorumWord;
   /** Of addresses that nodes outside of the view could still hold. Absent: nobody could hold any. */
   readonly leases?: LeaseWord;
+  /** Why the last scheduler run failed. While this is set, nothing is started, stopped or recovered. */
+  readonly schedulerError?: string;
 }
 
 /** Whether leased addresses may be given to somebody else (core/lease/lease.ts). */
@@ -176,3 +178,10 @@ export const NEW_NODE_STATUS: NodeStatus = {
   attributes: {},
   operations: {},
 };
+
+/** Describes `ClusterStatus.schedulerError` for status, journal and log. */
+export function schedulerText(error: string | undefined): string {
+  if (error === undefined) return "the scheduler works again";
+  const remedy = "if a configuration change caused this, undo it with `crm configure rollback`";
+  return `the scheduler failed (${error}): resources are left as they are; ${remedy}`;
+}

@@ -17,6 +17,7 @@ import type { Configuration } from "./configuration.js";
 import { allResources } from "./configuration.js";
 import { checkConstraint, checkTags, checkTopology, knownNames } from "./constraint-checks.js";
 import { type Issue, Issues, unknownName } from "./issue.js";
+import { limitIssues } from "./limits.js";
 import { checkFreeValues, checkId, checkOption, checkOptions, checkOptionValue, checkText } from "./option-checks.js";
 import {
   CLUSTER_PROPERTIES,
@@ -43,6 +44,8 @@ export interface ValidationContext {
 }
 
 export function validateConfiguration(configuration: Configuration, context: ValidationContext): readonly Issue[] {
+  const exceeded = limitIssues(configuration, context.nodes.length);
+  if (exceeded.length > 0) return exceeded;
   const issues = new Issues();
   const known = knownNames(configuration, context.nodes);
   checkProperties(issues, configuration);

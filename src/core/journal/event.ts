@@ -34,6 +34,8 @@ export type JournalEvent =
       readonly summary: readonly SummaryLine[];
       readonly more: number;
     }
+  /** A scheduler run failed. Without `error`: the scheduler works again. */
+  | { readonly kind: "scheduler"; readonly error?: string }
   | { readonly kind: "ordered"; readonly actions: readonly OrderedAction[] }
   | {
       readonly kind: "operation";

@@ -15,19 +15,28 @@ const UNITS: Readonly<Record<string, number>> = {
   hr: 3_600_000,
 };
 
-/** ISO 8601 from weeks down to seconds, the `T` before the time left out too, as it is found in configurations. */
-const ISO_DURATION = /^P(?=.)(?:(\d+)W)?(?:(\d+)D)?(?:T(?=.))?(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?$/;
+const DAY_MS = 86_400_000;
+export const MAX_DURATION_DAYS = 10_000;
 
-/** Whole milliseconds, or undefined when the text is no duration. Never negative. */
+/** ISO 8601. Existing configurations omit the `T` (`P10S`), but `M` means minutes only after `T` or hours. */
+const ISO_DURATION =
+  /^P(?=.)(?:(\d+)Y)?(?:(\d+)M)?(?:(\d+)W)?(?:(\d+)D)?(?:T(?=.))?(?:(\d+)H)?(?:(?<=[TH])(\d+)M)?(?:(\d+)S)?$/;
+/** For each group of `ISO_DURATION`. A year counts as 365 days and a month as 30. */
+const ISO_UNITS = [365 * DAY_MS, 30 * DAY_MS, 7 * DAY_MS, DAY_MS, 3_600_000, 60_000, 1000];
+
+/** False for NaN, too. */
+export function isValidDuration(ms: number): boolean {
+  return ms >= 0 && ms <= MAX_DURATION_DAYS * DAY_MS;
+}
+
+/** Whole milliseconds, or undefined if the text is not a duration between 0 and `MAX_DURATION_DAYS`. */
 export function parseDuration(text: string): Millis | undefined {
   const iso = ISO_DURATION.exec(text.trim());
-  if (iso) {
-    const [weeks = 0, days = 0, hours = 0, minutes = 0, seconds = 0] = iso.slice(1).map((part) => Number(part ?? 0));
-    return ((((weeks * 7 + days) * 24 + hours) * 60 + minutes) * 60 + seconds) * 1000;
-  }
-  const match = /^(\d+(?:\.\d+)?)\s*([a-z]*)$/.exec(text.trim().toLowerCase());
-  const unit = match && UNITS[match[2] ?? ""];
-  return unit ? Math.round(Number(match[1]) * unit) : undefined;
+  const [, amount, unit = ""] = /^(\d+(?:\.\d+)?)\s*([a-z]*)$/.exec(text.trim().toLowerCase()) ?? [];
+  const ms = iso
+    ? ISO_UNITS.reduce((total, unitMs, index) => total + unitMs * Number(iso[index + 1] ?? 0), 0)
+    : Math.round(Number(amount) * Number(UNITS[unit]));
+  return isValidDuration(ms) ? ms : undefined;
 }
 
 /** The shortest spelling that reads back to the same value: `10s`, `500ms`, `0s`. */

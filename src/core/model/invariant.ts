@@ -24,3 +24,9 @@ export function invariant(
 export function assertNever(value: never): never {
   throw new InvariantViolation("every case of a union is handled", { value });
 }
+
+/** The first line of an exception's message, short enough for status and journal. */
+export function errorSummary(error: unknown): string {
+  const message = error instanceof Error ? error.message : String(error);
+  return message.slice(0, 300).split("\n")[0] || "unknown error";
+}

@@ -7,30 +7,34 @@
 
 import { allResources, type Configuration } from "../cib/configuration.js";
 import { applyEdit } from "../cib/edits.js";
+import { limitIssues } from "../cib/limits.js";
 import { isFailedOperation } from "../cib/operation-result.js";
 import { compareVersions, formatVersion } from "../cib/revision.js";
-import { changeSecret, secretsFor } from "../cib/secret-values.js";
+import { changeSecret, secretsFor, withSecretValues } from "../cib/secret-values.js";
 import { lastFailureKey, type NodeStatus, type Wish } from "../cib/status.js";
-import { validateConfiguration } from "../cib/validation.js";
+import { type Issue, validateConfiguration } from "../cib/validation.js";
 import { forgive } from "../fencing/ending.js";
 import { shownFencing } from "../fencing/facts.js";
 import { memberNames } from "../membership/view.js";
 import { assertNever } from "../model/invariant.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
-import { currentView, instanceViews, placesOf, type ResourceView } from "../scheduler/current.js";
+import { instanceViews, placesOf, type ResourceView } from "../scheduler/current.js";
 import { failCountAttributes } from "../transition/forgetting.js";
 import { answer, type Refusal } from "./answers.js";
+import { NO_BACKOFF } from "./backoff.js";
 import { featureObstacle } from "./compatibility.js";
-import { holdBack, overtakeHeld } from "./dampening.js";
+import { attributeChangeError, holdBack, overtakeHeld } from "./dampening.js";
 import { findEarlierAttempt, isValidRead, recordRequest } from "./deduplication.js";
 import { driveFencer, markFenced } from "./fencing.js";
 import { forgettingChanges } from "./forgetting.js";
+import { checkedView } from "./guarded-view.js";
 import { journalCommand, journalRefusal } from "./journal-events.js";
 import { cancelWaitForAll, changeLayout } from "./layout-changes.js";
 import type { StatusChange } from "./messages.js";
 import { panicObstacle } from "./own-fencing.js";
 import { changeStatus } from "./replication.js";
+import { guardRequest } from "./request-guard.js";
 import { REQUEST_CLASSES, type Request } from "./requests.js";
 import { takeResult } from "./results.js";
 import { confirmCurrent, propose, writeObstacle } from "./revision-writing.js";
@@ -49,10 +53,17 @@ export function takeRequest(turn: Turn, queued: QueuedRequest): void {
     turn.updateDc({ queue: [...turn.dc.queue, queued] });
     return;
   }
+  const refusal = guardRequest(turn, queued.request, () => beginRequest(turn, queued));
+  refuse(turn, clientOf(queued), refusal);
+}
+
+function beginRequest(turn: Turn, queued: QueuedRequest): void {
   const { request } = queued;
   const client = clientOf(queued);
   const earlier = findEarlierAttempt(turn, request);
+  const invalid = request.kind === "set-status-attributes" ? attributeChangeError(turn, request) : undefined;
   if (earlier !== "none") refuse(turn, client, earlier === "applied" ? confirmApplied(turn, client, request) : earlier);
+  else if (invalid) refuse(turn, client, { code: "invalid", message: invalid });
   else if (request.kind === "confirm-configuration") refuse(turn, client, confirmRead(turn, client, request));
   else if (request.kind === "set-status-attributes" && isNoNews(turn, request))
     confirmAttributes(turn, client, request.node);
@@ -189,9 +200,14 @@ function secret(
   return write(turn, queued, changed.configuration, request.comment, changed.message, changed.secrets);
 }
 
-function errorsIn(turn: Turn, configuration: Configuration) {
+/** Errors that an earlier release accepted do not block unrelated changes. */
+function errorsIn(turn: Turn, configuration: Configuration): readonly Issue[] {
   const nodes = sortedKeys(turn.state.nodeIds);
-  return validateConfiguration(configuration, { nodes }).filter((issue) => issue.severity === "error");
+  const errors = validateConfiguration(configuration, { nodes }).filter((issue) => issue.severity === "error");
+  if (errors.length === 0) return errors;
+  const identity = ({ path, message }: Issue) => JSON.stringify([path, message]);
+  const existing = new Set(validateConfiguration(turn.dc.revision.configuration, { nodes }).map(identity));
+  return errors.filter((issue) => !existing.has(identity(issue)));
 }
 
 function write(
@@ -204,6 +220,9 @@ function write(
 ): Refusal | undefined {
   const obstacle = writeObstacle(turn);
   if (obstacle) return { code: "no-quorum", message: `${obstacle}: the configuration cannot be changed now` };
+  const nodeCount = Object.keys(turn.state.nodeIds).length;
+  const [exceeded] = limitIssues(withSecretValues({ configuration, ...(secrets && { secrets }) }), nodeCount);
+  if (exceeded) return { code: "invalid", message: exceeded.message };
   const [problem, ...more] = errorsIn(turn, configuration);
   if (problem) {
     const hint = problem.hint === undefined ? "" : ` (did you mean "${problem.hint}"?)`;
@@ -346,6 +365,7 @@ function forget(
   const changes = nodes.flatMap((name) => forgetOn(turn, name, ids, request.kind === "refresh", operation));
   const message = `${resource ?? "all resources"} on ${node ?? "all nodes"}`;
   changeStatus(turn, changes, { kind: "answer", to: client, message: `Cleaned up ${message}` });
+  turn.updateDc({ backoff: NO_BACKOFF });
   want(turn, `${request.kind} of ${message}`);
   return undefined;
 }
@@ -384,7 +404,7 @@ function failResource(
   if (!isNode(turn, node)) return noNode(node);
   const ids = historyIds(turn, resource);
   if (ids.length === 0) return noResource(resource);
-  const here = currentView(scheduleInput(turn))
+  const here = checkedView(scheduleInput(turn))
     .resources.flatMap(instanceViews)
     .filter(({ historyId, on }) => ids.includes(historyId) && on.some((place) => place.node === node));
   const monitor = Object.values(turn.state.table.nodes[node]?.operations ?? {}).find(
@@ -482,12 +502,12 @@ function topLevel(turn: Turn, id: ResourceId): ResourceView | undefined {
   const top = configuration.resources.find((resource) =>
     allResources({ ...configuration, resources: [resource] }).some((part) => part.id === id),
   );
-  return currentView(scheduleInput(turn)).resources.find((resource) => resource.id === top?.id);
+  return checkedView(scheduleInput(turn)).resources.find((resource) => resource.id === top?.id);
 }
 
 /** The ids under which nodes keep the history of a resource and of all below it; orphans included. */
 function historyIds(turn: Turn, id: ResourceId): readonly ResourceId[] {
-  const views = currentView(scheduleInput(turn)).resources;
+  const views = checkedView(scheduleInput(turn)).resources;
   const whole = views.find((view) => view.id === id);
   const instances = (whole ? [whole] : views).flatMap(instanceViews);
   const wanted = whole ? instances : instances.filter((instance) => instance.id === id || instance.historyId === id);

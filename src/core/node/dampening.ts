@@ -8,8 +8,9 @@
  * Only the DC holds them, and they are lost with the view: agents say the same again at their next monitor. Source: attrd_updater(8), --delay.
  */
 import type { Values } from "../cib/configuration.js";
+import { attributeError } from "../cib/limits.js";
+import { isValidDuration, MAX_DURATION_DAYS } from "../model/duration.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
-import type { StatusChange } from "./messages.js";
 import { changeStatus } from "./replication.js";
 import { reconsider } from "./second-thought.js";
 import type { DcState } from "./state.js";
@@ -30,18 +31,36 @@ export interface AttributeChange {
   readonly remove: readonly string[];
 }
 
+/** Why a change must be refused. Values that are held back count towards the node's limits. */
+export function attributeChangeError(
+  turn: Turn,
+  change: AttributeChange & { readonly delayMs?: number },
+): string | undefined {
+  const { node, set, remove, delayMs = 0 } = change;
+  if (!isValidDuration(delayMs)) return `the delay must be between 0 and ${MAX_DURATION_DAYS} days`;
+  const held = Object.entries(turn.dc.dampened).flatMap(([name, { says }]) =>
+    says[node] === undefined ? [] : [[name, says[node]]],
+  );
+  return attributeError({ ...turn.state.table.nodes[node]?.attributes, ...Object.fromEntries(held) }, set, remove);
+}
+
 /** What is so already is no change, and ends one that is held. */
 export function holdBack(turn: Turn, change: AttributeChange, delayMs: number): void {
   const before = turn.state.table.nodes[change.node]?.attributes ?? {};
+  const dampened = { ...turn.dc.dampened };
   for (const [name, value] of words(change)) {
-    if (value === (Object.hasOwn(before, name) ? before[name] : undefined)) letGo(turn, change.node, name);
-    else hold(turn, change.node, name, value, delayMs);
+    const held = dampened[name] ?? { until: turn.now.mono + delayMs, says: {} };
+    if (value === before[name]) letGo(dampened, change.node, name);
+    else dampened[name] = { ...held, says: { ...held.says, [change.node]: value } };
   }
+  turn.updateDc({ dampened });
 }
 
 /** It counts at once: what was held of it is overtaken. */
 export function overtakeHeld(turn: Turn, change: AttributeChange): void {
-  for (const [name] of words(change)) letGo(turn, change.node, name);
+  const dampened = { ...turn.dc.dampened };
+  for (const [name] of words(change)) letGo(dampened, change.node, name);
+  turn.updateDc({ dampened });
 }
 
 export function dampeningDeadline({ phase, dampened }: DcState): number {
@@ -49,46 +68,29 @@ export function dampeningDeadline({ phase, dampened }: DcState): number {
 }
 
 export function dampeningTime(turn: Turn): void {
-  const due = sortedKeys(turn.dc.dampened).filter((name) => (turn.dc.dampened[name]?.until ?? 0) <= turn.now.mono);
+  const all = Object.entries(turn.dc.dampened);
+  const due = all.filter(([, { until }]) => until <= turn.now.mono);
   if (due.length === 0) return;
-  const changes = due.flatMap((name) => changesOf(turn, name, turn.dc.dampened[name]?.says ?? {}));
-  const dampened = Object.fromEntries(Object.entries(turn.dc.dampened).filter(([name]) => !due.includes(name)));
-  turn.updateDc({ dampened });
-  changeStatus(turn, changes, { kind: "nothing" });
-  if (changes.length > 0) reconsider(turn, `attributes of ${sortedKeys(nodesOf(changes)).join(" ")}`);
-}
-
-/** A node may have been removed meanwhile. */
-function changesOf(
-  turn: Turn,
-  name: string,
-  says: Dampened["says"],
-): readonly (StatusChange & { readonly node: NodeName })[] {
-  const nodes = sortedKeys(says).filter((node) => Object.hasOwn(turn.state.nodeIds, node));
-  return nodes.map((node) => {
-    const value = says[node];
-    const change = value === undefined ? { set: {}, remove: [name] } : { set: { [name]: value }, remove: [] };
-    return { kind: "attributes" as const, node, ...change };
+  turn.updateDc({ dampened: Object.fromEntries(all.filter(([, { until }]) => until > turn.now.mono)) });
+  // One change per node: applying a change copies all attributes of its node.
+  const changes = sortedKeys(turn.state.nodeIds).flatMap((node) => {
+    const own = due.flatMap(([name, { says }]) => (Object.hasOwn(says, node) ? [{ name, value: says[node] }] : []));
+    const set = Object.fromEntries(own.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]])));
+    const remove = own.flatMap(({ name, value }) => (value === undefined ? name : []));
+    return own.length === 0 ? [] : [{ kind: "attributes" as const, node, set, remove }];
   });
-}
-
-function nodesOf(changes: readonly { readonly node: NodeName }[]): Readonly<Record<NodeName, true>> {
-  return Object.fromEntries(changes.map(({ node }) => [node, true as const]));
+  changeStatus(turn, changes, { kind: "nothing" });
+  if (changes.length > 0) reconsider(turn, `attributes of ${changes.map(({ node }) => node).join(" ")}`);
 }
 
 function words({ set, remove }: AttributeChange): readonly (readonly [string, Value])[] {
   return [...Object.entries(set), ...remove.map((name) => [name, undefined] as const)];
 }
 
-function hold(turn: Turn, node: NodeName, name: string, value: Value, delayMs: number): void {
-  const { dampened } = turn.dc;
-  const held = dampened[name] ?? { until: turn.now.mono + delayMs, says: {} };
-  turn.updateDc({ dampened: { ...dampened, [name]: { ...held, says: { ...held.says, [node]: value } } } });
-}
-
-function letGo(turn: Turn, node: NodeName, name: string): void {
-  const { [name]: held, ...others } = turn.dc.dampened;
-  if (!held || !Object.hasOwn(held.says, node)) return;
+function letGo(dampened: Record<string, Dampened>, node: NodeName, name: string): void {
+  const held = dampened[name];
+  if (!held) return;
   const { [node]: _said, ...says } = held.says;
-  turn.updateDc({ dampened: Object.keys(says).length === 0 ? others : { ...others, [name]: { ...held, says } } });
+  if (Object.keys(says).length === 0) delete dampened[name];
+  else dampened[name] = { ...held, says };
 }

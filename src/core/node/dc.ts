@@ -16,6 +16,7 @@ import { compareViewIds, memberNames, type View, type ViewId, viewKey } from "..
 import { invariant } from "../model/invariant.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import { noteDamage } from "./amnesia.js";
+import { NO_BACKOFF } from "./backoff.js";
 import { withDoubts } from "./doubt.js";
 import { exchange, hasOnDisk } from "./exchange.js";
 import { mergedFencing } from "./fencing-history.js";
@@ -43,6 +44,8 @@ export function becomeDc(turn: Turn, view: View): void {
       waiting: {},
       walk: undefined,
       nextWalk: 1,
+      backoff: NO_BACKOFF,
+      schedulerFailures: 0,
       heldBack: "",
       wanted: undefined,
       thinking: undefined,

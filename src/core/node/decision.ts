@@ -10,7 +10,7 @@
 import type { Configuration } from "../cib/configuration.js";
 import { leavesRecord, migrationEnds } from "../cib/operation-result.js";
 import { plainProperties } from "../cib/plain-values.js";
-import { lastFailureKey, type NodeStatus, type OperationRecord, operationKey } from "../cib/status.js";
+import { lastFailureKey, type NodeStatus, type OperationRecord, operationKey, schedulerText } from "../cib/status.js";
 import { fencerDeadline, nextFencingTry } from "../fencing/fencer.js";
 import type { FencerState } from "../fencing/fencer-state.js";
 import { memberNames } from "../membership/view.js";
@@ -18,7 +18,7 @@ import { parseDuration } from "../model/duration.js";
 import { invariant } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import { mayRecover } from "../scheduler/cluster/options.js";
-import { currentView, instanceViews } from "../scheduler/current.js";
+import { instanceViews } from "../scheduler/current.js";
 import type { Change, ForgetAction, ResourceAction, SummaryLine } from "../scheduler/graph.js";
 import { sentence } from "../scheduler/reason.js";
 import type { TableFacts } from "../scheduler/table-input.js";
@@ -36,9 +36,12 @@ import {
   runningActions,
   type Walk,
 } from "../transition/walker.js";
+import { backoffDeadline, endIfOnlyDelayed, isDelayed, retryDelay } from "./backoff.js";
 import { driveFencer, fence } from "./fencing.js";
 import { passOver } from "./forgettable.js";
 import { forgettingChanges } from "./forgetting.js";
+import { tryView } from "./guarded-view.js";
+import { journal } from "./journal.js";
 import { journalDecision, journalEnd, journalOrders } from "./journal-events.js";
 import { goOnWith, isWaitedFor, leaveBehind, overtake, patienceDeadline } from "./left-behind.js";
 import { arrivalsAt, arrivalsFrom, lookAgain, lookAgainAt, underWayTo } from "./lost-migrations.js";
@@ -63,7 +66,7 @@ export function proceed(turn: Turn): void {
     askAgain(turn);
     const walk = turn.dc.walk;
     if (walk && !canFinish(turn, walk)) {
-      if (!dispatch(turn, walk)) return;
+      if (!dispatch(turn, walk) && !endIfOnlyDelayed(turn, walk)) return;
     } else if (walk) {
       finish(turn, walk);
     } else if (turn.dc.wanted !== undefined && turn.dc.thinking === undefined) {
@@ -117,8 +120,26 @@ export function takeDecision(turn: Turn, ticket: number, decision: Decision): vo
   if (takeSecondThought(turn, ticket, decision)) return;
   const { thinking, wanted } = turn.dc;
   if (thinking?.ticket !== ticket) return;
-  turn.updateDc({ thinking: undefined });
+  turn.updateDc({ thinking: undefined, schedulerFailures: 0 });
+  reportSchedulerError(turn, undefined);
   if (wanted === undefined) follow(turn, decision, thinking.why);
+}
+
+/** Leaves all resources as they are. The scheduler runs again after the next change, or after a backoff. */
+export function takeSchedulerFailure(turn: Turn, ticket: number, error: string): void {
+  if (takeSecondThought(turn, ticket, undefined) || turn.dc.thinking?.ticket !== ticket) return;
+  const schedulerFailures = turn.dc.schedulerFailures + 1;
+  turn.updateDc({ thinking: undefined, schedulerFailures, recheckAt: turn.now.mono + retryDelay(schedulerFailures) });
+  reportSchedulerError(turn, error);
+}
+
+/** Updates status, journal and log when the error changes. Undefined: the scheduler works. */
+function reportSchedulerError(turn: Turn, error: string | undefined): void {
+  if (error === turn.state.table.schedulerError) return;
+  const event = { kind: "scheduler", ...(error === undefined ? {} : { error }) } as const;
+  changeStatus(turn, [event], { kind: "nothing" });
+  journal(turn, event);
+  turn.trace("transition", error === undefined ? "info" : "error", schedulerText(error));
 }
 
 function follow(turn: Turn, decision: Decision, why: string): void {
@@ -215,8 +236,10 @@ function isAwaitingMore(turn: Turn, node: NodeName): boolean {
  * failed and the node cannot be fenced. What an administrator has taken out of our hands may stay.
  */
 function isDrained(turn: Turn, node: NodeName): boolean {
-  const left = currentView(scheduleInput(turn))
-    .resources.flatMap(instanceViews)
+  const view = tryView(scheduleInput(turn));
+  if (!view) return false;
+  const left = view.resources
+    .flatMap(instanceViews)
     .filter((instance) => instance.agent.class !== "stonith" && (instance.managed || instance.blocked))
     .filter((instance) => instance.on.some((active) => active.node === node));
   if (left.length > 0) {
@@ -243,7 +266,7 @@ function grantShutdown(turn: Turn, node: NodeName): void {
 
 /** Starts what is ready; false when nothing was. */
 function dispatch(turn: Turn, walk: Walk): boolean {
-  const ready = readyActions(walk);
+  const ready = readyActions(walk, (action) => isDelayed(turn, action));
   if (ready.length === 0) return false;
   turn.updateDc({ walk: ready.reduce((next, action) => actionStarted(next, action.id), walk) });
   journalOrders(turn, ready);
@@ -377,7 +400,13 @@ function orderCancel(turn: Turn, action: ResourceAction): void {
 export function decisionDeadline(dc: DcState, fencer: FencerState, steppedAt: number): number {
   if (dc.phase !== "ready") return Number.POSITIVE_INFINITY;
   const patience = patienceDeadline(dc, steppedAt);
-  return Math.min(dc.recheckAt, fencerDeadline(fencer), nextFencingTry(fencer, steppedAt), patience);
+  return Math.min(
+    dc.recheckAt,
+    fencerDeadline(fencer),
+    nextFencingTry(fencer, steppedAt),
+    patience,
+    backoffDeadline(dc, steppedAt),
+  );
 }
 
 /** Failures are forgiven, and pins end, by the wall clock; when that is set, what was worked out from it is worth nothing. */

@@ -7,9 +7,10 @@ import { type Delay, type Racer, raceDelay } from "../fencing/race.js";
 import { memberNames } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
-import { type ClusterView, currentView, instanceViews } from "../scheduler/current.js";
+import { type ClusterView, instanceViews } from "../scheduler/current.js";
 import type { FenceAction } from "../scheduler/graph.js";
 import { readOptions } from "../scheduler/unpack/options.js";
+import { tryView } from "./guarded-view.js";
 import { scheduleInput } from "./schedule-input.js";
 import type { NodeState } from "./state.js";
 import type { Turn } from "./turn.js";
@@ -32,7 +33,7 @@ function mayShootBack(turn: Turn, target: NodeName): boolean {
 
 function inRace(turn: Turn, target: NodeName): readonly Delay[] {
   const { configuration } = turn.dc.revision;
-  const view = currentView(scheduleInput(turn));
+  const view = tryView(scheduleInput(turn));
   return raceDelay({
     own: racer(turn, view, turn.self),
     other: racer(turn, view, target),
@@ -50,11 +51,11 @@ function longestShot(history: readonly FencingRecord[]): Millis | undefined {
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
-function racer(turn: Turn, { resources, cluster }: ClusterView, node: NodeName): Racer {
-  const running = resources.flatMap(instanceViews).filter((one) => one.agent.class !== "stonith");
+function racer(turn: Turn, view: ClusterView | undefined, node: NodeName): Racer {
+  const running = (view?.resources ?? []).flatMap(instanceViews).filter((one) => one.agent.class !== "stonith");
   return {
     id: turn.state.nodeIds[node] ?? 0,
-    priority: cluster.nodeByName.get(node)?.priority ?? 0,
+    priority: view?.cluster.nodeByName.get(node)?.priority ?? 0,
     running: running.filter(({ on }) => on.some((active) => active.node === node)).length,
   };
 }

@@ -11,8 +11,8 @@ import type { NodeStatus } from "../cib/status.js";
 import { leaseMs, lifetimeUntil } from "../lease/lease.js";
 import { actingView } from "../membership/membership.js";
 import type { ResourceId } from "../model/names.js";
-import { currentView } from "../scheduler/current.js";
 import { stopMonitors } from "./execution.js";
+import { tryView } from "./guarded-view.js";
 import { repair } from "./repair.js";
 import type { NodeState } from "./state.js";
 import { newestRevision, type Turn } from "./turn.js";
@@ -64,7 +64,7 @@ function keepForGood(turn: Turn, resource: ResourceId): void {
 function leasedIn(turn: Turn, { configuration }: Revision): readonly ResourceId[] {
   if (!JSON.stringify(configuration).includes('"lease"')) return [];
   const { table: status, nodeIds } = turn.state;
-  const { cluster } = currentView({
+  const view = tryView({
     configuration,
     status,
     nodeIds,
@@ -72,9 +72,10 @@ function leasedIn(turn: Turn, { configuration }: Revision): readonly ResourceId[
     leases: "none",
     now: turn.now.wall,
   });
+  if (!view) return turn.state.leases.leased;
   const ids = configuration.resources.flatMap(primitivesOf).map(({ id }) => id);
   return ids.filter((id) => {
-    const resource = cluster.byId.get(id);
+    const resource = view.cluster.byId.get(id);
     return resource?.kind === "primitive" && resource.leased;
   });
 }

@@ -254,5 +254,6 @@ export type StatusChange =
   | { readonly kind: "request-applied"; readonly id: string; readonly node?: NodeName }
   | { readonly kind: "wishes"; readonly wishes: readonly Wish[] }
   | { readonly kind: "quorum"; readonly word: QuorumWord }
+  | { readonly kind: "scheduler"; readonly error?: string }
   | { readonly kind: "leases"; readonly word?: LeaseWord }
   | { readonly kind: "watchdog"; readonly node: NodeName; readonly watchdogMs: Millis };

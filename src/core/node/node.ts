@@ -7,6 +7,7 @@
  */
 
 import { nodeIdsOf } from "../cib/layout.js";
+import { schedulerText } from "../cib/status.js";
 import { retire } from "../fencing/fencer.js";
 import { newFencer } from "../fencing/fencer-state.js";
 import { newJournal } from "../journal/state.js";
@@ -36,7 +37,7 @@ import { moveJudged, takeQueued, takeRequest } from "./commands.js";
 import { checkRequiredLevel, rejectRequest, rejectRevision } from "./compatibility.js";
 import { dampeningDeadline, dampeningTime } from "./dampening.js";
 import { becomeDc, gather, synchronised, takeReport, takeRevision, takeTable } from "./dc.js";
-import { decisionDeadline, decisionTime, orderCalls, proceed, takeDecision } from "./decision.js";
+import { decisionDeadline, decisionTime, orderCalls, proceed, takeDecision, takeSchedulerFailure } from "./decision.js";
 import { askDevice, deviceAnswered } from "./device-questions.js";
 import { coverEpoch, epochsWritten, reserveMore } from "./epochs.js";
 import { exchange, exchangeDeadline, exchanged, exchangeTime, fetched } from "./exchange.js";
@@ -85,6 +86,7 @@ import { beginToEnd, endIfEmptied, isFencedHere, tellFenced } from "./own-fencin
 import { checkProgress, faultReports, INITIAL_PROGRESS, isCheckDue, observePeer, trackAgentRuns } from "./progress.js";
 import { addressGone, repairFinished } from "./repair.js";
 import { acknowledged, changeStatus, overdueWrites, replicationDeadline } from "./replication.js";
+import { guardRequest } from "./request-guard.js";
 import type { ClusterState } from "./requests.js";
 import {
   connectionClosed,
@@ -358,9 +360,11 @@ function take(turn: Turn, input: NodeInput): void {
     case "bequest":
       leave(turn, input.resource, input.text);
       return;
-    case "request":
-      takeClientRequest(turn, input);
+    case "request": {
+      const refusal = guardRequest(turn, input.request, () => takeClientRequest(turn, input));
+      if (refusal) turn.reply(input.id, { kind: "refused", ...refusal });
       return;
+    }
     case "refused":
       noteRefusal(turn, input);
       return;
@@ -377,7 +381,9 @@ function take(turn: Turn, input: NodeInput): void {
 
 function takeThought(turn: Turn, ticket: number, thought: Answer): void {
   if (thought.kind === "decided") takeDecision(turn, ticket, thought.decision);
-  else moveJudged(turn, ticket, thought.refusal);
+  else if (thought.kind === "move-judged") moveJudged(turn, ticket, thought.refusal);
+  else if (turn.dc.moves[ticket]) moveJudged(turn, ticket, { code: "failed", message: schedulerText(thought.error) });
+  else takeSchedulerFailure(turn, ticket, thought.error);
 }
 
 /** Who is not in the list of nodes, not yet or no longer, is not heard. */

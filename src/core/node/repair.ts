@@ -11,8 +11,9 @@ import { operationKey } from "../cib/status.js";
 import { actingView } from "../membership/membership.js";
 import type { ResourceId } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
-import { currentView, instanceViews } from "../scheduler/current.js";
+import { instanceViews } from "../scheduler/current.js";
 import { lookAtOnce, start } from "./execution.js";
+import { tryView } from "./guarded-view.js";
 import type { OperationResult } from "./io.js";
 import { note } from "./journal.js";
 import { noteRunOut } from "./leases.js";
@@ -115,8 +116,8 @@ function hasFailed(turn: Turn, resource: ResourceId): boolean {
 function isManaged(turn: Turn, resource: ResourceId): boolean {
   const { table: status, nodeIds } = turn.state;
   const { configuration } = newestRevision(turn.state);
-  const now = currentView({ configuration, status, nodeIds, quorate: isQuorate(turn.state), now: turn.now.wall });
-  const here = now.resources
+  const now = tryView({ configuration, status, nodeIds, quorate: isQuorate(turn.state), now: turn.now.wall });
+  const here = now?.resources
     .flatMap(instanceViews)
     .find(({ historyId, on }) => historyId === resource && on.some(({ node }) => node === turn.self));
   return here?.managed === true && !here.blocked;

@@ -3,8 +3,9 @@ import { isFailedOperation, isProbe, leavesRecord } from "../cib/operation-resul
 import { type OperationRecord, operationKey } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
-import { currentView } from "../scheduler/current.js";
+import { countFailure } from "./backoff.js";
 import { failureChanges } from "./failures.js";
+import { tryView } from "./guarded-view.js";
 import { journalResult } from "./journal-events.js";
 import { endLeftBehind } from "./left-behind.js";
 import { arrivedDuringStop, arrivesNow, lookAgainAt } from "./lost-migrations.js";
@@ -47,13 +48,14 @@ export function takeResult(turn: Turn, node: NodeName, record: OperationRecord):
     return;
   }
   turn.updateDc({ calls });
+  if (failed) countFailure(turn, node, record);
   endAction(turn, action, !failed || isProbe(record));
   if (news) want(turn, text);
 }
 
 /** How long one of its failures counts; 0: until it is cleaned up. */
 function failureTimeoutOf(turn: Turn, id: ResourceId): Millis {
-  const resource = currentView(scheduleInput(turn)).cluster.byId.get(id);
+  const resource = tryView(scheduleInput(turn))?.cluster.byId.get(id);
   return resource?.kind === "primitive" ? resource.failureTimeout : 0;
 }
 

@@ -16,6 +16,7 @@ import { memberNames } from "../membership/view.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import { judgeQuorum } from "../quorum/quorum.js";
 import { answer, type Refusal } from "./answers.js";
+import { NO_BACKOFF } from "./backoff.js";
 import { hasOnDisk } from "./exchange.js";
 import { driveFencer } from "./fencing.js";
 import { journalRevision } from "./journal.js";
@@ -188,5 +189,6 @@ export function enforce(turn: Turn, revision: Revision): void {
   journalRevision(turn, revision);
   if (revision.configuration === configuration && revision.secrets === secrets) return;
   driveFencer(turn, { kind: "changed" });
+  turn.updateDc({ backoff: NO_BACKOFF });
   want(turn, `configuration ${formatVersion(revision.version)}`);
 }

@@ -46,11 +46,11 @@ function asKnownNow(basis: TableFacts, { nodes }: ClusterStatus): TableFacts {
   return { ...basis, status: { ...basis.status, nodes: Object.fromEntries(rows) } };
 }
 
-/** False: that was asked for another reason. */
-export function takeSecondThought(turn: Turn, ticket: number, { graph }: Decision): boolean {
+/** False: that was asked for another reason. `decision` is undefined if the scheduler failed. */
+export function takeSecondThought(turn: Turn, ticket: number, decision: Decision | undefined): boolean {
   const { secondThought, walk } = turn.dc;
   if (secondThought?.ticket !== ticket) return false;
-  const holds = walk !== undefined && JSON.stringify(graph) === JSON.stringify(walk.graph);
+  const holds = walk !== undefined && JSON.stringify(decision?.graph) === JSON.stringify(walk.graph);
   turn.updateDc({
     secondThought: holds && secondThought.again ? { ...secondThought, ticket: undefined, again: false } : undefined,
   });

@@ -17,6 +17,7 @@ import type { NodeName, ResourceId } from "../model/names.js";
 import type { TableFacts } from "../scheduler/table-input.js";
 import type { Walk } from "../transition/walker.js";
 import type { AskingState } from "../witness/asking.js";
+import type { Backoff } from "./backoff.js";
 import type { Bequests } from "./bequests.js";
 import type { Dampened } from "./dampening.js";
 import type { FenceAgentResult, FenceAgentSpec, Memory, NodeSettings, OperationSpec } from "./io.js";
@@ -244,6 +245,9 @@ export interface DcState {
   readonly journal: JournalDesk;
   readonly walk: Walk | undefined;
   readonly nextWalk: number;
+  readonly backoff: Backoff;
+  /** Consecutive scheduler runs that have failed. */
+  readonly schedulerFailures: number;
   /** What people were told last that is not done because it would be undone again. */
   readonly heldBack: string;
   /** Why a new decision is due. */
@@ -320,6 +324,8 @@ export function draftOfDc(state: DcState): Draft<DcState> {
     journal: state.journal,
     walk: state.walk,
     nextWalk: state.nextWalk,
+    backoff: state.backoff,
+    schedulerFailures: state.schedulerFailures,
     heldBack: state.heldBack,
     wanted: state.wanted,
     thinking: state.thinking,

@@ -51,6 +51,10 @@ function applyChange(table: ClusterStatus, change: StatusChange, self: NodeName)
       return changeNode(table, change.node, (node) => withRequestId(node, change.id));
     case "quorum":
       return { ...table, quorum: change.word };
+    case "scheduler": {
+      const { schedulerError: _before, ...rest } = table;
+      return change.error === undefined ? rest : { ...rest, schedulerError: change.error };
+    }
     case "leases": {
       const { leases: _before, ...rest } = table;
       return change.word ? { ...rest, leases: change.word } : rest;
@@ -89,7 +93,8 @@ function withAttributes(
   set: NodeStatus["attributes"],
   remove: readonly string[],
 ): NodeStatus["attributes"] {
-  const kept = Object.entries(before).filter(([name]) => !remove.includes(name));
+  const removed = new Set(remove);
+  const kept = Object.entries(before).filter(([name]) => !removed.has(name));
   return { ...Object.fromEntries(kept), ...set };
 }
 

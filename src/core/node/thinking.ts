@@ -2,7 +2,7 @@
  * Thinking: what takes long when a cluster is large, apart from everything that must not wait for it.
  *
  * A DC asks a question, with all the facts in it, and goes on hearing and answering its peers; its host works the answer out with
- * `think`, on another thread where that pays, and hands it in. What changes meanwhile makes the DC ask again.
+ * `think`, on another thread, and hands it in. What changes meanwhile makes the DC ask again.
  */
 import type { Wish } from "../cib/status.js";
 import { assertNever } from "../model/invariant.js";
@@ -14,6 +14,7 @@ import { placementReasons, schedule } from "../scheduler/schedule.js";
 import type { TableFacts } from "../scheduler/table-input.js";
 import { assumeDone } from "../transition/assumed.js";
 import type { Refusal } from "./answers.js";
+import { assertWithinLimits } from "./guarded-view.js";
 
 export type Move = Extract<Wish, { kind: "move" }>;
 
@@ -24,12 +25,16 @@ export type Question =
   | { readonly kind: "judge-move"; readonly input: TableFacts; readonly wish: Move };
 
 export type Answer =
+  /** The scheduler threw, timed out or ran out of memory. */
+  | { readonly kind: "failed"; readonly error: string }
   | { readonly kind: "decided"; readonly decision: Decision }
   | { readonly kind: "move-judged"; readonly refusal?: Refusal };
 
 export type Decision = Pick<Schedule, "graph" | "summary" | "heldBack" | "recheckAt">;
 
+/** May throw. The daemon turns that into a `failed` answer; in the simulator it fails the test. */
 export function think(question: Question): Answer {
+  assertWithinLimits(question.input);
   switch (question.kind) {
     case "decide": {
       const { graph, summary, heldBack, recheckAt } = schedule(question.input);

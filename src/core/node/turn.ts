@@ -70,6 +70,19 @@ export class Turn {
     Object.assign(this.#dc, changes);
   }
 
+  /** Returns a function that undoes all state changes and effects since this call. */
+  savepoint(): () => void {
+    const state = draftOfNode(this.state);
+    // The next `updateDc` must copy the DC's state instead of changing the saved one.
+    this.#dc = undefined;
+    const lists = [this.effects, this.inbox, this.evictions, this.covered, this.entries];
+    const saved = lists.map((list: unknown[]) => ({ list, items: [...list] }));
+    return () => {
+      Object.assign(this.state, state);
+      for (const { list, items } of saved) list.splice(0, list.length, ...items);
+    };
+  }
+
   emit(effect: NodeEffect): void {
     this.hasChanged = true;
     this.effects.push(effect);

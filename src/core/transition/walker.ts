@@ -25,10 +25,13 @@ export function beginWalk(id: number, graph: TransitionGraph): Walk {
   return { id, graph, progress: Progress.of(graph.actions), hasUrgent: graph.actions.some(({ urgent }) => urgent) };
 }
 
-/** Actions that may start, in the order of the graph. */
-export function readyActions(walk: Walk): readonly Action[] {
+/** Actions that may start, in the order of the graph. Delayed actions do not count towards its limits. */
+export function readyActions(walk: Walk, isDelayed?: (action: Action) => boolean): readonly Action[] {
   if (walk.aborted !== undefined && !walk.hasUrgent) return [];
-  const ready = walk.progress.ready().flatMap((position) => walk.graph.actions[position] ?? []);
+  const ready = walk.progress
+    .ready()
+    .flatMap((position) => walk.graph.actions[position] ?? [])
+    .filter((action) => !isDelayed?.(action));
   const wanted = walk.aborted === undefined ? ready : ready.filter(({ kind, urgent }) => urgent || kind === "pseudo");
   const { atOnce, migrationsAtOnce } = walk.graph;
   return atOnce === undefined && migrationsAtOnce === undefined ? wanted : withinLimits(walk, wanted);
@@ -90,7 +93,9 @@ export function runningActions(walk: Walk): readonly Action[] {
 export function describeWalk(walk: Walk): string {
   const under = runningActions(walk).map(describeAction).join(", ");
   const aborted = walk.aborted === undefined ? "" : ` (aborted: ${walk.aborted})`;
-  return `transition ${walk.id}: ${under || "nothing under way"}${aborted}`;
+  const [delayed] = under ? [] : readyActions(walk);
+  const idle = delayed ? `waiting to retry ${describeAction(delayed)}` : "nothing under way";
+  return `transition ${walk.id}: ${under || idle}${aborted}`;
 }
 
 export function describeAction(action: Action): string {

@@ -1,4 +1,4 @@
-/** Questions of a node: answered here while they are small, on a thread of their own when they are large. */
+/** The scheduler thread answers questions and contains every kind of failure. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import pino from "pino";
@@ -28,26 +28,37 @@ function question(resources: number): Question {
   };
 }
 
-test("a large question is answered as a small one is, and the loop goes on meanwhile", async () => {
-  const thinker = new Thinker(pino({ level: "silent" }));
-  const large = question(600);
-  let turns = 0;
-  const turn = () => {
-    turns++;
-    timer = setImmediate(turn);
-  };
-  let timer = setImmediate(turn);
-  const [first, second] = await Promise.all([thinker.think(large), thinker.think(question(601))]);
-  clearImmediate(timer);
-  await thinker.close();
-  assert.ok(turns > 10, `the loop turned ${turns} times`);
-  assert.deepEqual(first, think(large));
-  assert.equal(second.kind, "decided");
+const logger = pino({ level: "silent" });
+
+test("questions are answered in order, also after an exception", async (t) => {
+  const thinker = new Thinker(logger);
+  t.after(() => thinker.close());
+  const [first, failed, last] = await Promise.all([3, 10_001, 4].map((size) => thinker.think(question(size))));
+  assert.deepEqual(first, think(question(3)));
+  assert.deepEqual(failed, { kind: "failed", error: "too many resource instances: 10001, and the limit is 10000" });
+  assert.deepEqual(last, think(question(4)));
 });
 
-test("a small one is answered at once", async () => {
-  const thinker = new Thinker(pino({ level: "silent" }));
-  const small = question(3);
-  assert.deepEqual(await thinker.think(small), think(small));
-  await thinker.close();
-});
+for (const [name, fault, error] of [
+  ["hangs", "for (;;);", /timed out/],
+  ["runs out of memory", "for (let list; ; ) list = [list, new Array(1000).fill(1)];", /memory/],
+  ["exits", "process.exit(3);", /exited with code 3/],
+] as const) {
+  test(`a thread that ${name} fails one question and is replaced`, async (t) => {
+    t.mock.timers.enable({ apis: ["setTimeout"] });
+    const source = `import { parentPort } from "node:worker_threads";
+      parentPort.on("message", ({ input }) => {
+        if (input.configuration.resources.length === 1) { ${fault} }
+        parentPort.postMessage({ answer: { kind: "move-judged" } });
+      });`;
+    const script = new URL(`data:text/javascript,${encodeURIComponent(source)}`);
+    const thinker = new Thinker(logger, { script, heapMiB: 32 });
+    const keepAlive = setInterval(() => undefined, 1000);
+    t.after(() => thinker.close().then(() => clearInterval(keepAlive)));
+    await thinker.think(question(0));
+    const [bad, good] = [thinker.think(question(1)), thinker.think(question(0))];
+    if (name === "hangs") t.mock.timers.tick(30_000);
+    assert.match(JSON.stringify(await bad), error);
+    assert.deepEqual(await good, { kind: "move-judged" });
+  });
+}

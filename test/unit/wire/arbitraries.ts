@@ -546,6 +546,7 @@ const journalEvent = oneOf<JournalEvent>({
   }),
   link: fc.record({ peer: text, link: count, up: fc.boolean() }),
   fault: fc.record({ peer: text, message: text }),
+  scheduler: some({}, { error: text }),
   awaited: fc.record({ peer: text, forMs: number }),
   repair: fc.record({
     resource: text,
@@ -630,6 +631,7 @@ const statusChange = oneOf<StatusChange>({
   wishes: fc.record({ wishes: fc.array(wish, few) }),
   quorum: fc.record({ word: quorumWord }),
   watchdog: fc.record({ node: text, watchdogMs: number }),
+  scheduler: some({}, { error: text }),
   leases: some({}, { word: leaseWord }),
 });
 

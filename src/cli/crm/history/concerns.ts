@@ -56,6 +56,7 @@ export function concernsNode({ event, node: where }: JournalEntry, name: string)
       return event.peer === name;
     case "stall":
     case "disk":
+    case "scheduler":
     case "repair":
     case "stopping":
       return where === name;

@@ -1,0 +1,158 @@
+/** No configuration or request stops a daemon, and a failing scheduler leaves resources alone. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Configuration, Primitive, Rule, Values } from "../../../../src/core/cib/configuration.js";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
+import { becomeDc } from "../../../../src/core/node/dc.js";
+import type { NodeInput } from "../../../../src/core/node/io.js";
+import { guardRequest } from "../../../../src/core/node/request-guard.js";
+import type { Request } from "../../../../src/core/node/requests.js";
+import { Turn } from "../../../../src/core/node/turn.js";
+import { readConfiguration } from "../../../../src/sim/configuration-text.js";
+import { productionCore } from "../../../../src/sim/host.js";
+import { Story } from "../../../../src/sim/story.js";
+import { simpleStatus } from "../../../../src/tui/simple-status.js";
+import { takePicture } from "../../../../src/tui/status-picture.js";
+
+const BASE = readConfiguration(
+  ["primitive power stonith:fence_sim", "primitive web ocf:test:Dummy op monitor interval=10s"],
+  { a: 1, b: 2 },
+);
+const WEB = BASE.resources[1] as Primitive;
+
+/** `stored` is on all disks at the start, without validation. */
+function cluster(stored = BASE) {
+  const scheduler = { runs: 0, broken: false };
+  const intercept = (input: NodeInput): NodeInput => {
+    if (input.kind !== "thought") return input;
+    scheduler.runs++;
+    assert.ok(scheduler.runs < 100, "the DC is spinning");
+    return scheduler.broken ? { ...input, answer: { kind: "failed", error: "boom" } } : input;
+  };
+  const step: typeof productionCore.step = (state, input, now) => productionCore.step(state, intercept(input), now);
+  const story = new Story({ ...productionCore, step }, false);
+  story.found({ seed: 1, nodes: ["a", "b"], tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: 5000 }, []);
+  story.preload(stored);
+  const run = (ms: number) => story.runFor(ms).join("\n");
+  run(10_000);
+  const ask = (request: Request) => {
+    story.world.request("b", "request", request);
+    return run(1000);
+  };
+  const load = (change: Partial<Configuration>) =>
+    ask({ kind: "replace-configuration", configuration: { ...BASE, ...change }, comment: "" });
+  const state = () => story.world.stateOf("b") ?? assert.fail("the daemon has stopped");
+  return { scheduler, run, ask, load, state };
+}
+
+const names = (count: number) => Array.from({ length: count }, (_, index) => `n${index}`);
+const values = (count: number, length: number) =>
+  Object.fromEntries(names(count).map((name) => [name, "x".repeat(length)]));
+const clone = (id: string, max: number, params: Values = {}) =>
+  ({ kind: "clone", id, child: { ...WEB, id: `${id}-child`, params }, meta: { "clone-max": String(max) } }) as const;
+
+function nestedRules(depth: number, spec: Values = { hours: "9-16" }): Partial<Configuration> {
+  let rule: Rule = {
+    kind: "rule",
+    id: "",
+    boolean: "and",
+    conditions: [{ kind: "date", id: "", operation: "date_spec", spec }],
+  };
+  for (let level = 1; level < depth; level++) rule = { ...rule, conditions: [rule] };
+  return { constraints: [{ kind: "location-rule", id: "l", of: { kind: "resource", id: "web" }, rules: [rule] }] };
+}
+
+test("the DC refuses configurations beyond the limits", () => {
+  const { ask, load, state } = cluster();
+  const pattern = (id: string, text: string) =>
+    ({ kind: "location-rule", id, of: { kind: "pattern", pattern: text }, node: "a", score: 1, rules: [] }) as const;
+  const cases: [Partial<Configuration>, RegExp][] = [
+    [{ resources: [clone("c", 1_000_000)] }, /clone-max/],
+    [{ resources: names(11).map((id) => clone(id, 1000)) }, /resource instances: 11000/],
+    [{ resources: [clone("c", 1000, values(1, 60_000))] }, /all resource instances/],
+    [{ resources: [{ ...WEB, params: values(10, 60_000) }] }, /definition of web/],
+    [{ resources: [{ ...WEB, params: { text: "€".repeat(50_000) } }] }, /65536 bytes/],
+    [{ resources: [{ ...WEB, operations: [{ name: "monitor", interval: 0.5, options: {} }] }] }, /interval must be/],
+    [{ nodes: { a: { attributes: values(100, 60_000) } } }, /4 MiB/],
+    [nestedRules(25), /nested too deeply/],
+    [nestedRules(1, { hours: `1${" ".repeat(50_000)}x` }), /a number or a range/],
+    [
+      {
+        tags: [{ id: "t", members: names(400) }],
+        constraints: [{ kind: "colocation", id: "c", score: 1, resource: "t", with: "t" }],
+      },
+      /pairs/,
+    ],
+    [{ constraints: [pattern("l", "(")] }, /not a valid regular expression/],
+    [{ constraints: names(30).map((id) => pattern(id, "a{1000}")) }, /characters in patterns/],
+  ];
+  for (const [change, message] of cases) assert.match(load(change), message);
+  const secret = { kind: "change-secret", resource: "web", name: "key", change: "set", comment: "" } as const;
+  assert.match(ask({ ...secret, value: "x".repeat(200_000) }), /65536 bytes/);
+  assert.deepEqual(state().revision.configuration, BASE);
+  load(nestedRules(16));
+  assert.equal(state().revision.configuration.constraints.length, 1);
+});
+
+test("transient attributes are limited, including those that are held back", () => {
+  const { ask, state } = cluster();
+  const set = (set: Values, delayMs = 0) => ask({ kind: "set-status-attributes", node: "a", set, remove: [], delayMs });
+  assert.match(set({ constructor: "1" }), /not a valid attribute name/);
+  assert.match(set(values(1, 70_000)), /65536 bytes/);
+  assert.match(set(values(10, 60_000)), /512 KiB/);
+  assert.match(set({ x: "1" }, 1e18), /the delay must be/);
+  set(values(5000, 1), 60_000);
+  assert.match(set({ x: "1" }), /at most 5000/);
+  assert.deepEqual(state().status.nodes.a?.attributes, {});
+});
+
+test("a scheduler failure is reported on every node, changes nothing, and ends with a rollback", () => {
+  const { scheduler, run, ask, load, state } = cluster();
+  const { nodes } = state().status;
+  scheduler.broken = true;
+  assert.match(load({ properties: { "stop-all-resources": "true" } }), /the scheduler failed \(boom\)/);
+  assert.match(ask({ kind: "move", resource: "web", from: "b" }), /the scheduler failed/);
+  run(120_000);
+  assert.match(simpleStatus(takePicture(state(), 0)).text, /CRIT: scheduler failed: boom/);
+  load({});
+  scheduler.broken = false;
+  assert.match(run(30_000), /works again/);
+  assert.equal(state().status.schedulerError, undefined);
+  assert.deepEqual(state().status.nodes, nodes);
+});
+
+test("status does not expand a stored configuration that exceeds a limit", () => {
+  const state = cluster().state();
+  const revision = { ...state.revision, configuration: { ...BASE, resources: [clone("c", 1_000_000)] } };
+  assert.match(simpleStatus(takePicture({ ...state, revision }, 0)).text, /CRIT: scheduler failed: .*clone-max/);
+});
+
+test("an error in the stored configuration does not block other changes", () => {
+  const { ask, state } = cluster({ ...BASE, ...nestedRules(1, { hours: "noon" }) });
+  ask({ kind: "edit", edit: { kind: "property", set: { "batch-limit": "5" }, remove: [] }, comment: "" });
+  assert.equal(state().revision.configuration.properties["batch-limit"], "5");
+});
+
+test("an exception while a request is handled undoes its changes and effects", () => {
+  const now = { mono: 0, wall: 0 };
+  const settings = {
+    cluster: "c",
+    self: "a",
+    version: "",
+    layout: cluster().state().layout,
+    incarnation: 1,
+    tokenMs: 1000,
+  };
+  const turn = new Turn(productionCore.create(settings, { epoch: 0, revisions: [] }, now).state, now);
+  becomeDc(turn, { id: { epoch: 1, node: "a", incarnation: 1 }, members: [] });
+  turn.updateDc({ wanted: "before" });
+  const before = structuredClone(turn.state);
+  const refusal = guardRequest(turn, { kind: "cleanup" }, () => {
+    turn.updateDc({ wanted: "after" });
+    turn.persist({ kind: "journal", entries: [] }, { kind: "journal" });
+    throw new Error("boom");
+  });
+  assert.match(refusal?.message ?? "", /changed nothing: boom/);
+  assert.deepEqual(turn.state, before);
+  assert.ok(turn.effects.every(({ kind }) => kind === "trace"));
+});
