@@ -27,6 +27,7 @@ load_rules() {
 
 # What an action begins, and what a drainer is about to end, do not meet.
 lock() {
+  create_private "$ocf_state_dir/vip-$ocf_instance.lock"
   exec 8>"$ocf_state_dir/vip-$ocf_instance.lock"
   flock 8
 }
@@ -196,7 +197,7 @@ hand_on() {
   [ "$1" = 0 ] || end_handing_on
   unlock
   [ "$1" = 0 ] || return 1
-  sed '/^way /d' "$QUORATE_BEQUEST" >"$(inherited_file)"
+  (umask 077 && sed '/^way /d' "$QUORATE_BEQUEST" >"$(inherited_file)")
 }
 
 inherited_file() {
@@ -300,7 +301,7 @@ still_handing_on() {
     look_at_old_holders "${ways#* }"
     [ -n "$over" ] && is_still handing-on "$ways" || return 0
     if [ -s "$(inherited_file)" ]; then
-      connections | grep -vxFf - "$(inherited_file)" >"$(inherited_file).lost"
+      connections | (umask 077 && grep -vxFf - "$(inherited_file)" >"$(inherited_file).lost")
       free_clients "$(inherited_file).lost"
       rm -f "$(inherited_file).lost"
     fi

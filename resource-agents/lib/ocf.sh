@@ -19,6 +19,7 @@
 # shellcheck disable=SC2034,SC2154
 
 export LC_ALL=C
+umask go-w
 PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin:/usr/local/bin:/usr/bin:/bin
 
 OCF_SUCCESS=0
@@ -236,9 +237,30 @@ make_state_dir() {
     fail "$OCF_ERR_PERM" "cannot create $ocf_state_dir (HA_RSCTMP): run as a user who may, or set it elsewhere"
 }
 
+# Paths from parameters can lie in a directory of another user. They are written through this program only.
+safe_file=${self%/*}/lib/safe-file
+
+# is_own_file FILE: it is in a directory of the cluster, where no other user can plant a link
+is_own_file() {
+  [ "${1%/*}" = "$ocf_state_dir" ] || [ "$1" = "${QUORATE_WATCH:-}" ]
+}
+
+# create_private FILE: with mode 600, unless it exists. Lock files need that: whoever can read a file can lock it.
+create_private() {
+  [ -e "$1" ] || (umask 077 && : >>"$1")
+}
+
+remove_file() {
+  if is_own_file "$1"; then rm -f "$1"; else "$safe_file" remove "$1"; fi
+}
+
 # replace_file FILE TEXT: the file has the old content or the new one, never half of it; 1 when it cannot be written
 replace_file() {
-  printf '%s\n' "$2" 2>/dev/null >"$1.new" && mv -f "$1.new" "$1"
+  if is_own_file "$1"; then
+    printf '%s\n' "$2" 2>/dev/null >"$1.new" && mv -f "$1.new" "$1"
+  else
+    "$safe_file" replace "$1" "$2"
+  fi
 }
 
 # remember WHAT VALUE, recall WHAT: what a start found out, for the monitor and the stop after it. They must not read it

@@ -45,7 +45,7 @@ hears() {
 # read_pid_file FILE: sets $pid; 1 when there is none
 read_pid_file() {
   pid=
-  [ -r "$1" ] && { read -r pid <"$1" || [ -n "$pid" ]; } 2>/dev/null || return 1
+  [ -f "$1" ] && { read -r pid <"$1" || [ -n "$pid" ]; } 2>/dev/null || return 1
   case $pid in
     '' | *[!0-9]* | 0 | 1) return 1 ;;
   esac

@@ -44,7 +44,9 @@ process_name_of() {
 # server_start COMMAND...: runs it; it must put itself into the background. Ends the action when the server does not come up.
 server_start() {
   server_output=$ocf_state_dir/$server_name-$ocf_instance.out
-  [ ! -e "$server_pid_file" ] || rm -f "$server_pid_file"
+  [ ! -e "$server_pid_file" ] || remove_file "$server_pid_file"
+  # Error messages quote lines of the configuration.
+  create_private "$server_output"
   "$@" </dev/null >"$server_output" 2>&1 || fail "$OCF_ERR_GENERIC" "$server_name does not start: $(server_error <"$server_output")"
   wait_until 1000 server_is_up ||
     fail "$OCF_ERR_GENERIC" "$server_name started, but no process of it is in $server_pid_file after 10 s: $(server_error <"$server_output")"
@@ -107,7 +109,7 @@ server_stop() {
     kill -s KILL "$pid" 2>/dev/null
     kill_group "$pid" || fail "$OCF_ERR_GENERIC" "processes of group $pid of $server_name survive SIGKILL: see ps -o pid,stat,wchan,args"
   fi
-  rm -f "$server_pid_file"
+  remove_file "$server_pid_file" || :
 }
 
 # soft_stop SIGNAL CENTISECONDS: 1 when it still runs then. It is asked every second, because HAProxy's main process can lose

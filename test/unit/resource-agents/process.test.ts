@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, linkSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { eventually } from "../../lab/support/eventually.js";
@@ -167,4 +167,49 @@ test("runs as another user", { skip: process.getuid?.() !== 0 && "only root can"
     await eventually("what was started becomes that user", async () => isNobody());
     assert.equal((await subject.run("monitor")).rc, 0);
   }),
+);
+
+/** A directory that other users can write to. */
+function sharedDirectory(subject: AgentUnderTest): string {
+  const shared = join(subject.directory, "shared");
+  mkdirSync(shared);
+  chmodSync(shared, 0o777);
+  return shared;
+}
+
+test("does not write through links that another user can have planted", () =>
+  withProcess({ command: "sh -c 'echo written; exec sleep 1000'" }, async (subject) => {
+    const [shared, victim] = [sharedDirectory(subject), join(subject.directory, "victim")];
+    writeFileSync(victim, "precious");
+    for (const name of ["log", "pid", "pid.new"]) symlinkSync(victim, join(shared, name));
+    symlinkSync(subject.directory, join(shared, "up"));
+    for (const params of [
+      { logfile: `${shared}/log` },
+      { logfile: `${shared}/up/victim` },
+      { pidfile: `${shared}/up/victim` },
+    ] as Params[]) {
+      assert.equal((await subject.run("start", params)).rc, 4);
+      assert.equal((await subject.run("stop", params)).rc, 0);
+    }
+    linkSync(victim, join(shared, "hard"));
+    assert.equal((await subject.run("start", { logfile: `${shared}/hard` })).rc, 4);
+    const pidfile = join(shared, "pid");
+    assert.equal((await subject.run("start", { pidfile })).rc, 0);
+    assert.equal(readFileSync(victim, "utf8"), "precious");
+    rmSync(pidfile);
+    assert.equal((await subject.run("monitor", { pidfile })).rc, 0, "it still runs without its pid file");
+  }));
+
+test(
+  "an environment file that the user can change is not run as root",
+  { skip: process.getuid?.() !== 0 && "needs root" },
+  () =>
+    withProcess({ command: "sleep 1000", user: "nobody" }, async (subject) => {
+      chmodSync(subject.directory, 0o755);
+      const shared = sharedDirectory(subject);
+      writeFileSync(`${shared}/env`, `touch ${shared}/$(id -un)\n`);
+      assert.equal((await subject.run("start", { envfile: `${shared}/env` })).rc, 0);
+      await eventually("the file is read as nobody", () => existsSync(`${shared}/nobody`));
+      assert.ok(!existsSync(`${shared}/root`));
+    }),
 );
