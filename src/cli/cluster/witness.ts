@@ -54,8 +54,9 @@ export async function removeWitness({ session, line }: Call): Promise<number> {
 function linesFor(cluster: string, key: string): readonly string[] {
   const file = `/etc/quorate/witness/${cluster}.key`;
   return [
-    "mkdir -p /etc/quorate/witness; set -C",
+    "umask 022; mkdir -p /etc/quorate/witness; set -C",
     `(umask 077; echo ${key} > ${file})`,
+    `chown quorate-witness ${file}`,
     `echo 'clusters: [{ name: ${cluster}, key: ${file} }]' > /etc/quorate/witness.yaml`,
     "systemctl enable --now quorate-witness",
   ];

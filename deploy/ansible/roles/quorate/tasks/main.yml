@@ -15,6 +15,8 @@
   ansible.builtin.copy:
     src: "{{ quorate_package }}"
     dest: /var/cache/quorate.deb
+    owner: root
+    group: root
     mode: "0644"
 
 # Where the daemon runs, the package has systemd start it anew, and no service moves.
@@ -27,6 +29,8 @@
   ansible.builtin.copy:
     content: "{{ quorate_key }}\n"
     dest: /etc/quorate/key
+    owner: root
+    group: root
     mode: "0600"
   no_log: true
   notify: Restart the node
@@ -35,6 +39,8 @@
   ansible.builtin.template:
     src: quorate.yaml.j2
     dest: /etc/quorate/quorate.yaml
+    owner: root
+    group: root
     mode: "0644"
     validate: quorated --config %s --check
   notify: Restart the node

@@ -4,7 +4,11 @@
   ansible.builtin.template:
     src: "{{ quorate_resources }}"
     dest: /etc/quorate/resources.yaml
-    mode: "0644"
+    owner: root
+    group: root
+    mode: "0600"
+  # It contains fence device passwords.
+  diff: false
 
 - name: Wait for quorum
   ansible.builtin.command: crm cluster status
