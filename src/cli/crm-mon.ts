@@ -114,7 +114,9 @@ async function* statesOf(session: Session, { intervalMs }: MonOptions): AsyncIte
 function replaceFile(path: string, text: string): void {
   const next = `${path}.${process.pid}`;
   try {
-    writeFileSync(next, text);
+    // The web server's user can often write to this directory: do not follow a link that it has planted.
+    rmSync(next, { force: true });
+    writeFileSync(next, text, { flag: "wx", mode: 0o644 });
     renameSync(next, path);
   } catch (error) {
     rmSync(next, { force: true });

@@ -102,7 +102,7 @@ function readLine(line: string): [PreferenceName, string][] {
 
 function keep(values: Values): void {
   kept = values;
-  mkdirSync(dirname(file()), { recursive: true });
+  mkdirSync(dirname(file()), { recursive: true, mode: 0o700 });
   writeFileSync(
     file(),
     Object.entries(values)

@@ -6,7 +6,7 @@
  * As the field's tools keep them (crm_shadow(8)): a CIB in `shadow.NAME`, in the directory CIB_shadow_dir or `.cib` at home. Its version is
  * that of the configuration which it was made from: whoever commits it overwrites nobody. Passwords are in it, so only its owner reads it.
  */
-import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
@@ -67,7 +67,7 @@ export class Shadow {
     await this.write(configuration, live.revision.version, live);
     const { status: table, quorate, quorumNote, view, dc } = live;
     const standing = { status: table, quorate, quorumNote, view, dc };
-    if (status) await writeFile(this.statusPath, JSON.stringify(standing), { mode: 0o600 });
+    if (status) await writePrivate(this.statusPath, JSON.stringify(standing));
     else await rm(this.statusPath, { force: true });
   }
 
@@ -88,7 +88,7 @@ export class Shadow {
     const text = printCib(configuration, { nodeIds: nodeIdsOf(layout), version: from });
     try {
       await mkdir(directory(), { recursive: true, mode: 0o700 });
-      await writeFile(this.path, text, { mode: 0o600 });
+      await writePrivate(this.path, text);
     } catch (error) {
       throw new CommandError(ExitCode.cannotCreate, `cannot write ${this.path}: ${(error as Error).message}`);
     }
@@ -118,6 +118,17 @@ export class Shadow {
 function withoutPlainNodes(configuration: Configuration): Configuration {
   const nodes = Object.entries(configuration.nodes).filter(([, node]) => !isDeepStrictEqual(node, { attributes: {} }));
   return { ...configuration, nodes: Object.fromEntries(nodes) };
+}
+
+/** CIB_shadow_dir may be shared, so this never writes into an existing file or through a link. */
+async function writePrivate(path: string, text: string): Promise<void> {
+  const temporary = join(directory(), `.${crypto.randomUUID()}`);
+  try {
+    await writeFile(temporary, text, { mode: 0o600, flag: "wx" });
+    await rename(temporary, path);
+  } finally {
+    await rm(temporary, { force: true });
+  }
 }
 
 function directory(): string {

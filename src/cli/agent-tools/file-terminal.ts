@@ -6,7 +6,7 @@ import type { Terminal } from "../terminal.js";
 
 export function fileTerminal(file: string, terminal: Terminal): Terminal {
   try {
-    writeFileSync(file, "");
+    writeFileSync(file, "", { mode: 0o600 });
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     throw new CommandError(ExitCode.cannotCreate, `--output-to ${file}: ${why}`);

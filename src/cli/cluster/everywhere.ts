@@ -54,8 +54,9 @@ async function copy({ words, session }: Call): Promise<number> {
   const content = read(file);
   if (!session.options.force) await askItsAgents(file, session);
   const mode = (statSync(file).mode & 0o7777).toString(8);
-  const there = quoted(`${file}.new`);
-  const line = `umask 077 && cat >${there} && chmod ${mode} ${there} && mv -f ${there} ${quoted(file)}`;
+  // Staged in a new private directory, where no other user can plant a link.
+  const install = `cat >new && chmod ${mode} new && mv -fT new ${quoted(file)}`;
+  const line = `d=$(mktemp -d ${quoted(`${file}.XXXXXX`)}) && trap 'rm -rf "$d"' EXIT && cd "$d" && ${install}`;
   const { others } = await meantNodes(session, named);
   return onEach(session, others, async (other) => {
     const ran = await runOn(other, line, content);

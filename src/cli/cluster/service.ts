@@ -69,7 +69,7 @@ const BACKGROUND: Service = {
   log: LOG,
   start: async () => {
     mkdirSync(STANDARD_PLACES.runDir, { recursive: true, mode: 0o755 });
-    const log = openSync(LOG, "a", 0o640);
+    const log = openSync(LOG, "a", 0o600);
     const before = fstatSync(log).size;
     const daemon = spawn(process.execPath, [QUORATED], { detached: true, stdio: ["ignore", log, log], cwd: "/" });
     closeSync(log);
