@@ -52,6 +52,8 @@ export class Session {
   whatIf: readonly string[] = [];
   /** A CIB whose status is taken for the cluster's then; undefined: as it is. */
   statusFile: string | undefined;
+  /** Applied to every response of the daemon. `crm report` uses it to redact what commands print. */
+  filter = (response: Response): Response => response;
   /** Of the configuration; without changes it is what is in force. */
   readonly draft = new Draft(this);
 
@@ -211,7 +213,7 @@ export class Session {
       const ms = (performance.now() - began).toFixed(1);
       this.terminal.complain(`DEBUG: ${request.kind}: ${response.kind} after ${ms} ms`);
     }
-    return response;
+    return this.filter(response);
   }
 
   private async answered(ask: (client: ClusterClient) => Promise<Response>): Promise<Response> {

@@ -1,31 +1,58 @@
-/** Users and groups of this machine, by name or number, for what Node.js takes or gives as numbers only. */
-import { readFileSync } from "node:fs";
+/**
+ * Users and groups, resolved through NSS with getent(1), so that accounts from LDAP, SSSD or systemd work like local
+ * ones. Lookups are asynchronous and cached, because a directory server can be slow.
+ */
+import { execFile } from "node:child_process";
+import type { Millis } from "../core/model/duration.js";
 
-export function groupId(name: string): number | undefined {
-  return numberIn(entries("/etc/group").find(([group]) => group === name)?.[2]);
+const TIMEOUT_MS: Millis = 2000;
+const CACHE_MS: Millis = 60_000;
+/** The exit code of getent for a key that does not exist. */
+const NOT_FOUND = 2;
+
+/** Undefined if there is no such group. Rejects if the lookup fails. */
+export async function groupId(name: string): Promise<number | undefined> {
+  const entry = await lookUp("group", name);
+  return entry && Number(entry[2]);
 }
 
-export function userIds(name: string): { readonly uid: number; readonly gid: number } | undefined {
-  const [, , user, group] = entries("/etc/passwd").find(([each]) => each === name) ?? [];
-  const [uid, gid] = [numberIn(user), numberIn(group)];
-  return uid === undefined || gid === undefined ? undefined : { uid, gid };
+/** Undefined if there is no such user. Rejects if the lookup fails. */
+export async function userIds(name: string): Promise<{ readonly uid: number; readonly gid: number } | undefined> {
+  const entry = await lookUp("passwd", name);
+  return entry && { uid: Number(entry[2]), gid: Number(entry[3]) };
 }
 
-export function userName(uid: number): string {
-  return entries("/etc/passwd").find(([, , user]) => numberIn(user) === uid)?.[0] ?? `uid ${uid}`;
+/** `uid N` if the name cannot be found. Root is never looked up, so that it gets in whatever NSS does. */
+export async function userName(uid: number): Promise<string> {
+  if (uid === 0) return "root";
+  const entry = await lookUp("passwd", String(uid)).catch(() => undefined);
+  return entry?.[0] ?? `uid ${uid}`;
 }
 
-/** A small file that the kernel has in memory: quicker read than asked for. */
-function entries(file: string): readonly (readonly string[])[] {
-  try {
-    return readFileSync(file, "utf8")
-      .split("\n")
-      .map((line) => line.split(":"));
-  } catch {
-    return [];
-  }
+type Entry = readonly string[] | undefined;
+
+const cache = new Map<string, Promise<Entry>>();
+
+function lookUp(database: "passwd" | "group", key: string): Promise<Entry> {
+  const id = `${database} ${key}`;
+  const cached = cache.get(id);
+  if (cached) return cached;
+  const entry = getent(database, key);
+  cache.set(id, entry);
+  const forget = () => cache.delete(id);
+  entry.then(() => setTimeout(forget, CACHE_MS).unref(), forget);
+  return entry;
 }
 
-function numberIn(text: string | undefined): number | undefined {
-  return text !== undefined && /^\d+$/.test(text) ? Number(text) : undefined;
+function getent(database: string, key: string): Promise<Entry> {
+  return new Promise((resolve, reject) => {
+    execFile("getent", [database, key], { timeout: TIMEOUT_MS, killSignal: "SIGKILL" }, (error, stdout) => {
+      if (!error) resolve(stdout.trimEnd().split(":"));
+      else if (error.code === NOT_FOUND) resolve(undefined);
+      else
+        reject(
+          new Error(`\`getent ${database} ${key}\` failed (${error.code ?? "timeout"}): check /etc/nsswitch.conf`),
+        );
+    });
+  });
 }

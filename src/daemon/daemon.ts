@@ -5,7 +5,6 @@
  * and the incarnation is new), then the links, then the sockets for commands, then the node itself. Ended in the other
  * order. Inputs that arrive while it starts wait in the loop.
  */
-import { mkdir } from "node:fs/promises";
 import type { TLSSocket } from "node:tls";
 import type { Invitation } from "../core/joining/invitation.js";
 import type { NodeName } from "../core/model/names.js";
@@ -24,6 +23,7 @@ import { HeartbeatLinks } from "./links/heartbeat-links.js";
 import { PeerLinks } from "./links/peer-links.js";
 import type { Logger } from "./log.js";
 import { Loop, type World } from "./loop.js";
+import { claimDirectory } from "./own-directory.js";
 import { rebootMachine } from "./reboot.js";
 import { StoreThread } from "./store/store-thread.js";
 import { Thinker } from "./thinker.js";
@@ -97,7 +97,7 @@ export class Daemon {
     const store = await this.opened(
       StoreThread.open({ stateDir: config.stateDir, owner }, this.logger, this.ends.onFatal),
     );
-    await mkdir(config.runDir, { recursive: true, mode: 0o755 });
+    await claimDirectory(config.runDir, 0o755);
     const watchdog = config.watchdog && WatchdogDevice.prepare(config.watchdog, config.runDir, this.logger);
     const loop = new Loop(this.nodeSettings(store, watchdog), store.disk);
     this.loop = loop;

@@ -83,8 +83,6 @@ async function run(settings: DaemonSettings): Promise<void> {
   const onFatal = (error: unknown) => failStop(log, error);
   process.on("uncaughtException", onFatal);
   process.on("unhandledRejection", onFatal);
-  // Worker threads cannot change the umask, and their sockets must not be writable by others at any time.
-  process.umask(process.umask(0o022) | 0o022);
   const mayBeLate = goFirst();
   if (mayBeLate) log.logger.warn(mayBeLate);
   let stopRequested = false;

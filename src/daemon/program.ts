@@ -42,6 +42,8 @@ export async function runProgram<Options extends NonNullable<ParseArgsConfig["op
   options: Options,
   run: (values: ReturnType<typeof parseArgs<{ options: Options }>>["values"]) => Promise<void>,
 ): Promise<number> {
+  // Agents inherit it. The modes of files must not depend on the shell that started the daemon.
+  process.umask(0o022);
   try {
     const asked = { ...options, version: { type: "boolean" }, help: { type: "boolean", short: "h" } } as const;
     const values = parse(program, argv, asked);

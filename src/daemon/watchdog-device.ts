@@ -56,7 +56,7 @@ export class WatchdogDevice {
       logger.warn({ configured }, text);
     }
     const emptyAtStart = !existsSync(join(runDir, NOTE));
-    writeFileSync(join(runDir, NOTE), "");
+    writeFileSync(join(runDir, NOTE), "", { mode: 0o600 });
     return new WatchdogDevice(device, { timeoutMs, emptyAtStart }, runDir, logger);
   }
 

@@ -149,8 +149,9 @@ const JOURNAL: readonly JournalEntry[] = [
 let daemon: CannedDaemon;
 
 before(async () => {
-  const answer = () => ({ kind: "journal" as const, entries: JOURNAL });
-  daemon = await cannedDaemon(clusterState(), answer);
+  daemon = await cannedDaemon(clusterState(), ({ kind }) =>
+    kind === "get-history" ? { kind: "history", revisions: [] } : { kind: "journal", entries: JOURNAL },
+  );
 });
 
 after(() => daemon.close());

@@ -27,18 +27,19 @@ acl_targets:
 `;
 
 /** Of somebody who is no administrator, but in their group; undefined where there is none, or he cannot read our programs. */
-function nobody(): readonly string[] | undefined {
-  const [user, group] = [userIds("nobody"), groupId("haclient")];
+async function nobody(): Promise<readonly string[] | undefined> {
+  const [user, group] = await Promise.all([userIds("nobody"), groupId("haclient")]);
   if (!user || group === undefined) return undefined;
   const become = ["setpriv", `--reuid=${user.uid}`, `--regid=${user.gid}`, `--groups=${group}`];
   const [program = "", ...args] = [...become, process.execPath, "--check", join(PROJECT, "bin/crm.js")];
   return spawnSync(program, args).status === 0 ? become : undefined;
 }
 
+const become = await nobody();
+
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
   const skip = missing("haproxy");
-  const become = nobody();
   let cluster: Cluster;
 
   const crm = (...args: readonly string[]) => cluster.crm(...args);

@@ -2,13 +2,15 @@
  * `crm report`: what somebody needs who looks for a cause later or elsewhere, in one archive.
  *
  * Most of it is what our own commands print, each in a file. Journal, configuration and status are the same on every node, so one
- * report tells of the whole cluster; only the daemon's log is this node's. Secrets are masked in everything. A part that cannot be had
+ * report tells of the whole cluster; only the daemon's log is this node's. Values are redacted (report-redaction.ts). A part that cannot be had
  * says so in its file: a report is wanted most where something is broken.
  */
+
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { arch, hostname, release } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
+import { type Projection, PUBLIC, project, projectJournal } from "../../core/access/projection.js";
 import { asCommandError, CommandError, notSupported, usageError } from "../command-error.js";
 import { ExitCode } from "../exit-code.js";
 import { packageVersion } from "../package-version.js";
@@ -17,6 +19,7 @@ import { Session } from "../session.js";
 import type { Call } from "./command.js";
 import { parseTime } from "./history-time.js";
 import { runLine } from "./line.js";
+import { reportProjection } from "./report-redaction.js";
 import { secretMask } from "./secret-mask.js";
 
 /** Local time, as our commands and journalctl read it. */
@@ -45,18 +48,31 @@ export async function report({ words, options, session }: Call): Promise<number>
   const archive = `${folder}.tar.gz`;
   for (const path of [folder, archive]) if (existsSync(path)) throw usageError(`${path} is there already`);
   const files = [...list(options.log), ...list(options.extra)];
+  const projection = await projectionFor(session);
+  const maskLog = projection === PUBLIC ? (text: string) => text : projection.output;
   const parts: Parts = {
-    ...(await saidByCommands(window)),
-    [JOURNAL_FILE]: await journalOf(session),
+    ...(await saidByCommands(window, projection)),
+    [JOURNAL_FILE]: await journalOf(session, projection),
     "versions.txt": await versions(),
-    ...(options.ownLog === false ? {} : { "quorated.log": daemonLog(window) }),
-    ...Object.fromEntries(files.map((file) => [basename(file), readOther(file)])),
+    ...(options.ownLog === false ? {} : { "quorated.log": maskLog(daemonLog(window)) }),
+    ...Object.fromEntries(files.map((file) => [basename(file), maskLog(readOther(file))])),
   };
   mkdirSync(folder, { mode: 0o700 });
   for (const [name, text] of Object.entries(parts)) writeFileSync(join(folder, name), mask(text), { mode: 0o600 });
   if (options.directory !== true) pack(folder, archive);
   session.info(`the report is in ${options.directory === true ? folder : archive}`);
   return ExitCode.ok;
+}
+
+async function projectionFor(session: Session): Promise<Projection> {
+  try {
+    return reportProjection(await session.revisions(), Object.keys((await session.liveState()).layout.nodes));
+  } catch {
+    session.warn(
+      "the configuration cannot be read, so logs are masked by parameter name only: check them before sharing",
+    );
+    return PUBLIC;
+  }
 }
 
 function list(option: unknown): readonly string[] {
@@ -96,19 +112,20 @@ function commandsOf({ from, to }: Window): Parts {
   };
 }
 
-async function saidByCommands(window: Window): Promise<Parts> {
+async function saidByCommands(window: Window, projection: Projection): Promise<Parts> {
   const said: Record<string, string> = {};
-  for (const [file, line] of Object.entries(commandsOf(window))) said[file] = await output(line);
+  for (const [file, line] of Object.entries(commandsOf(window))) said[file] = await output(line, projection);
   return said;
 }
 
 /** Complaints are part of it. Nobody is asked anything. */
-async function output(line: string): Promise<string> {
+async function output(line: string, projection: Projection): Promise<string> {
   const lines: string[] = [];
   const write = (text: string) => void lines.push(text);
   const terminal = { isTty: false, print: write, complain: write, ask: async () => undefined };
   const options = { force: false, yes: false, no: true, wait: false, display: "plain" };
   const session = new Session(terminal, { ...options, colour: false });
+  session.filter = (response) => project(response, projection);
   try {
     await runLine(line.split(" "), { options }, session);
   } finally {
@@ -118,8 +135,12 @@ async function output(line: string): Promise<string> {
 }
 
 /** For `crm -H`. */
-function journalOf(session: Session): Promise<string> {
-  return session.journal().then(JSON.stringify, (error: unknown) => asCommandError(error).message);
+async function journalOf(session: Session, projection: Projection): Promise<string> {
+  try {
+    return JSON.stringify(projectJournal(await session.journal(), projection));
+  } catch (error) {
+    return asCommandError(error).message;
+  }
 }
 
 // ---- this node ----
@@ -156,10 +177,11 @@ function readOther(file: string): string {
 
 /** Readable by its owner alone, as the files in it. */
 function pack(folder: string, archive: string): void {
-  const mask = process.umask(0o077);
-  const args = ["-czf", archive, "-C", dirname(folder), basename(folder)];
-  const { status, stderr, error } = spawnSync("tar", args, { encoding: "utf8" });
-  process.umask(mask);
+  // Created exclusively, because tar would follow a link that another user has planted.
+  const file = openSync(archive, "wx", 0o600);
+  const args = ["-czf", "-", "-C", dirname(folder), "--", basename(folder)];
+  const { status, stderr, error } = spawnSync("tar", args, { encoding: "utf8", stdio: ["ignore", file, "pipe"] });
+  closeSync(file);
   if (status !== 0) {
     throw new CommandError(ExitCode.error, `tar failed, the report is left in ${folder}: ${error?.message ?? stderr}`);
   }

@@ -47,5 +47,8 @@ function secretIn({ revision }: ClusterState, resource: string, name: string): s
   }
   const value = secretOf(revision.secrets, resource, name);
   if (value !== undefined) return value;
-  throw new CommandError(ExitCode.error, "secrets are shown to root and the group haclient only");
+  throw new CommandError(
+    ExitCode.error,
+    "secrets are shown to root and the group haclient only; with enable-acl, this needs `write cib`",
+  );
 }

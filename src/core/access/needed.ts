@@ -1,8 +1,12 @@
 /** What of the CIB a request writes: that is what its author must be allowed to write. */
+
+import { mapValues } from "../model/records.js";
 import { INFINITY } from "../model/score.js";
 import type { Edit, Request } from "../node/requests.js";
 import type { CibElement } from "./cib-element.js";
 import { subjectOf } from "./permission.js";
+import { PRIVILEGED_ATTRIBUTES } from "./privileged.js";
+import { isCoveredById } from "./rules.js";
 
 /**
  * `look`: nothing is written. An edit stands for what leaves nothing in the configuration here, and does so elsewhere: who may pin a resource
@@ -46,10 +50,34 @@ export function neededFor(request: Judged): Needed {
 /** Is never there already: the permission is needed whatever the value is now. */
 const ANOTHER = "\0";
 
+/** What some requests need in addition to `neededFor`. */
+export function alsoNeededFor(request: Judged): Needed {
+  switch (request.kind) {
+    case "change-secret":
+      // Unstashing discloses the value.
+      return request.change === "unstash" ? "whole" : "look";
+    case "set-status-attributes":
+      return PRIVILEGED_ATTRIBUTES.some((name) => name in request.set || request.remove.includes(name))
+        ? "whole"
+        : "look";
+    case "run-by-hand":
+      return neededFor({ kind: "restart", resource: request.resource });
+    default:
+      return "look";
+  }
+}
+
+/** The same edit with values that differ from any stored ones, so that its verdict cannot confirm a guessed value. */
+export function withOtherValues(edit: Edit): Edit {
+  return "set" in edit ? { ...edit, set: mapValues(edit.set, () => ANOTHER) } : edit;
+}
+
 /** Words of a permission that would do for the last of these elements, as narrow as people write them. */
-export function subjectFor(chain: readonly CibElement[]): string {
+export function subjectFor(chain: readonly CibElement[], cib: CibElement): string {
   const [owner, set, element] = chain.slice(-3);
-  return subjectOf(xpathFor(chain, owner, set, element));
+  const subject = subjectOf(xpathFor(chain, owner, set, element));
+  if (!subject.startsWith("ref:") || isCoveredById(chain, cib)) return subject;
+  return `xpath://${element?.tag}[@id='${element?.attributes.id}']`;
 }
 
 function xpathFor(chain: readonly CibElement[], owner?: CibElement, set?: CibElement, element?: CibElement): string {

@@ -12,7 +12,7 @@ import { parseBoolean } from "../model/boolean.js";
 import { sameData } from "../model/same-data.js";
 import { type CibElement, keyedChildren } from "./cib-element.js";
 import { type Permission, type PermissionKind, readPermission } from "./permission.js";
-import { selects } from "./xpath.js";
+import { selects, type XPath } from "./xpath.js";
 
 const UNRESTRICTED = ["root", "hacluster"];
 
@@ -79,7 +79,46 @@ export function deniedChange(
   before: CibElement,
   after: CibElement,
 ): readonly CibElement[] | undefined {
-  return denied(permissions, { above: OUTSIDE, element: before }, { above: OUTSIDE, element: after });
+  const bound = permissions.flatMap((permission) => bindToObjects(permission, before));
+  return denied(bound, { above: OUTSIDE, element: before }, { above: OUTSIDE, element: after });
+}
+
+/** Keep their identity when they move into or out of a group or clone. */
+const RESOURCES = ["primitive", "group", "clone"];
+/** May be created under a permission that names only their id, as pins are. */
+const CONSTRAINTS = ["rsc_location", "rsc_colocation", "rsc_order"];
+
+/**
+ * Binds a write permission for "any element with this id" to the elements that have the id now. The author of a change
+ * chooses the ids of new elements, so `write ref:x` would otherwise cover a set named x on any other object.
+ */
+function bindToObjects(permission: Permission, cib: CibElement): readonly Permission[] {
+  const [first, ...rest] = permission.xpath;
+  const byId = first?.tag === "*" && first.conditions.some(({ name, value }) => name === "id" && value !== undefined);
+  if (permission.kind !== "write" || !byId) return [permission];
+  const existing = selectedChains([first], [], cib).map((chain): XPath => {
+    const last = { ...first, tag: chain.at(-1)?.tag ?? "" };
+    return RESOURCES.includes(last.tag) ? [last] : [...chain.slice(0, -1).map(stepTo), { ...last, deep: false }];
+  });
+  const heads = existing.length > 0 ? existing : CONSTRAINTS.map((tag) => [{ ...first, tag }]);
+  return heads.map((head) => ({ kind: "write", xpath: [...head, ...rest] }));
+}
+
+function selectedChains(xpath: XPath, above: readonly CibElement[], element: CibElement): CibElement[][] {
+  const chain = [...above, element];
+  const below = element.children.flatMap((child) => selectedChains(xpath, chain, child));
+  return selects(xpath, chain) ? [chain, ...below] : below;
+}
+
+function stepTo({ tag, attributes: { id } }: CibElement): XPath[number] {
+  return { deep: false, tag, conditions: id === undefined ? [] : [{ name: "id", value: id }] };
+}
+
+/** Whether `write ref:ID` would cover this element in a change of `cib`. */
+export function isCoveredById(chain: readonly CibElement[], cib: CibElement): boolean {
+  const step = chain.map(stepTo).at(-1);
+  const byId: Permission = { kind: "write", xpath: step ? [{ ...step, deep: true, tag: "*" }] : [] };
+  return bindToObjects(byId, cib).some(({ xpath }) => selects(xpath, chain));
 }
 
 interface Side {

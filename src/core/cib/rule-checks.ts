@@ -17,6 +17,8 @@ export function checkValuesOrSets(
   check: CheckValues,
 ): void {
   if (plain) check(path, plain);
+  if (sets && Object.keys(plain ?? {}).length > 0)
+    issues.error(path, "has both plain values and sets: move the plain values into a set");
   for (const [index, set] of (sets ?? []).entries()) {
     const place = [...path, String(index)];
     if (set.rule) checkRule(issues, [...place, "rule"], set.rule);

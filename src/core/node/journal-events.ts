@@ -3,9 +3,11 @@
  *
  * All of one transition has the entry of its decision as its cause; the decision has what made it wanted.
  */
+
 import type { FencingRecord, OperationRecord } from "../cib/status.js";
 import type { EntryId, JournalEntry } from "../journal/entry.js";
 import type { AskedCommand, JournalEvent, OrderedAction } from "../journal/event.js";
+import { DENIED_LIMITS, PERMITTED_LIMITS, truncate, truncateCommand } from "../journal/truncation.js";
 import type { NodeName } from "../model/names.js";
 import { type Action, LINES_TOLD } from "../scheduler/graph.js";
 import { isComplete, type Walk } from "../transition/walker.js";
@@ -116,7 +118,8 @@ export function journalCommand(turn: Turn, { author, request }: QueuedRequest): 
 export function journalRefusal(turn: Turn, id: EntryId, refused: { code: RefusalCode; message: string }): void {
   const { command, ...desk } = turn.dc.journal;
   if (command === id) turn.updateDc({ journal: desk });
-  amend(turn, id, (event) => (event.kind === "command" ? { ...event, refused } : event));
+  const message = truncate(refused.message, PERMITTED_LIMITS.text);
+  amend(turn, id, (event) => (event.kind === "command" ? { ...event, refused: { ...refused, message } } : event));
 }
 
 /** At any node: what changes something, and is not for the DC. */
@@ -127,10 +130,15 @@ export function noteCommand(turn: Turn, author: string, command: AskedCommand): 
 /** At any node: it did not get as far as the DC. */
 export function noteRefusal(turn: Turn, input: Extract<NodeInput, { kind: "refused" }>): void {
   const { author, request, message } = input;
-  note(turn, { kind: "command", author, command: askedCommand(request), refused: { code: "not-permitted", message } });
+  const refused = { code: "not-permitted", message: truncate(message, DENIED_LIMITS.text) } as const;
+  note(turn, { kind: "command", author, command: askedCommand(request, DENIED_LIMITS), refused });
 }
 
-export function askedCommand(request: Request): AskedCommand {
+export function askedCommand(request: Request, limits = PERMITTED_LIMITS): AskedCommand {
+  return truncateCommand(describeRequest(request), limits);
+}
+
+function describeRequest(request: Request): AskedCommand {
   const { kind } = request;
   const nothing = { request: kind, names: [], comment: "" };
   switch (request.kind) {

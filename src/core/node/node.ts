@@ -6,6 +6,7 @@
  * A node that was not run for longer than half a token learns that first of all, before it judges anybody's silence.
  */
 
+import { maskExitReason } from "../access/secret-text.js";
 import { nodeIdsOf } from "../cib/layout.js";
 import { schedulerText } from "../cib/status.js";
 import { retire } from "../fencing/fencer.js";
@@ -333,14 +334,18 @@ function take(turn: Turn, input: NodeInput): void {
     case "persisted":
       takePersisted(turn, input.ticket, input.error);
       return;
-    case "operation-finished":
-      if (!ranByHand(turn, input.ticket, input.result) && !repairFinished(turn, input.ticket, input.result))
-        operationFinished(turn, input.ticket, input.result);
+    case "operation-finished": {
+      const result = maskExitReason(input.result, newestRevision(turn.state));
+      if (!ranByHand(turn, input.ticket, result) && !repairFinished(turn, input.ticket, result))
+        operationFinished(turn, input.ticket, result);
       endIfEmptied(turn);
       return;
-    case "fence-agent-finished":
-      if (!deviceAnswered(turn, input.ticket, input.result)) fenceAgentFinished(turn, input.ticket, input.result);
+    }
+    case "fence-agent-finished": {
+      const result = maskExitReason(input.result, newestRevision(turn.state));
+      if (!deviceAnswered(turn, input.ticket, result)) fenceAgentFinished(turn, input.ticket, result);
       return;
+    }
     case "thought":
       if (turn.state.dc) takeThought(turn, input.ticket, input.answer);
       return;

@@ -67,7 +67,9 @@ export function knowUnwritten(turn: Turn): void {
 
 function announce(turn: Turn, revision: Revision): void {
   const { revisions } = turn.state;
-  const text = `revision ${formatVersion(revision.version)} by ${revision.author}: ${revision.comment}`;
+  // A command's arguments can be credentials, and the system log has more readers than the configuration.
+  const [comment] = /^(crm \S+ \S+|crm_\w+|cibadmin|stonith_admin)/.exec(revision.comment) ?? [revision.comment];
+  const text = `revision ${formatVersion(revision.version)} by ${revision.author}: ${comment}`;
   if (revisions.at(-1) === revision) turn.trace("config", "info", text);
   else turn.trace("config", "debug", `keeps ${text}`);
   for (const orphan of orphansOf(revisions)) {

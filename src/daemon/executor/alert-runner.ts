@@ -72,7 +72,9 @@ async function alertEnd({ path, timeoutMs, time, timestampFormat, environment }:
   });
   const variables = { PATH: SEARCH_PATH, LC_ALL: "C", ...environment, ...timestamps };
   const run = { path, args: [], environment: variables, input: "", timeoutMs };
-  const user = process.getuid?.() === 0 ? userIds(USER) : undefined;
+  const user = process.getuid?.() === 0 ? await userIds(USER).catch((error: Error) => error) : undefined;
+  // A failed lookup must not make the program run as root.
+  if (user instanceof Error) return { kind: "not-run", code: "EAGAIN", why: user.message };
   const end = await runAgent({ ...run, ...(user ? { user } : {}) });
   // In a user namespace without that user there is only the daemon's own.
   return user && end.kind === "not-run" && end.code === "EINVAL" ? runAgent(run) : end;

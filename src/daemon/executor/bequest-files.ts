@@ -13,7 +13,7 @@ export class BequestFiles {
   private readonly known = new Map<ResourceId, string>();
 
   constructor(private readonly directory: string) {
-    mkdirSync(directory, { recursive: true, mode: 0o755 });
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
   }
 
   /** What the agent has left, if that is news. */
@@ -27,7 +27,7 @@ export class BequestFiles {
   keep(resource: ResourceId, text: string): void {
     this.known.set(resource, text);
     try {
-      writeFileSync(join(this.directory, resource), text);
+      writeFileSync(join(this.directory, resource), text, { mode: 0o600 });
     } catch {
       // Nothing rests on it: a full disk costs no more than this.
     }

@@ -115,8 +115,10 @@ export class Executor {
     this.traces = new RunTraces(join(stateDirectory, "trace"), news.untraced);
     this.processes = new ProcessWatch(news.processGone);
     this.addresses = new AddressWatch({ gone: news.addressGone, linkUp: (resource) => this.announce(resource) });
-    for (const directory of [this.directories.temporary, this.directories.watch, this.directories.kept]) {
-      mkdirSync(directory, { recursive: true, mode: 0o755 });
+    // Services that third-party agents start as other users read their files from HA_RSCTMP.
+    mkdirSync(this.directories.temporary, { recursive: true, mode: 0o755 });
+    for (const directory of [this.directories.watch, this.directories.kept]) {
+      mkdirSync(directory, { recursive: true, mode: 0o700 });
     }
     this.sbin = new AgentSbin(join(runDirectory, "sbin"));
     followEarlierAgents(join(runDirectory, "launcher.lock"));

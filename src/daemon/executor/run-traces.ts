@@ -52,7 +52,7 @@ async function keep(directory: string, name: string, began: Date, text: string):
   const older = (await readdir(directory)).filter(isTrace).sort();
   for (const file of older.slice(0, Math.max(0, older.length + 1 - MOST_TRACES)))
     await rm(join(directory, file), { force: true });
-  await writeFile(join(directory, `${name}.${stamp(began)}`), text, { mode: 0o600 });
+  await writeFile(join(directory, `${name}.${stamp(began)}`), text, { mode: 0o600, flag: "wx" });
 }
 
 /** Sorts by time, and has no colon, which would make a host's name of it for scp. */

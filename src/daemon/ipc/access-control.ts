@@ -1,24 +1,33 @@
 /**
- * Access control lists (core/access/rules.ts) at the sockets for commands: what somebody asks for is judged, and what he is shown is less where
- * something is hidden from him.
+ * Enforces access control lists (core/access/rules.ts) on the requests and responses of local clients.
  *
- * A change of the configuration is worked out here, and handed on as the whole that was judged, for the revision that it was judged by: what
- * somebody else changes at that moment is never overwritten with his permission. What he was not shown stays as it is.
+ * A restricted user's change is applied here and forwarded as the complete configuration that was judged, together with
+ * the revision that it was judged against. The DC refuses it if that revision is no longer current, so nothing can
+ * change between the check and the commit. Parts that are hidden from the user stay as they are.
  */
+
 import { asWritten } from "../../core/access/as-written.js";
 import type { CibElement } from "../../core/access/cib-element.js";
-import { type Needed, neededFor, subjectFor } from "../../core/access/needed.js";
+import { alsoNeededFor, type Needed, neededFor, subjectFor, withOtherValues } from "../../core/access/needed.js";
 import type { Permission } from "../../core/access/permission.js";
+import { privilegedChange } from "../../core/access/privileged.js";
+import { type Projection, PUBLIC, project } from "../../core/access/projection.js";
 import { accessAt, deniedChange, isControlled, permissionsOf, readable } from "../../core/access/rules.js";
+import { credentialMask, withoutStashedValues } from "../../core/access/secret-text.js";
+import { unjudgedValues } from "../../core/access/unjudged.js";
 import { visibleStatus } from "../../core/access/visible-status.js";
 import { allResources, type Configuration, EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
 import { applyEdit } from "../../core/cib/edits.js";
 import { withoutErrors } from "../../core/cib/leave-out.js";
 import { formatPath } from "../../core/cib/path.js";
 import { reconcile } from "../../core/cib/reconciliation.js";
-import { compareVersions, type Revision } from "../../core/cib/revision.js";
-import { secretsFor } from "../../core/cib/secret-values.js";
-import type { ClusterState, RefusalCode, Request, Response } from "../../core/node/requests.js";
+import { compareVersions } from "../../core/cib/revision.js";
+import { SECRET_MARK, secretOf, secretsFor } from "../../core/cib/secret-values.js";
+import { OBSCURED, withParams } from "../../core/cib/secrets.js";
+import { PERMITTED_LIMITS, truncate } from "../../core/journal/truncation.js";
+import { memoize } from "../../core/model/records.js";
+import { sameData } from "../../core/model/same-data.js";
+import type { ClusterState, Edit, RefusalCode, Request, Response } from "../../core/node/requests.js";
 import { confirmation } from "../../core/node/requests.js";
 import { configurationElement } from "../../formats/cib-xml/cib-printer.js";
 import { configurationOf } from "../../formats/cib-xml/cib-reader.js";
@@ -41,18 +50,37 @@ export class AccessControl {
 
   constructor(private readonly state: () => ClusterState) {}
 
-  judged(caller: Caller, request: Request): Judgement {
+  judged(caller: Caller, asked: Request): Judgement {
+    const request = "comment" in asked ? { ...asked, comment: truncate(asked.comment, PERMITTED_LIMITS.text) } : asked;
     const user = this.userOf(caller);
     if (user.kind === "refused") return user;
     const { name, permissions } = user;
+    if (
+      request.kind === "replace-configuration" &&
+      isRedacted(request.configuration) &&
+      !isRedacted(this.now().configuration)
+    )
+      return refused(`the configuration contains a hidden value (${OBSCURED}): write the real one`, "invalid");
     if (!permissions) return { kind: "asked", request };
+    const writes = request.kind === "replace-configuration" || request.kind === "edit";
+    const judgement = this.restricted(name, permissions, request);
+    // Also if nothing would change: a reader must not add revisions to the history.
+    if (writes && judgement.kind !== "refused" && !permissions.some(({ kind }) => kind === "write"))
+      return denied(name, "change the configuration", "write");
+    return judgement;
+  }
+
+  private restricted(name: string, permissions: readonly Permission[], request: Request): Judgement {
     switch (request.kind) {
       case "replace-configuration":
         return this.replacement(name, permissions, request);
       case "edit":
         return this.edited(name, permissions, request);
       default: {
-        const refusal = this.refusal(name, permissions, neededFor(request));
+        const refusal =
+          this.refusal(name, permissions, neededFor(request)) ??
+          this.refusal(name, permissions, alsoNeededFor(request)) ??
+          this.hiddenTarget(name, permissions, request);
         return refusal ?? { kind: "asked", request };
       }
     }
@@ -65,36 +93,60 @@ export class AccessControl {
     return user.permissions && this.refusal(user.name, user.permissions, "whole");
   }
 
-  /** Of an answer what its reader may see. */
-  visible(caller: Caller, response: Response): Response {
-    if (!["state", "history", "journal"].includes(response.kind)) return response;
+  /** The part of a response that the caller may see. */
+  visible(caller: Caller, full: Response): Response {
+    if (!["state", "history", "journal"].includes(full.kind)) return full;
     const user = this.userOf(caller);
     if (user.kind === "refused") return user;
     const { name, permissions } = user;
-    if (!permissions) return response;
+    const response = withoutStashedValues(full, this.state().revision);
+    if (!permissions || (writesCib(permissions) && readsAll(permissions))) return response;
     if (accessAt(permissions, "cib", "status") === "deny") return denied(name, "see the status", "read status");
-    switch (response.kind) {
-      case "state": {
-        const { revision, status } = response.state;
-        const visible = this.revision(revision, name, permissions);
-        const hidden = hiddenResources(revision.configuration, visible.configuration);
-        return {
-          kind: "state",
-          state: { ...response.state, revision: visible, status: visibleStatus(status, hidden) },
-        };
-      }
-      case "history":
-        return { ...response, revisions: response.revisions.map((each) => this.revision(each, name, permissions)) };
-      case "journal": {
-        const { configuration } = this.state().revision;
-        const hidden = hiddenResources(configuration, this.configuration(configuration, name, permissions));
-        return hidden.size === 0
-          ? response
-          : denied(name, "read the journal, which speaks of all resources", "read cib");
-      }
-      default:
-        return response;
-    }
+    if (response.kind === "journal" && this.hidden(name, permissions).size > 0)
+      return denied(name, "read the journal, which speaks of all resources", "read cib");
+    const seen = project(response, this.projection(name, permissions));
+    if (seen.kind !== "state" || response.kind !== "state") return seen;
+    const { revision, status } = seen.state;
+    const hidden = hiddenResources(response.state.revision.configuration, revision.configuration);
+    const { secrets } = secretsFor(revision.configuration, response.state.revision.secrets);
+    const state = {
+      ...seen.state,
+      revision: secrets && writesCib(permissions) ? { ...revision, secrets } : revision,
+      status: visibleStatus(status, hidden),
+    };
+    return { kind: "state", state };
+  }
+
+  /** Free text can quote any value, so it is shown only to users who may read the whole configuration. */
+  private projection(name: string, permissions: readonly Permission[]): Projection {
+    const current = this.state().revision;
+    const { secrets = {} } = current;
+    const configuration = (whole: Configuration) => {
+      const visible = this.configuration(whole, name, permissions);
+      if (whole === current.configuration) return visible;
+      return withParams(visible, (owner, param, value) => {
+        if (secretOf(secrets, owner, param) !== undefined) return SECRET_MARK;
+        // Permissions follow a renamed object, so they no longer protect it under its old name.
+        return readsAll(permissions) || paramOwners(current.configuration).has(owner) ? value : OBSCURED;
+      });
+    };
+    if (!readsAll(permissions)) return { ...PUBLIC, configuration };
+    const output = credentialMask(current);
+    const secretNames = Object.values(secrets).flatMap((values) => Object.keys(values));
+    const comment = (text: string) => (secretNames.some((param) => text.includes(param)) ? "" : output(text));
+    return { configuration, attributes: (attributes) => attributes, comment, output };
+  }
+
+  private hidden(name: string, permissions: readonly Permission[]): ReadonlySet<string> {
+    const { configuration } = this.now();
+    return hiddenResources(configuration, this.configuration(configuration, name, permissions));
+  }
+
+  /** `write status` and `write cib` do not extend to a resource that the user may not see. */
+  private hiddenTarget(name: string, permissions: readonly Permission[], request: Request): Refused | undefined {
+    const id = request.kind === "ask-device" ? request.device : "resource" in request ? request.resource : undefined;
+    if (id === undefined || !this.hidden(name, permissions).has(id.replace(/:\d+$/, ""))) return undefined;
+    return denied(name, `act on ${id}`, `read ref:${id}`);
   }
 
   private userOf({
@@ -117,14 +169,18 @@ export class AccessControl {
           ? undefined
           : denied(name, "change the status", "write status");
       case "whole":
-        return accessAt(permissions, "cib") === "write" ? undefined : denied(name, "do that", "write cib");
-      default: {
-        const { configuration, nodes } = this.now();
-        const edited = applyEdit(configuration, needed, nodes);
-        // what is wrong with it the DC says
-        return edited.kind === "refused" ? undefined : this.change(name, permissions, edited.configuration);
-      }
+        return writesCib(permissions) ? undefined : denied(name, "do that", "write cib");
+      default:
+        return this.deniedEdit(name, permissions, needed);
     }
+  }
+
+  /** Judges what an edit addresses, whether or not it would change anything. */
+  private deniedEdit(name: string, permissions: readonly Permission[], edit: Edit): Refused | undefined {
+    const { configuration, nodes } = this.now();
+    const before = edit.kind === "pin" ? { ...configuration, constraints: [] } : configuration;
+    const edited = applyEdit(before, edit, nodes);
+    return edited.kind === "refused" ? edited : deniedElement(name, permissions, before, edited.configuration);
   }
 
   private edited(
@@ -136,6 +192,9 @@ export class AccessControl {
     const edited = applyEdit(configuration, request.edit, nodes);
     if (edited.kind === "refused") return edited;
     const { message } = edited;
+    // A user who can read every value has nothing to guess, and may be limited to certain values by an XPath.
+    const probed = !readsAll(permissions) && this.deniedEdit(name, permissions, withOtherValues(request.edit));
+    if (probed) return probed;
     if (edited.configuration === configuration) return { kind: "asked", request: confirmation(this.state()), message };
     const refusal = this.change(name, permissions, edited.configuration);
     if (refusal) return refusal;
@@ -153,18 +212,33 @@ export class AccessControl {
     const { configuration: now, version } = this.now();
     if (request.base && compareVersions(request.base, version) !== 0)
       return refused("the configuration has changed since: load it again", "conflict");
-    const whole = reconcile(this.configuration(now, name, permissions), request.configuration, now);
+    const shown = this.configuration(now, name, permissions);
+    // Checked first, because the outcome of merging would tell whether a guess at a hidden value is right.
+    const visibly = shown !== now && deniedElement(name, permissions, shown, request.configuration);
+    if (visibly) return visibly;
+    const { xmlNotes: _, ...wanted } = request.configuration;
+    const whole = reconcile(shown, wanted, now);
     if (whole.kind === "conflict")
       return refused(`${whole.paths.map(formatPath).join(", ")}: ${name} may not see all of it`);
-    const { xmlNotes: _, ...configuration } = whole.configuration;
-    const noted = now.xmlNotes ? { ...configuration, xmlNotes: now.xmlNotes } : configuration;
-    const refusal = this.change(name, permissions, noted);
-    return refusal ?? { kind: "asked", request: { ...request, configuration: noted, base: version } };
+    const { configuration } = whole;
+    const refusal = this.change(name, permissions, configuration);
+    return refusal ?? { kind: "asked", request: { ...request, configuration, base: version } };
   }
 
   private change(name: string, permissions: readonly Permission[], after: Configuration): Refused | undefined {
-    const chain = deniedChange(permissions, this.cib(this.now().configuration), this.cib(after));
-    return chain && denied(name, `change ${words(chain)}`, `write ${subjectFor(chain)}`);
+    const before = this.now().configuration;
+    const refusal = deniedElement(name, permissions, before, after);
+    if (refusal) return refusal;
+    const privileged = !writesCib(permissions) && privilegedChange(before, after);
+    if (privileged) return denied(name, privileged, "write cib");
+    if (writesCib(permissions) && permissions.every(({ kind }) => kind === "write")) return undefined;
+    const [was, is] = [unjudged(before), unjudged(after)];
+    const path = [...is.keys(), ...was.keys()].find(
+      (at) => was.has(at) !== is.has(at) || !sameData(was.get(at), is.get(at)),
+    );
+    return path === undefined
+      ? undefined
+      : refused(`${name} may not change ${path}: ACLs cannot judge it, because the CIB does not show it; ask root`);
   }
 
   private now() {
@@ -172,29 +246,59 @@ export class AccessControl {
     return { ...revision, nodes: Object.keys(layout.nodes) };
   }
 
-  private revision(revision: Revision, name: string, permissions: readonly Permission[]): Revision {
-    const { secrets: kept, ...others } = revision;
-    const configuration = this.configuration(revision.configuration, name, permissions);
-    const { secrets } = secretsFor(configuration, kept);
-    return { ...others, configuration, ...(secrets ? { secrets } : {}) };
-  }
-
   private configuration(whole: Configuration, name: string, permissions: readonly Permission[]): Configuration {
     const { configuration: inForce, nodes } = this.now();
     const known = whole === inForce ? this.shown.get(whole)?.get(name) : undefined;
     if (known) return known;
-    const visible = visibleConfiguration(whole, this.cib(whole), nodes, permissions);
+    const visible = visibleConfiguration(whole, cibOf(whole), nodes, permissions);
     if (whole === inForce) {
       const others = this.shown.get(whole) ?? new Map<string, Configuration>();
       this.shown.set(whole, others.set(name, visible));
     }
     return visible;
   }
-
-  private cib(configuration: Configuration): XmlElement {
-    return element("cib", {}, [configurationElement(configuration, {})]);
-  }
 }
+
+function cibOf(configuration: Configuration): XmlElement {
+  return element("cib", {}, [configurationElement(configuration, {})]);
+}
+
+function unjudged(configuration: Configuration): ReadonlyMap<string, unknown> {
+  return unjudgedValues(configuration, configurationOf(configurationElement(configuration, {})));
+}
+
+function deniedElement(
+  name: string,
+  permissions: readonly Permission[],
+  before: Configuration,
+  after: Configuration,
+): Refused | undefined {
+  const cib = cibOf(before);
+  const chain = deniedChange(permissions, cib, cibOf(after));
+  return chain && denied(name, `change ${words(chain)}`, `write ${subjectFor(chain, cib)}`);
+}
+
+function writesCib(permissions: readonly Permission[]): boolean {
+  return accessAt(permissions, "cib") === "write";
+}
+
+function readsAll(permissions: readonly Permission[]): boolean {
+  return accessAt(permissions, "cib") !== "deny" && permissions.every(({ kind }) => kind !== "deny");
+}
+
+/** Whether it was copied from a report or from what an unprivileged user is shown. */
+function isRedacted(configuration: Configuration): boolean {
+  return JSON.stringify(configuration).includes(`:"${OBSCURED}"`);
+}
+
+const paramOwners = memoize((configuration: Configuration): ReadonlySet<string> => {
+  const owners = new Set<string>();
+  withParams(configuration, (owner, _name, value) => {
+    owners.add(owner);
+    return value;
+  });
+  return owners;
+});
 
 /** What makes no sense without what is hidden is hidden, too. */
 function visibleConfiguration(
@@ -204,10 +308,11 @@ function visibleConfiguration(
   permissions: readonly Permission[],
 ): Configuration {
   const seen = readable(permissions, cib);
-  if (seen === cib) return whole;
+  // The notes can quote values that were since hidden or stashed.
+  const { xmlNotes, ...written } = whole;
+  if (seen === cib) return xmlNotes ? written : whole;
   const [all, left] = [cib, seen].map((root) => childOf(root, "configuration"));
   if (!all || !left) return EMPTY_CONFIGURATION;
-  const { xmlNotes: _, ...written } = whole;
   return withoutErrors(asWritten(configurationOf(left), configurationOf(all), written), { nodes }).configuration;
 }
 

@@ -45,28 +45,25 @@ export class ClientNames {
     return new ClientNames(directories);
   }
 
-  callerOf({ user, proof }: { readonly user: string; readonly proof: string }): Caller {
-    const proven = this.provenName(proof);
-    if (proven !== undefined) return { name: proven, isProven: true };
+  /** Never rejects. */
+  async callerOf({ user, proof }: { readonly user: string; readonly proof: string }): Promise<Caller> {
+    const uid = this.provenUid(proof);
+    if (uid !== undefined) return { name: await userName(uid), isProven: true };
     return { name: `${oneLine(user).slice(0, LONGEST_USER) || "unknown"} (not proven)`, isProven: false };
   }
 
-  private provenName(proof: string): string | undefined {
+  private provenUid(proof: string): number | undefined {
     if (!/^[0-9a-f-]{36}$/.test(proof)) return undefined;
-    for (const directory of this.directories) {
-      const uid = ownerOf(join(directory, proof));
-      if (uid !== undefined) return userName(uid);
-    }
-    return undefined;
+    return this.directories.map((directory) => ownerOf(join(directory, proof))).find((uid) => uid !== undefined);
   }
 }
 
-/** Of a file, which could be a link to somebody else's, nobody. */
+/** A file could be a hard link to another user's, and a directory that others can write to could have been moved here. */
 function ownerOf(path: string): number | undefined {
   try {
-    const { uid } = lstatSync(path);
+    const proof = lstatSync(path);
     rmdirSync(path);
-    return uid;
+    return proof.isDirectory() && (proof.mode & 0o022) === 0 ? proof.uid : undefined;
   } catch {
     return undefined;
   }

@@ -22,7 +22,7 @@ export const LOOKING: ReadonlySet<Request["kind"]> = new Set(["get-state", "get-
 const LAST_WORDS_MS = 1000;
 
 export interface ClientEvents {
-  readonly callerOf: (hello: { readonly user: string; readonly proof: string }) => Caller;
+  readonly callerOf: (hello: { readonly user: string; readonly proof: string }) => Caller | Promise<Caller>;
   /** It may not ask for this. */
   readonly onRefused: (caller: Caller, request: Request, message: string) => void;
   readonly onRequest: (client: IpcClient, id: number, caller: Caller, request: Request) => void;
@@ -42,6 +42,8 @@ export class IpcClient {
   private readonly open = new Set<number>();
   private readonly watches = new Set<number>();
   private known: Caller | undefined;
+  /** No frame is read while the user's name is being looked up. */
+  private identifying = false;
   private closed = false;
   /** Subscriptions that have not been sent the latest state. */
   private readonly stale = new Set<number>();
@@ -126,6 +128,7 @@ export class IpcClient {
 
   /** Applies back-pressure and schedules the next piece of work, if there is any. */
   private advance(): void {
+    if (this.identifying) return;
     this.nextFrame ??= this.takeFrame();
     if (this.closed) return;
     if (this.nextFrame) this.socket.pause();
@@ -184,7 +187,22 @@ export class IpcClient {
       return;
     }
     clearTimeout(this.helloTimer);
-    this.known = this.events.callerOf(hello);
+    const caller = this.events.callerOf(hello);
+    if (!(caller instanceof Promise)) {
+      this.identify(caller);
+      return;
+    }
+    this.identifying = true;
+    this.socket.pause();
+    void caller.then((found) => {
+      this.identifying = false;
+      this.identify(found);
+      this.advance();
+    });
+  }
+
+  private identify(caller: Caller): void {
+    this.known = caller;
     this.reader.setLimit(limitsFor(this.readOnly, this.known).frameBytes);
   }
 

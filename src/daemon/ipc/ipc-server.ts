@@ -2,17 +2,19 @@
  * How commands reach this node: `quorated.sock` for administrators, `quorated.ro.sock` to look through (ipc-sockets.ts).
  *
  * Requests get a number of the daemon's own, so that clients cannot mix up each other's answers. Watchers are told of
- * changes at most every 50 ms, each with the newest state only. Passwords are not shown on the read-only socket.
+ * changes at most every 50 ms, each with the newest state only. The read-only socket shows public fields only.
  *
  * The daemon runs this server on a worker thread (ipc-worker.ts). All work for a client is charged to its user (quota.ts).
  *
  * The author of a request is who the client has shown to be (client-names.ts). What somebody may not do and wanted to is in the journal:
  * whoever can only look, or is bound by an access control list (access-control.ts).
  */
+
 import type { Server, Socket } from "node:net";
 import { join } from "node:path";
+import { PUBLIC, project } from "../../core/access/projection.js";
+import { RefusalBudget } from "../../core/access/refusal-budget.js";
 import type { Revision } from "../../core/cib/revision.js";
-import { obscureSecrets } from "../../core/cib/secrets.js";
 import type { ClusterState, Request, Response } from "../../core/node/requests.js";
 import { HistoryFrameEncoder } from "../../wire/history-frame.js";
 import { AccessControl } from "./access-control.js";
@@ -23,7 +25,6 @@ import { ADMINISTRATORS, listenAt, READERS } from "./ipc-sockets.js";
 import { limitsFor, Quota, quotaKey } from "./quota.js";
 
 const SETTLE_MS = 50;
-const REFUSAL_PAUSE_MS = 5000;
 
 /** The node, as its clients see it. */
 export interface IpcHost {
@@ -46,7 +47,7 @@ export class IpcServer {
   private lastId = 0;
   private settling: NodeJS.Timeout | undefined;
   private changedSince = false;
-  private refusedAt = Number.NEGATIVE_INFINITY;
+  private readonly refusals = new RefusalBudget();
   private readonly access: AccessControl;
 
   private constructor(
@@ -96,12 +97,12 @@ export class IpcServer {
 
   private accept(socket: Socket, readOnly: boolean): void {
     const client: IpcClient = new IpcClient(socket, readOnly, {
-      callerOf: (hello) => {
-        const caller = this.names.callerOf(hello);
-        this.assignQuota(client, caller);
+      callerOf: async (hello) => {
+        const caller = await this.names.callerOf(hello);
+        if (this.clients.has(client)) this.assignQuota(client, caller);
         return caller;
       },
-      onRefused: (caller, request, message) => this.tellRefused(caller.name, request, message),
+      onRefused: (caller, request, message) => this.tellRefused(caller, request, message),
       onRequest: (asking, id, caller, request) => this.askFor(asking, id, caller, request),
       onInvite: async (asking, id, caller) => {
         const refusal = this.access.inviting(caller);
@@ -131,12 +132,9 @@ export class IpcServer {
     quota.admit(client);
   }
 
-  /** Anybody may ask for what he may not do, as often as he likes: the journal has room for other things, too. */
-  private tellRefused(author: string, request: Request, message: string): void {
-    const now = performance.now();
-    if (now - this.refusedAt < REFUSAL_PAUSE_MS) return;
-    this.refusedAt = now;
-    this.host.refused(author, request, message);
+  private tellRefused(caller: Caller, request: Request, message: string): void {
+    const admitted = this.refusals.admit(caller, message, performance.now());
+    if (admitted !== undefined) this.host.refused(caller.name, request, admitted);
   }
 
   /** What he may, of what he wants. */
@@ -150,7 +148,7 @@ export class IpcServer {
     }
     const judged = this.access.judged(caller, request);
     if (judged.kind !== "asked") {
-      if (judged.kind === "refused") this.tellRefused(caller.name, request, judged.message);
+      if (judged.kind === "refused") this.tellRefused(caller, request, judged.message);
       client.answer(id, judged);
       return;
     }
@@ -184,7 +182,7 @@ export class IpcServer {
 
   private visible(client: IpcClient, response: Response): Response {
     const seen = this.access.visible(client.caller, response);
-    return client.readOnly ? withoutSecrets(seen) : seen;
+    return client.readOnly ? project(seen, PUBLIC) : seen;
   }
 
   private tell(): void {
@@ -201,19 +199,4 @@ export class IpcServer {
     if (seen.kind === "refused") client.hangUp(seen.message);
     return seen.kind === "state" ? seen.state : undefined;
   }
-}
-
-function withoutSecrets(response: Response): Response {
-  if (response.kind === "state") return { ...response, state: stateWithoutSecrets(response.state) };
-  if (response.kind === "history") return { ...response, revisions: response.revisions.map(revisionWithoutSecrets) };
-  return response;
-}
-
-function stateWithoutSecrets(state: ClusterState): ClusterState {
-  return { ...state, revision: revisionWithoutSecrets(state.revision) };
-}
-
-function revisionWithoutSecrets(revision: Revision): Revision {
-  const { secrets: _, ...shown } = revision;
-  return { ...shown, configuration: obscureSecrets(revision.configuration) };
 }

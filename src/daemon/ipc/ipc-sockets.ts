@@ -24,11 +24,12 @@ export async function listenAt(path: string, group: string, accept: (socket: Soc
   // A failed accept, as when descriptors run out, affects only that client.
   server.on("error", () => undefined);
   await giveTo(group, path);
-  await chmod(path, group === READERS && groupId(READERS) === undefined ? 0o666 : 0o660);
+  const isPublic = group === READERS && (await groupId(READERS).catch(() => "unknown")) === undefined;
+  await chmod(path, isPublic ? 0o666 : 0o660);
   return server;
 }
 
-/** Connecting needs write permission, which the daemon's umask (main.ts) denies to others until the mode is set. */
+/** Connecting needs write permission, which the daemon's umask (program.ts) denies to others until the mode is set. */
 function listen(server: Server, path: string): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once("error", reject);
@@ -40,7 +41,10 @@ function listen(server: Server, path: string): Promise<void> {
 }
 
 export async function giveTo(name: string, path: string): Promise<void> {
-  const group = groupId(name);
+  // The cluster must run without the directory server.
+  const group = await groupId(name).catch((error: Error) => {
+    process.emitWarning(`${error.message}; only root can use ${path} until the daemon is restarted`);
+  });
   const user = process.getuid?.();
   if (group === undefined || user !== 0) return;
   await chown(path, user, group).catch((error: NodeJS.ErrnoException) => {

@@ -20,12 +20,12 @@
  */
 
 import { randomInt } from "node:crypto";
-import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { compareVersions, formatVersion, type RevisionVersion } from "../../core/cib/revision.js";
 import { assertNever } from "../../core/model/invariant.js";
 import type { DiskRecord, DiskState, Memory } from "../../core/node/io.js";
 import type { ThreadLogger } from "../log.js";
+import { claimDirectory } from "../own-directory.js";
 import { type FoundHistory, HistoryFile } from "./history-file.js";
 import { JournalFile } from "./journal-file.js";
 import { lockStateDirectory, type StateLock } from "./state-lock.js";
@@ -76,7 +76,7 @@ export class Store {
 
   /** Throws StateDirectoryInUse, StateRefused, or what the file system says. */
   static async open(directory: string, owner: Owner, logger: ThreadLogger, wallMs: number): Promise<Store> {
-    await mkdir(directory, { recursive: true, mode: 0o750 });
+    await claimDirectory(directory, 0o750);
     const lock = await lockStateDirectory(directory);
     try {
       return await Store.read(directory, owner, lock, logger, wallMs);

@@ -4,10 +4,12 @@
  *
  * A file that is damaged is refused: going on without it could lend votes to nodes that lack what others have confirmed.
  */
-import { mkdir, readFile } from "node:fs/promises";
+
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { RevisionVersion } from "../../core/cib/revision.js";
 import type { OldestRevisions } from "../../core/witness/arbiter.js";
+import { claimDirectory } from "../own-directory.js";
 import { replaceFile } from "../store/durable-file.js";
 
 const NAME = "revisions.json";
@@ -25,7 +27,7 @@ export class OldestFile {
 
   /** Makes the directory. Throws OldestFileRefused, or what the file system says. */
   static async open(directory: string): Promise<OldestFile> {
-    await mkdir(directory, { recursive: true, mode: 0o700 });
+    await claimDirectory(directory, 0o700);
     const path = join(directory, NAME);
     const text = await readFile(path, "utf8").catch((error: NodeJS.ErrnoException) => {
       if (error.code === "ENOENT") return undefined;

@@ -51,7 +51,7 @@ function permissions(...texts: readonly string[]): readonly Permission[] {
 /** What is missing for that change, or nothing. */
 function missing(rules: readonly string[], before: Facts, after: Facts): string | undefined {
   const chain = deniedChange(permissions(...rules), cib(before), cib(after));
-  return chain && subjectFor(chain);
+  return chain && subjectFor(chain, cib(before));
 }
 
 test("a change needs `write` on what it changes, and the refusal names the narrowest permission that would do", () => {
@@ -63,7 +63,7 @@ test("a change needs `write` on what it changes, and the refusal names the narro
     ["property:maintenance-mode", {}, { mode: "true" }],
     ["location:vip", {}, { pin: true }],
     ["location:vip", { pin: true }, {}],
-    ["ref:db", {}, { more: [element("primitive", { id: "db", type: "Dummy" })] }],
+    ["xpath://primitive[@id='db']", {}, { more: [element("primitive", { id: "db", type: "Dummy" })] }],
   ];
   for (const [needed, before, after] of cases) {
     assert.equal(missing(["read cib"], before, after), needed);

@@ -100,7 +100,7 @@ test("what is hidden is in no answer, and stays when he writes what he was shown
   assert.match(JSON.stringify(configuration), /secret/);
   const without = { ...request, configuration: { ...shown, resources: shown.resources.slice(1) } };
   assert.match(judged(without), /may not change primitive fence-lb1.*`write ref:fence-lb1`/);
-  assert.match(judged({ ...request, configuration: { ...shown, resources: [] } }), /g-web: joe may not see all of it/);
+  assert.match(judged({ ...request, configuration: { ...shown, resources: [] } }), /may not change primitive/);
   const older = { epoch: 1, number: 3 };
   assert.match(judged({ ...request, base: older }), /has changed since/);
 });

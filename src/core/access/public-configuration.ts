@@ -1,0 +1,150 @@
+/**
+ * The part of a configuration that unprivileged readers see: what is needed to compute status and placement.
+ *
+ * It is built from allow-lists, so a field or option that is added later stays hidden until it is listed here.
+ */
+import type {
+  AttributeSet,
+  Configuration,
+  Group,
+  NodeConfig,
+  OperationConfig,
+  Primitive,
+  Resource,
+  Template,
+  Values,
+} from "../cib/configuration.js";
+import { resourceOfFailures } from "../cib/failure-attributes.js";
+import {
+  CLONE_META,
+  FENCE_DEVICE_PARAMS,
+  OPERATION_OPTIONS,
+  propertyNames,
+  RESOURCE_META,
+} from "../cib/option-tables.js";
+import { SECRET_MARK } from "../cib/secret-values.js";
+import { OBSCURED } from "../cib/secrets.js";
+import { mapValues, memoize, pick } from "../model/records.js";
+
+type Filter = (values: Values) => Values;
+
+/** Drops all options but these. */
+function only(names: readonly string[]): Filter {
+  return (values) => Object.fromEntries(Object.entries(values).filter(([name]) => names.includes(name)));
+}
+
+/** Keeps every name, because it can matter that a value is set, but shows only the public values. */
+function obscureUnless(isPublic: (name: string) => boolean): Filter {
+  return (values) => mapValues(values, (value, name) => (isPublic(name) || value === SECRET_MARK ? value : OBSCURED));
+}
+
+const properties = only(propertyNames());
+const meta = only([...RESOURCE_META, ...CLONE_META].map(({ name }) => name));
+const operationOptions = only(OPERATION_OPTIONS.map(({ name }) => name).filter((name) => name !== "description"));
+
+/** Node attributes that the scheduler or the status display interprets. */
+const ATTRIBUTES = ["standby", "maintenance", "shutdown", "terminate", "site-name", "pingd", "#node-unfenced"];
+const ATTRIBUTE_PREFIXES = ["#health", "master-", "servers-up.", "servers-down."];
+
+/** Every local user can see these with `ip address` anyway. */
+const ADDRESS_AGENTS = ["vip", "IPaddr", "IPaddr2"];
+const ADDRESS_PARAMS = ["ip", "cidr_netmask", "nic"];
+
+export const publicConfiguration = memoize((configuration: Configuration): Configuration => {
+  const { nodes, resources, templates, propertySets, rscDefaultSets, opDefaultSets } = configuration;
+  return {
+    ...pick(configuration, "constraints", "fencingTopology", "tags"),
+    properties: properties(configuration.properties),
+    ...(propertySets && { propertySets: filterSets(propertySets, properties) }),
+    nodes: mapValues(nodes, (node) => publicNode(node, publicAttributes(configuration))),
+    resources: resources.flatMap(publicResource),
+    ...(templates && { templates: templates.map((each) => ({ kind: each.kind, ...publicBody(each) })) }),
+    rscDefaults: meta(configuration.rscDefaults),
+    ...(rscDefaultSets && { rscDefaultSets: filterSets(rscDefaultSets, meta) }),
+    opDefaults: operationOptions(configuration.opDefaults),
+    ...(opDefaultSets && { opDefaultSets: filterSets(opDefaultSets, operationOptions) }),
+  };
+});
+
+/** The filter for permanent and transient node attributes. Those that a rule or constraint tests are public. */
+export const publicAttributes = memoize((configuration: Configuration): Filter => {
+  const levels = configuration.fencingTopology.map(({ targetAttribute }) => targetAttribute?.name);
+  const names = new Set([...ATTRIBUTES, ...levels, ...testedAttributes(configuration)]);
+  return obscureUnless(
+    (name) =>
+      names.has(name) ||
+      ATTRIBUTE_PREFIXES.some((prefix) => name.startsWith(prefix)) ||
+      resourceOfFailures(name) !== undefined,
+  );
+});
+
+/** Rules occur at many places in the model, so this searches all of it. */
+function testedAttributes(part: unknown): readonly unknown[] {
+  if (typeof part !== "object" || part === null) return [];
+  const { kind, attribute, scoreAttribute, nodeAttribute } = part as Readonly<Record<string, unknown>>;
+  const own = kind === undefined ? [] : [attribute ?? scoreAttribute ?? nodeAttribute];
+  return [...own, ...Object.values(part).flatMap(testedAttributes)];
+}
+
+function filterSets(sets: readonly AttributeSet[], filter: Filter): readonly AttributeSet[] {
+  return sets.map((set) => ({ ...pick(set, "id", "score", "rule"), values: filter(set.values) }));
+}
+
+function publicNode(node: NodeConfig, filter: Filter): NodeConfig {
+  return {
+    ...pick(node, "type", "utilization", "utilizationSets"),
+    attributes: filter(node.attributes),
+    ...(node.attributeSets && { attributeSets: filterSets(node.attributeSets, filter) }),
+  };
+}
+
+function publicResource(resource: Resource): readonly Resource[] {
+  // Validation refuses bundles, so a running cluster has none.
+  if (resource.kind === "bundle") return [];
+  if (resource.kind !== "clone") return [publicChild(resource)];
+  return [{ kind: "clone", ...publicOptions(resource, []), child: publicChild(resource.child) }];
+}
+
+function publicChild(resource: Primitive | Group): Primitive | Group {
+  if (resource.kind === "primitive") return publicPrimitive(resource);
+  return { kind: "group", ...publicOptions(resource, []), members: resource.members.map(publicPrimitive) };
+}
+
+function publicPrimitive(primitive: Primitive): Primitive {
+  return { ...pick(primitive, "kind", "template"), ...publicBody(primitive) };
+}
+
+function publicBody(body: Primitive | Template): Omit<Template, "kind"> {
+  return {
+    ...pick(body, "agent", "utilization", "utilizationSets"),
+    params: {},
+    ...publicOptions(body, publicParamNames(body)),
+    operations: body.operations.map(publicOperation),
+  };
+}
+
+function publicParamNames({ agent }: Primitive | Template): readonly string[] {
+  if (agent.class === "stonith") return FENCE_DEVICE_PARAMS.map(({ name }) => name);
+  return ADDRESS_AGENTS.includes(agent.type) ? ADDRESS_PARAMS : [];
+}
+
+type Options = Pick<Group, "id" | "params" | "paramSets" | "meta" | "metaSets">;
+
+function publicOptions(owner: Options, paramNames: readonly string[]): Options {
+  const params = obscureUnless((name) => paramNames.includes(name));
+  return {
+    id: owner.id,
+    ...(owner.params && { params: params(owner.params) }),
+    ...(owner.paramSets && { paramSets: filterSets(owner.paramSets, params) }),
+    meta: meta(owner.meta),
+    ...(owner.metaSets && { metaSets: filterSets(owner.metaSets, meta) }),
+  };
+}
+
+function publicOperation(operation: OperationConfig): OperationConfig {
+  return {
+    ...pick(operation, "id", "name", "interval"),
+    options: operationOptions(operation.options),
+    ...(operation.metaSets && { metaSets: filterSets(operation.metaSets, operationOptions) }),
+  };
+}

@@ -1,0 +1,28 @@
+/**
+ * Limits how many denied requests are journalled. The journal is bounded, so unlimited entries would let any user push
+ * the audit trail out of it. Each user has a token bucket, so that one cannot use up another's.
+ */
+import type { Millis } from "../model/duration.js";
+
+const BURST = 10;
+const REFILL_MS: Millis = 3_600_000;
+
+export class RefusalBudget {
+  private readonly buckets = new Map<string, { tokens: number; at: Millis; skipped: number }>();
+
+  /**
+   * Returns the message to journal, or undefined if the budget is used up. Callers whose name is not proven share one
+   * bucket. `now` is monotonic.
+   */
+  admit(caller: { readonly name: string; readonly isProven: boolean }, message: string, now: Millis) {
+    const key = caller.isProven ? caller.name : "";
+    const { tokens: before, at, skipped } = this.buckets.get(key) ?? { tokens: BURST, at: now, skipped: 0 };
+    const tokens = Math.min(BURST, before + (now - at) / REFILL_MS);
+    if (tokens < 1) {
+      this.buckets.set(key, { tokens, at: now, skipped: skipped + 1 });
+      return undefined;
+    }
+    this.buckets.set(key, { tokens: tokens - 1, at: now, skipped: 0 });
+    return skipped === 0 ? message : `(${skipped} earlier refusals were not recorded) ${message}`;
+  }
+}

@@ -1,0 +1,30 @@
+/** Bounds the text that a client can put into the journal. */
+import { mapValues } from "../model/records.js";
+import type { AskedCommand } from "./event.js";
+
+export interface TextLimits {
+  /** Characters in a comment or message. */
+  readonly text: number;
+  /** Characters in a name, and the number of names. */
+  readonly name: number;
+  readonly names: number;
+}
+
+export const PERMITTED_LIMITS: TextLimits = { text: 2000, name: 255, names: 32 };
+export const DENIED_LIMITS: TextLimits = { text: 200, name: 64, names: 4 };
+
+export function truncate(text: string, length: number): string {
+  // Half of a surrogate pair would not survive the encoding to UTF-8.
+  return text.length > length ? `${text.slice(0, length - 1).replace(/[\ud800-\udbff]$/, "")}…` : text;
+}
+
+export function truncateCommand(command: AskedCommand, limits: TextLimits): AskedCommand {
+  const { request, names, comment, ...subject } = command;
+  const name = (text: string) => truncate(text, limits.name);
+  return {
+    ...mapValues(subject, name),
+    request,
+    names: [...names.slice(0, limits.names).map(name), ...(names.length > limits.names ? ["…"] : [])],
+    comment: truncate(comment, limits.text),
+  };
+}

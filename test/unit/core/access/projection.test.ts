@@ -1,0 +1,84 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { reportProjection } from "../../../../src/cli/crm/report-redaction.js";
+import { metricsText } from "../../../../src/cli/metrics/metrics.js";
+import { PUBLIC, project } from "../../../../src/core/access/projection.js";
+import { RefusalBudget } from "../../../../src/core/access/refusal-budget.js";
+import { maskExitReason } from "../../../../src/core/access/secret-text.js";
+import type { Configuration } from "../../../../src/core/cib/configuration.js";
+import { DENIED_LIMITS } from "../../../../src/core/journal/truncation.js";
+import { askedCommand } from "../../../../src/core/node/journal-events.js";
+import { takePicture } from "../../../../src/tui/status-picture.js";
+import { CONFIGURATION, clusterState, member, NOW, primitive, record, TROUBLE } from "../../tui/cluster-states.js";
+
+const values = { anything: "LEAK" };
+const sets = [{ id: "set", score: 0, values }];
+const operations = [{ name: "start", interval: 0, options: { description: "LEAK" }, paramSets: sets }];
+const DB = primitive("db", "stonith:fence_apc", {
+  params: { ...values, pcmk_host_list: "lb1" },
+  description: "LEAK",
+  operations,
+  ...values,
+});
+const configuration: Configuration = {
+  ...CONFIGURATION,
+  ...values,
+  propertySets: sets,
+  nodes: { lb1: { attributes: { ...values, rack: "r1" } } },
+  resources: [DB, { kind: "group", id: "g", meta: values, paramSets: sets, members: [DB] }],
+  templates: [{ ...DB, kind: "template" }],
+  constraints: [{ kind: "colocation", id: "c", score: 1, resource: "db", with: "g", nodeAttribute: "rack" }],
+  alerts: [
+    { id: "hook", path: "/a", attributes: values, meta: {}, recipients: [{ value: "LEAK", attributes: {}, meta: {} }] },
+  ],
+  xmlNotes: [{ path: "LEAK" }],
+};
+const failed = record(DB, "start", { digest: "LEAK", restartDigest: "LEAK", exitReason: "LEAK rejected", ...values });
+const plain = clusterState({
+  configuration,
+  nodes: { lb1: member([failed], { attributes: { ...values, "#digests-all": "LEAK" } }) },
+});
+const revision = {
+  ...plain.revision,
+  ...values,
+  comment: "crm resource param db set a LEAK2",
+  secrets: { db: values },
+};
+const state = { ...plain, ...values, revision, activity: "start failed (LEAK)" };
+
+test("public readers and reports get no value or field that is not on an allow-list", () => {
+  for (const projection of [PUBLIC, reportProjection([revision], ["lb1"])]) {
+    const text = JSON.stringify([
+      project({ kind: "state", state }, projection),
+      project({ kind: "history", revisions: [revision] }, projection),
+    ]);
+    assert.doesNotMatch(text, /LEAK/);
+    assert.match(text, /"rack":"r1".*"pcmk_host_list":"lb1"/);
+  }
+});
+
+test("the public view gives the same metrics as the full state", async () => {
+  for (const full of [clusterState(), TROUBLE]) {
+    const seen = project({ kind: "state", state: full }, PUBLIC);
+    assert.ok(seen.kind === "state");
+    assert.equal(await metricsText(takePicture(seen.state, NOW)), await metricsText(takePicture(full, NOW)));
+  }
+});
+
+test("a secret that an agent quotes is masked", () => {
+  assert.equal(maskExitReason(failed, revision).exitReason, "****** rejected");
+});
+
+test("every field of a denied request is truncated", () => {
+  const long = "x".repeat(10_000);
+  const edit = { kind: "resource-meta", resource: long, set: {}, remove: Array(100).fill(long) } as const;
+  assert.ok(JSON.stringify(askedCommand({ kind: "edit", edit, comment: long }, DENIED_LIMITS)).length < 700);
+});
+
+test("strangers share one budget of journalled refusals, and cannot use up that of a known user", () => {
+  const budget = new RefusalBudget();
+  const stranger = (now: number) => budget.admit({ name: `user${now}`, isProven: false }, "denied", now);
+  assert.equal(Array.from({ length: 100 }, (_, index) => stranger(index * 6000)).filter(Boolean).length, 10);
+  assert.equal(budget.admit({ name: "alice", isProven: true }, "denied", 600_000), "denied");
+  assert.match(stranger(4_000_000) ?? "", /90 earlier refusals/);
+});

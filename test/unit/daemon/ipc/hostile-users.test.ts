@@ -1,0 +1,120 @@
+/** Attempts of restricted users to write or read more than their roles allow. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Configuration, Primitive } from "../../../../src/core/cib/configuration.js";
+import { validateConfiguration } from "../../../../src/core/cib/validation.js";
+import type { Edit, Request } from "../../../../src/core/node/requests.js";
+import { AccessControl } from "../../../../src/daemon/ipc/access-control.js";
+import { CONFIGURATION, clusterState, member, primitive, record } from "../../tui/cluster-states.js";
+
+const DB = primitive("db", "ocf:quorate:Dummy", { params: { pin: "hidden-pin", key: "lrm://" } });
+const JOB = primitive("job", "ocf:quorate:Dummy", { template: "base" });
+const ALICE = { name: "alice", isProven: true };
+
+function withRole(...permissions: string[]) {
+  const configuration: Configuration = {
+    ...CONFIGURATION,
+    properties: { "enable-acl": "true" },
+    templates: [{ ...primitive("base", "ocf:quorate:Dummy"), kind: "template" }],
+    resources: [DB, JOB],
+    constraints: [{ kind: "location", id: "cli-prefer-db", resource: "db", node: "lb2", score: 1_000_000 }],
+    aclRoles: [{ id: "role", permissions }],
+    aclTargets: [{ id: "alice", roles: ["role"] }],
+  };
+  const nodes = { lb1: member([record(DB, "start", { digest: "the-digest", exitReason: "hidden-pin" })]) };
+  const plain = clusterState({ configuration, nodes });
+  const state = {
+    ...plain,
+    revision: { ...plain.revision, comment: "pin=hidden-pin", secrets: { db: { key: "the-secret" } } },
+  };
+  const access = new AccessControl(() => state);
+  const ask = (request: Request) => {
+    const judgement = access.judged(ALICE, request);
+    return judgement.kind === "refused" ? judgement.message : "allowed";
+  };
+  const replace = (change: Partial<Configuration>) =>
+    ask({ kind: "replace-configuration", configuration: { ...configuration, ...change }, comment: "" });
+  const edit = (change: Edit) => ask({ kind: "edit", edit: change, comment: "" });
+  return { access, state, ask, replace, edit };
+}
+
+test("a change that the CIB does not show is refused", () => {
+  const { replace } = withRole("read cib", "write meta:db");
+  const both: Primitive = { ...DB, paramSets: [{ id: "", score: 0, values: DB.params }], params: { state: "/x" } };
+  assert.match(replace({ resources: [both, JOB] }), /CIB does not show it/);
+  assert.match(replace({ resources: [DB, { ...JOB, agent: { class: "lsb", type: "halt" } }] }), /job\.agent/);
+  assert.match(replace({ resources: [DB, { ...JOB, addedLater: "x" } as Primitive] }), /job\.addedLater/);
+  const metaSets = [{ id: "", score: 0, values: { "target-role": "Stopped" } }];
+  assert.equal(replace({ resources: [{ ...DB, metaSets }, JOB] }), "allowed");
+  const issues = validateConfiguration({ ...CONFIGURATION, resources: [both] }, { nodes: [] });
+  assert.ok(issues.some(({ message }) => message.includes("both plain values and sets")));
+});
+
+test("a permission for an id does not cover another element that is given this id", () => {
+  for (const id of ["cli-prefer-db", "unused"]) {
+    const { replace } = withRole("read cib", `write ref:${id}`);
+    const paramSets = [{ id, score: 0, values: { state: "/x" } }];
+    assert.match(replace({ resources: [DB, { ...JOB, paramSets }] }), /may not change/);
+    assert.match(replace({ resources: [DB, JOB, primitive(id, "lsb:halt")] }), /write xpath:\/\/primitive/);
+  }
+  assert.equal(withRole("read cib", "write ref:cli-prefer-db").replace({ constraints: [] }), "allowed");
+});
+
+test("a reader's request never reaches the DC, even if it would change nothing now", () => {
+  const { ask, replace } = withRole("read cib");
+  assert.match(replace({}), /may not change the configuration/);
+  assert.match(ask({ kind: "move", resource: "db", to: "lb2" }), /write location:db/);
+  assert.match(ask({ kind: "restart", resource: "created-soon" }), /not found/);
+});
+
+test("settings that reach beyond their object need `write cib`", () => {
+  const attempts = ({ ask, edit }: ReturnType<typeof withRole>) => [
+    edit({ kind: "resource-meta", resource: "db", set: { "trace-directory": "/etc/cron.d" }, remove: [] }),
+    edit({ kind: "property", set: {}, remove: ["enable-acl"] }),
+    edit({ kind: "node-attribute", node: "lb1", set: { terminate: "true" }, remove: [] }),
+    ask({ kind: "set-status-attributes", node: "lb1", set: { terminate: "true" }, remove: [] }),
+    ask({ kind: "change-secret", resource: "db", name: "key", change: "unstash", comment: "" }),
+  ];
+  const operator = withRole("read cib", "write ref:db", "write property", "write node", "write status");
+  for (const answer of attempts(operator)) assert.match(answer, /`write cib`/);
+  for (const answer of attempts(withRole("write cib"))) assert.equal(answer, "allowed");
+  assert.match(withRole("read cib", "write status", "deny ref:db").ask({ kind: "cleanup", resource: "db" }), /may not/);
+});
+
+test("the answer does not tell whether a guess at a hidden value is right", () => {
+  const { edit, replace } = withRole("read cib", "write meta:db", "deny params:db:pin");
+  const guess = (pin: string) => [
+    edit({ kind: "resource-params", resource: "db", set: { pin }, remove: [] }),
+    replace({ resources: [{ ...DB, params: { ...DB.params, pin } }, JOB] }),
+  ];
+  assert.deepEqual(guess("hidden-pin"), guess("wrong"));
+});
+
+test("secrets, digests and denied values are in neither state nor history", () => {
+  const seen = (...permissions: string[]) => {
+    const { access, state } = withRole(...permissions);
+    const resources = [
+      { ...DB, params: { key: "the-secret" } },
+      { ...DB, id: "old-name" },
+    ];
+    const configuration = { ...state.revision.configuration, resources };
+    const revisions = [{ ...state.revision, configuration, comment: "key=the-secret" }];
+    return JSON.stringify([
+      access.visible(ALICE, { kind: "state", state }),
+      access.visible(ALICE, { kind: "history", revisions }),
+    ]);
+  };
+  assert.match(seen("write cib"), /the-secret/);
+  assert.doesNotMatch(seen("write cib"), /key=the-secret/);
+  assert.match(seen("read cib"), /hidden-pin/);
+  assert.doesNotMatch(seen("read cib"), /the-secret|the-digest/);
+  assert.doesNotMatch(seen("read cib", "deny params:db:pin"), /the-secret|the-digest|hidden-pin/);
+});
+
+test("a redacted configuration cannot be loaded back", () => {
+  assert.match(withRole("write cib").replace({ resources: [{ ...DB, params: { pin: "******" } }] }), /hidden value/);
+});
+
+test("an object with a hidden part cannot be deleted", () => {
+  assert.match(withRole("write cib", "deny params:db:pin").replace({ resources: [JOB] }), /may not see all of it/);
+});

@@ -1,0 +1,47 @@
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { chmodSync, closeSync, fstatSync, openSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { PACKAGE } from "../../../src/agents/agent-files.js";
+import { groupId, userName } from "../../../src/daemon/accounts.js";
+import { listenAt, READERS } from "../../../src/daemon/ipc/ipc-sockets.js";
+import { claimDirectory } from "../../../src/daemon/own-directory.js";
+import { temporaryDirectory } from "./temporary-directory.js";
+
+const modeOf = (path: string) => statSync(path).mode & 0o7777;
+
+test("accounts come from NSS, and a failed lookup does not open the socket to everybody", async (context) => {
+  const directory = temporaryDirectory(context);
+  const script =
+    "case $2 in ldap) echo ldap:x:7000: ;; 7001) echo ann:x:7001:7000 ;; none) exit 2 ;; *) exit 1 ;; esac";
+  writeFileSync(join(directory, "getent"), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  const { PATH } = process.env;
+  process.env.PATH = directory;
+  context.after(() => Object.assign(process.env, { PATH }));
+  context.mock.method(process, "emitWarning", () => undefined);
+  assert.deepEqual([await groupId("ldap"), await groupId("none"), await userName(7001)], [7000, undefined, "ann"]);
+  const socket = join(directory, "ro.sock");
+  const server = await listenAt(socket, READERS, () => undefined);
+  context.after(() => server.close());
+  assert.equal(modeOf(socket), 0o660);
+});
+
+test("a launcher lock that others could open is replaced by a private one", (context) => {
+  const lock = join(temporaryDirectory(context), "launcher.lock");
+  const old = openSync(lock, "w");
+  context.after(() => closeSync(old));
+  chmodSync(lock, 0o644);
+  execFileSync(join(PACKAGE, "bin", "agent-launcher"), [lock], { input: "" });
+  assert.equal(modeOf(lock), 0o600);
+  assert.notEqual(statSync(lock).ino, fstatSync(old).ino);
+});
+
+test("the daemon's directories are not writable by others", async (context) => {
+  const directory = temporaryDirectory(context);
+  chmodSync(directory, 0o777);
+  await claimDirectory(directory, 0o755);
+  assert.equal(modeOf(directory), 0o755);
+  chmodSync(directory, 0o1777);
+  await assert.rejects(claimDirectory(directory, 0o755), /shared with other users/);
+});
