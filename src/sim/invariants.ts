@@ -18,6 +18,7 @@
  * knows all that could be active anywhere. A node takes leave only when nothing runs on it, and never shoots itself.
  */
 import { type Configuration, primitivesOf } from "../core/cib/configuration.js";
+import { clusterProperty } from "../core/cib/option-tables.js";
 import { compareVersions, formatVersion, type Revision, type RevisionVersion } from "../core/cib/revision.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../core/cib/status.js";
 import {
@@ -29,7 +30,6 @@ import {
   type ViewId,
   viewKey,
 } from "../core/membership/view.js";
-import { parseBoolean } from "../core/model/boolean.js";
 import { type NodeName, type ResourceId, sortedNames } from "../core/model/names.js";
 import { OcfRc } from "../core/model/ocf.js";
 import type { OperationSpec } from "../core/node/io.js";
@@ -282,8 +282,8 @@ export class Invariants {
     this.#promotedOnce = isPromotedOnce(configuration);
     this.#leased = areLeased(configuration);
     this.#unmanaged = areUnmanaged(configuration);
-    this.#fencing = parseBoolean(configuration.properties["stonith-enabled"] ?? "true") !== false;
-    this.#maintenance = parseBoolean(configuration.properties["maintenance-mode"] ?? "false") === true;
+    this.#fencing = clusterProperty(configuration, "stonith-enabled");
+    this.#maintenance = clusterProperty(configuration, "maintenance-mode");
   }
 
   #newRevision(node: NodeName, { version, configuration }: Revision): void {

@@ -5,7 +5,7 @@
  * nodes and the witness know each other by it, and what they say is sealed with it.
  */
 
-import { plainProperties } from "../../core/cib/plain-values.js";
+import { clusterProperty } from "../../core/cib/option-tables.js";
 import type { ClusterState } from "../../core/node/requests.js";
 import { isNodeName } from "../../core/quorum/layout-checks.js";
 import { CommandError, usageError } from "../command-error.js";
@@ -14,7 +14,7 @@ import { ExitCode } from "../exit-code.js";
 
 /** Where nobody has named it, as quorate.yaml does. */
 export function clusterName({ revision, cluster }: ClusterState): string {
-  return plainProperties(revision.configuration)["cluster-name"] || cluster;
+  return clusterProperty(revision.configuration, "cluster-name") || cluster;
 }
 
 /** Throws CommandError when it is none. */

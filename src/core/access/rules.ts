@@ -6,9 +6,7 @@
  * do everything.
  */
 import type { Configuration } from "../cib/configuration.js";
-import { effectiveProperty } from "../cib/option-tables.js";
-import { plainProperties } from "../cib/plain-values.js";
-import { parseBoolean } from "../model/boolean.js";
+import { clusterProperty } from "../cib/option-tables.js";
 import { sameData } from "../model/same-data.js";
 import { type CibElement, keyedChildren } from "./cib-element.js";
 import { type Permission, type PermissionKind, readPermission } from "./permission.js";
@@ -17,7 +15,7 @@ import { selects, type XPath } from "./xpath.js";
 const UNRESTRICTED = ["root", "hacluster"];
 
 export function isControlled(configuration: Configuration): boolean {
-  return parseBoolean(effectiveProperty(plainProperties(configuration), "enable-acl") ?? "") === true;
+  return clusterProperty(configuration, "enable-acl");
 }
 
 /** Undefined: he may do everything. */

@@ -6,10 +6,10 @@
  * mail can be sent once.
  */
 import type { Alert, AlertRecipient, AlertSubject, Values } from "../cib/configuration.js";
+import { readOption } from "../cib/option.js";
 import { ALERT_META } from "../cib/option-tables.js";
 import type { FencingRecord, OperationRecord } from "../cib/status.js";
-import { parseBoolean } from "../model/boolean.js";
-import { type Millis, parseDuration } from "../model/duration.js";
+import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import { ocfWord } from "../model/ocf.js";
@@ -63,15 +63,15 @@ export function alertRuns(alerts: readonly Alert[], event: AlertEvent, telling: 
       const recipients = alert.recipients.length > 0 ? alert.recipients : [NOBODY];
       return recipients.map((recipient) => ({ alert, recipient, meta: { ...alert.meta, ...recipient.meta } }));
     })
-    .filter(({ meta }) => parseBoolean(optionOf(meta, "enabled")) !== false);
+    .filter(({ meta }) => readOption(ALERT_META, meta, "enabled"));
   const facts = factsOf(event);
   return runs.map(({ alert, recipient, meta }, index) => ({
     alert: alert.id,
     recipient: recipient.value,
     path: alert.path,
-    timeoutMs: parseDuration(optionOf(meta, "timeout")) ?? 0,
+    timeoutMs: readOption(ALERT_META, meta, "timeout"),
     time: telling.time,
-    timestampFormat: optionOf(meta, "timestamp-format"),
+    timestampFormat: readOption(ALERT_META, meta, "timestamp-format"),
     environment: {
       ...alert.attributes,
       ...recipient.attributes,
@@ -110,10 +110,6 @@ export function describeEvent(event: AlertEvent): string {
 function selects({ select = BY_DEFAULT, selectAttributes }: Alert, event: AlertEvent): boolean {
   if (!select.includes(SUBJECTS[event.kind])) return false;
   return event.kind !== "attribute" || (selectAttributes?.includes(event.name) ?? true);
-}
-
-function optionOf(meta: Values, name: string): string {
-  return meta[name] ?? ALERT_META.find((option) => option.name === name)?.byDefault ?? "";
 }
 
 function factsOf(event: AlertEvent): Values {

@@ -1,8 +1,9 @@
 /** Do alerts make sense? Whether the program is there is for each node to find out: it may come with a package later. */
 import type { Alert, Values } from "./configuration.js";
 import { type Issues, shown, unknownName } from "./issue.js";
+import { findOption } from "./option.js";
 import { checkFreeValues, checkId, checkOptionValue, checkText } from "./option-checks.js";
-import { ALERT_META, findOption } from "./option-tables.js";
+import { ALERT_META } from "./option-tables.js";
 import type { Path } from "./path.js";
 
 export function checkAlert(issues: Issues, alert: Alert): void {

@@ -8,8 +8,7 @@
 import type { Values } from "./configuration.js";
 import { type Issues, shown, unknownName } from "./issue.js";
 import { LIMITS, utf8Length } from "./limits.js";
-import { checkValue, type OptionSpec, type ValueKind } from "./option.js";
-import { findOption } from "./option-tables.js";
+import { checkValue, findOption, namesOf, type OptionSpec, type ValueKind } from "./option.js";
 import type { Path } from "./path.js";
 import { whyUnsupported } from "./unsupported.js";
 
@@ -59,18 +58,22 @@ export function checkOption(
   place: Place,
   table: readonly OptionSpec[],
   name: string,
-  value: string,
+  values: Values,
 ): void {
   const spec = findOption(table, name);
   if (!spec) {
     const what = { property: "property", "resource-meta": "meta attribute", operation: "operation option" } as const;
-    const known = [...table.map((each) => each.name), ...(place === "operation" ? ["interval"] : [])];
+    const known = [...table.flatMap(namesOf), ...(place === "operation" ? ["interval"] : [])];
     unknownName(issues, path, "key", place === "fence-device" ? "fence device parameter" : what[place], name, known);
     return;
   }
-  const why = whyUnsupported(place, name, value);
+  const value = values[name] ?? "";
+  const why = whyUnsupported(place, spec.name, value);
   if (why) issues.unsupported(path, why);
+  else if (name !== spec.name && Object.hasOwn(values, spec.name))
+    issues.keyError(path, `${name} is another name of ${spec.name}, which is set, too`);
   else checkOptionValue(issues, path, name, spec.value, value);
+  if (spec.noEffect) issues.warning(path, `${name} has no effect: ${spec.noEffect}`);
 }
 
 export function checkOptions(
@@ -80,5 +83,5 @@ export function checkOptions(
   table: readonly OptionSpec[],
   values: Values,
 ): void {
-  for (const [name, value] of Object.entries(values)) checkOption(issues, [...path, name], place, table, name, value);
+  for (const name of Object.keys(values)) checkOption(issues, [...path, name], place, table, name, values);
 }

@@ -1,21 +1,52 @@
 /** One option that an administrator may set: its name, what its values look like, and what it does. */
 import { parseBoolean } from "../model/boolean.js";
-import { parseDuration } from "../model/duration.js";
-import { assertNever } from "../model/invariant.js";
+import { formatDuration, parseDuration } from "../model/duration.js";
+import { assertNever, invariant } from "../model/invariant.js";
 import { nearestName } from "../model/nearest-name.js";
-import { parseRole } from "../model/role.js";
+import { parseRole, type Role } from "../model/role.js";
 import { INFINITY, parseScore } from "../model/score.js";
+import type { Values } from "./configuration.js";
 
 export type ValueKind =
   | { readonly kind: "boolean" }
-  | { readonly kind: "integer"; readonly least: number; readonly most: number }
+  | { readonly kind: "integer"; readonly least: number; readonly most: number; readonly orUnlimited?: true }
   | { readonly kind: "score"; readonly least: number }
-  | { readonly kind: "duration"; readonly least: number; readonly derivable?: true }
+  | { readonly kind: "duration"; readonly least: number; readonly derivable?: true; readonly orZero?: true }
   | { readonly kind: "enum"; readonly values: readonly string[] }
   | { readonly kind: "role" }
   | { readonly kind: "text" };
 
-export interface OptionSpec {
+/** The type of a parsed value. Durations are milliseconds. */
+type Parsed<K extends ValueKind> = K extends { readonly values: readonly (infer Word)[] }
+  ? Word
+  : {
+      boolean: boolean;
+      integer: number;
+      score: number;
+      duration: number;
+      enum: string;
+      role: Role;
+      text: string;
+    }[K["kind"]];
+
+/** What reading the option `Name` of a table yields. Undefined only for options without a default. */
+export type OptionValue<Spec extends OptionSpec, Name> = Spec extends unknown
+  ? Name extends Spec["name"]
+    ? Parsed<Spec["value"]> | (Spec["byDefault"] extends "" ? undefined : never)
+    : never
+  : never;
+
+export interface OptionTraits {
+  /** Other names of the option. If several are set, the newest name wins. */
+  readonly newName?: string;
+  readonly oldName?: string;
+  /** Why the option is accepted but does nothing. Setting it produces a warning. */
+  readonly noEffect?: string;
+  /** It is read outside the scheduler, where rules are not evaluated. Setting it under a rule produces a warning. */
+  readonly ignoresRules?: true;
+}
+
+export interface OptionSpec extends OptionTraits {
   readonly name: string;
   readonly value: ValueKind;
   /** As it would be written; empty when there is none, or when it depends on other options. */
@@ -31,37 +62,71 @@ export interface ValueComplaint {
 }
 
 /** In place of a time: the cluster works it out. */
-export const DERIVED = "-1";
+export const DERIVED = -1;
 
-/** Ten thousand days: a longer time is a slip of the hand, and would not fit where milliseconds are counted. */
-const LONGEST_MS = 10_000 * 24 * 3_600_000;
-
-export function checkValue(value: ValueKind, text: string): ValueComplaint | undefined {
-  return accepts(value, text) ? undefined : { expected: expected(value), ...hintFor(value, text) };
+/** Newest first. */
+export function namesOf({ newName, name, oldName }: OptionSpec): readonly string[] {
+  return [newName, name, oldName].filter((each) => each !== undefined);
 }
 
-function accepts(value: ValueKind, text: string): boolean {
+/** Finds an option by any of its names. */
+export function findOption(table: readonly OptionSpec[], name: string): OptionSpec | undefined {
+  return table.find((spec) => spec.name === name || spec.newName === name || spec.oldName === name);
+}
+
+/** The text that is set under any name of the option. */
+export function writtenValue(spec: OptionSpec, values: Values): string | undefined {
+  const name = namesOf(spec).find((each) => values[each] !== undefined);
+  return name === undefined ? undefined : values[name];
+}
+
+/** The typed value of an option. An invalid value, which an earlier release may have stored, counts as the default. */
+export function readOption<Spec extends OptionSpec, Name extends Spec["name"]>(
+  table: readonly Spec[],
+  values: Values,
+  name: Name,
+): OptionValue<Spec, Name> {
+  const spec = findOption(table, name);
+  invariant(spec, "only registered options are read", { name });
+  const { value: kind, byDefault } = spec;
+  const text = writtenValue(spec, values);
+  // Pacemaker CIBs, which crm_simulate reads without validation, spell keywords in any case.
+  const value = text === undefined ? undefined : parseValue(kind, kind.kind === "enum" ? text.toLowerCase() : text);
+  return (value ?? (byDefault === "" ? undefined : parseValue(kind, byDefault))) as OptionValue<Spec, Name>;
+}
+
+export function checkValue(value: ValueKind, text: string): ValueComplaint | undefined {
+  return parseValue(value, text) === undefined ? { expected: expected(value), ...hintFor(value, text) } : undefined;
+}
+
+/** Undefined if the text is malformed or out of range. */
+function parseValue(value: ValueKind, text: string): Parsed<ValueKind> | undefined {
   switch (value.kind) {
     case "boolean":
-      return parseBoolean(text) !== undefined;
+      return parseBoolean(text);
     case "integer":
-      return /^-?\d{1,9}$/.test(text) && Number(text) >= value.least && Number(text) <= value.most;
+      if (value.orUnlimited && text === "-1") return -1;
+      return /^-?\d+$/.test(text) && Number(text) <= value.most ? atLeast(Number(text), value.least) : undefined;
     case "score":
-      return (parseScore(text) ?? Number.NEGATIVE_INFINITY) >= value.least;
+      return atLeast(parseScore(text), value.least);
     case "duration": {
-      if (value.derivable && text === DERIVED) return true;
+      if (value.derivable && text === String(DERIVED)) return DERIVED;
       const ms = parseDuration(text);
-      return ms !== undefined && ms >= value.least && ms <= LONGEST_MS;
+      return value.orZero && ms === 0 ? 0 : atLeast(ms, value.least);
     }
     case "enum":
-      return value.values.includes(text);
+      return value.values.find((word) => word === text);
     case "role":
-      return parseRole(text) !== undefined;
+      return parseRole(text);
     case "text":
-      return true;
+      return text;
     default:
       return assertNever(value);
   }
+}
+
+function atLeast(number: number | undefined, least: number): number | undefined {
+  return number !== undefined && number >= least ? number : undefined;
 }
 
 function expected(value: ValueKind): string {
@@ -69,12 +134,13 @@ function expected(value: ValueKind): string {
     case "boolean":
       return "true or false";
     case "integer":
-      return `a whole number from ${value.least} to ${value.most}`;
+      return `a whole number from ${value.least} to ${value.most}${value.orUnlimited ? ", or -1 for no limit" : ""}`;
     case "score":
       return value.least > -INFINITY
         ? `a whole number from ${value.least} on, or INFINITY`
         : "a whole number, INFINITY or -INFINITY";
     case "duration": {
+      if (value.orZero) return `a time of at least ${formatDuration(value.least)}, or 0 to disable it`;
       const time = value.least > 0 ? "a time above zero, such as 20s or 500ms" : "a time, such as 20s or 500ms";
       return value.derivable ? `${time}, or ${DERIVED}: what is needed` : time;
     }
@@ -112,15 +178,15 @@ export function valueWords(value: ValueKind): readonly string[] {
 
 // ---- short forms for the tables ----
 
-export const BOOLEAN: ValueKind = { kind: "boolean" };
-export const TEXT: ValueKind = { kind: "text" };
-export const ROLE: ValueKind = { kind: "role" };
-export const SCORE: ValueKind = { kind: "score", least: -INFINITY };
-export const COUNT: ValueKind = { kind: "integer", least: 0, most: 1_000_000 };
-export const DURATION: ValueKind = { kind: "duration", least: 0 };
+export const BOOLEAN = { kind: "boolean" } as const;
+export const TEXT = { kind: "text" } as const;
+export const ROLE = { kind: "role" } as const;
+export const SCORE = { kind: "score", least: -INFINITY } as const;
+export const COUNT = { kind: "integer", least: 0, most: 1_000_000 } as const;
+export const DURATION = { kind: "duration", least: 0 } as const;
 /** Nothing can be done in no time. */
-export const TIMEOUT: ValueKind = { kind: "duration", least: 1 };
+export const TIMEOUT = { kind: "duration", least: 1 } as const;
 
-export function oneOf(...values: readonly string[]): ValueKind {
-  return { kind: "enum", values };
+export function oneOf<const Word extends string>(...values: readonly Word[]) {
+  return { kind: "enum", values } as const;
 }

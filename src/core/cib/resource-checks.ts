@@ -107,9 +107,11 @@ function checkBody(issues: Issues, path: Path, body: Primitive | Template, nodes
     );
   checkParams(issues, path, body);
   if (body.agent.class === "stonith") {
-    checkValuesOrSets(issues, [...path, "params"], body.params, body.paramSets, (place, params) =>
-      checkFenceDevice(issues, place, params, nodes),
-    );
+    checkValuesOrSets(issues, [...path, "params"], body.params, body.paramSets, (place, params, set) => {
+      checkFenceDevice(issues, place, params, nodes);
+      if (set?.rule)
+        issues.warning(place, `fencing ignores parameters under a rule: ${Object.keys(params).join(", ")}`);
+    });
   }
   checkUtilization(issues, path, body);
   checkOperations(issues, path, body.operations);
@@ -173,12 +175,11 @@ export function checkUtilization(
 function checkFenceDevice(issues: Issues, path: Path, params: Values, nodes: readonly string[]): void {
   for (const [name, value] of Object.entries(params)) {
     if (!name.startsWith("pcmk_")) continue;
-    checkOption(issues, [...path, name], "fence-device", FENCE_DEVICE_PARAMS, name, value);
+    checkOption(issues, [...path, name], "fence-device", FENCE_DEVICE_PARAMS, name, params);
     if (name === "pcmk_host_list") checkHosts(issues, [...path, name], name, words(value), nodes);
     if (name === "pcmk_host_map") checkHostMap(issues, [...path, name], name, value, nodes);
     if (name === "pcmk_delay_base") checkDelay(issues, [...path, name], name, value, nodes);
     if (name === "pcmk_host_argument") checkArgument(issues, [...path, name], value);
-    if (name === "pcmk_action_limit") checkLimit(issues, [...path, name], value);
   }
 }
 
@@ -186,14 +187,6 @@ function checkFenceDevice(issues: Issues, path: Path, params: Values, nodes: rea
 function checkArgument(issues: Issues, path: Path, value: string): void {
   if (/^[A-Za-z_][A-Za-z0-9_-]*$/.test(value)) return;
   issues.error(path, `pcmk_host_argument is ${shown(value)}, but must be the name of a parameter, or none`);
-}
-
-function checkLimit(issues: Issues, path: Path, value: string): void {
-  if (/^-?\d+$/.test(value) && (Number(value) < -1 || Number(value) === 0))
-    issues.error(
-      path,
-      `pcmk_action_limit is ${shown(value)}, but must be a whole number from 1 on, or -1 for any number`,
-    );
 }
 
 function words(text: string): string[] {

@@ -7,7 +7,6 @@
  * agent's parameters are is for src/agents, which can ask the agent.
  */
 import { countsOnWatchdogs } from "../fencing/watchdog.js";
-import { parseBoolean } from "../model/boolean.js";
 import type { NodeName } from "../model/names.js";
 import { checkAccess } from "./acl-checks.js";
 import { isAgentsSet } from "./agent-values.js";
@@ -18,16 +17,14 @@ import { allResources } from "./configuration.js";
 import { checkConstraint, checkTags, checkTopology, knownNames } from "./constraint-checks.js";
 import { type Issue, Issues, unknownName } from "./issue.js";
 import { limitIssues } from "./limits.js";
+import { findOption, readOption } from "./option.js";
 import { checkFreeValues, checkId, checkOption, checkOptions, checkOptionValue, checkText } from "./option-checks.js";
 import {
   CLUSTER_PROPERTIES,
-  canonicalProperty,
-  effectiveProperty,
-  findOption,
   IDLE_PROPERTIES,
+  INFORMATIONAL_PROPERTIES,
   NODE_ATTRIBUTES,
   OPERATION_OPTIONS,
-  propertyNames,
   RESOURCE_META,
 } from "./option-tables.js";
 import type { Path } from "./path.js";
@@ -67,7 +64,6 @@ export function validateConfiguration(configuration: Configuration, context: Val
 }
 
 function checkProperties(issues: Issues, { properties, propertySets }: Configuration): void {
-  const names = [...propertyNames(), ...IDLE_PROPERTIES];
   checkValuesOrSets(issues, ["properties"], properties, propertySets, (path, values, set) => {
     if (set && isAgentsSet(set)) {
       checkId(issues, path, "property set", set.id);
@@ -75,12 +71,13 @@ function checkProperties(issues: Issues, { properties, propertySets }: Configura
       return;
     }
     for (const [name, value] of Object.entries(values)) {
-      const [place, canonical] = [[...path, name], canonicalProperty(name)];
-      if (IDLE_PROPERTIES.includes(name)) checkText(issues, place, name, value);
-      else if (!names.includes(name)) unknownName(issues, place, "key", "property", name, names);
-      else if (name !== canonical && Object.hasOwn(values, canonical))
-        issues.keyError(place, `${name} is another name of ${canonical}, which is set, too`);
-      else checkOption(issues, place, "property", CLUSTER_PROPERTIES, canonical, value);
+      const place = [...path, name];
+      const isIdle = IDLE_PROPERTIES.includes(name);
+      if (isIdle || INFORMATIONAL_PROPERTIES.includes(name)) checkText(issues, place, name, value);
+      else checkOption(issues, place, "property", CLUSTER_PROPERTIES, name, values);
+      if (isIdle) issues.warning(place, `${name} has no effect: it configures Pacemaker's own daemons`);
+      if (set?.rule && findOption(CLUSTER_PROPERTIES, name)?.ignoresRules)
+        issues.warning(place, `${name} does not take full effect under a rule: set it without one`);
     }
   });
 }
@@ -91,9 +88,11 @@ function checkDefaults(issues: Issues, configuration: Configuration): void {
   checkValuesOrSets(issues, ["rsc_defaults"], rscDefaults, rscDefaultSets, (path, values) =>
     checkOptions(issues, path, "resource-meta", RESOURCE_META, values),
   );
-  checkValuesOrSets(issues, ["op_defaults"], opDefaults, opDefaultSets, (path, values) =>
-    checkOptions(issues, path, "operation", forAll, values),
-  );
+  checkValuesOrSets(issues, ["op_defaults"], opDefaults, opDefaultSets, (path, values) => {
+    checkOptions(issues, path, "operation", forAll, values);
+    for (const name of ["enabled", "OCF_CHECK_LEVEL"].filter((each) => Object.hasOwn(values, each)))
+      issues.warning([...path, name], `${name} has no effect in op_defaults: set it on the operation`);
+  });
 }
 
 function checkNodes(issues: Issues, { nodes }: Configuration, names: readonly NodeName[]): void {
@@ -133,7 +132,7 @@ function checkTwins(issues: Issues, configuration: Configuration): void {
 function warnOfMissingFencing(issues: Issues, configuration: Configuration): void {
   const { properties, propertySets = [] } = configuration;
   const all = Object.assign({}, properties, ...[...propertySets].reverse().map(({ values }) => values));
-  if (parseBoolean(effectiveProperty(all, "stonith-enabled") ?? "") !== true) return;
+  if (!readOption(CLUSTER_PROPERTIES, all, "stonith-enabled")) return;
   const resources = allResources(configuration);
   if (resources.length === 0) return;
   if (resources.some((each) => each.kind === "primitive" && each.agent.class === "stonith")) return;

@@ -4,8 +4,10 @@
  * Rules: pacemaker-fenced(7), `pcmk_ACTION_action`, `_timeout`, `_retries`, `pcmk_action_limit`, `pcmk_host_argument`.
  */
 import { allResources, type Configuration, type Values } from "../cib/configuration.js";
-import { plainOptions, plainProperties } from "../cib/plain-values.js";
-import { type Millis, parseDuration } from "../model/duration.js";
+import { readOption } from "../cib/option.js";
+import { clusterProperty, FENCE_DEVICE_PARAMS, RESOURCE_META } from "../cib/option-tables.js";
+import { plainOptions } from "../cib/plain-values.js";
+import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { FenceAgentSpec, OperationSpec } from "../node/io.js";
 
@@ -20,16 +22,13 @@ export interface FenceDevice {
 /** What a device can be told or asked. */
 export type DeviceAction = "reboot" | "off" | "on" | "list" | "status" | "monitor";
 
-const DEFAULT_TIMEOUT_MS = 60_000;
-const DEFAULT_TRIES = 2;
-
 /** All that are not disabled by `target-role: Stopped`, in the order of the configuration. */
 export function fenceDevices(configuration: Configuration): readonly FenceDevice[] {
   return allResources(configuration).flatMap((resource) => {
     if (resource.kind !== "primitive" || resource.agent.class !== "stonith") return [];
     const { params, meta } = plainOptions(resource, configuration);
-    if (meta["target-role"]?.toLowerCase() === "stopped") return [];
-    const unfences = meta.provides?.toLowerCase() === "unfencing";
+    if (readOption(RESOURCE_META, meta, "target-role") === "Stopped") return [];
+    const unfences = readOption(RESOURCE_META, meta, "provides") === "unfencing";
     return [{ id: resource.id, agent: resource.agent.type, params, unfences }];
   });
 }
@@ -71,8 +70,8 @@ export function deviceTries(device: FenceDevice, action: DeviceAction): number {
  * together the second one must not wait because the device hangs at the first. One that takes a single session says so.
  */
 export function actionLimit(device: FenceDevice): number {
-  const limit = Number(device.params.pcmk_action_limit ?? -1);
-  return Number.isInteger(limit) && limit >= 1 ? limit : Number.POSITIVE_INFINITY;
+  const limit = readOption(FENCE_DEVICE_PARAMS, device.params, "pcmk_action_limit");
+  return limit >= 1 ? limit : Number.POSITIVE_INFINITY;
 }
 
 /** It is told `off` where others reboot: then nobody switches the node on again either. */
@@ -82,21 +81,19 @@ export function leavesOff(device: FenceDevice): boolean {
 
 /** What a whole fencing may take. */
 export function stonithTimeout(configuration: Configuration): Millis {
-  const { "stonith-timeout": old, "fencing-timeout": current } = plainProperties(configuration);
-  return parseDuration(current ?? old ?? "") ?? DEFAULT_TIMEOUT_MS;
+  return clusterProperty(configuration, "stonith-timeout");
 }
 
 function agentAction(params: Values, action: DeviceAction): string {
-  return params[`pcmk_${action}_action`] ?? action;
+  return readOption(FENCE_DEVICE_PARAMS, params, `pcmk_${action}_action`);
 }
 
 function actionTimeout(params: Values, action: DeviceAction): Millis | undefined {
-  return parseDuration(params[`pcmk_${action}_timeout`] ?? "");
+  return readOption(FENCE_DEVICE_PARAMS, params, `pcmk_${action}_timeout`);
 }
 
 function actionTries(params: Values, action: DeviceAction): number {
-  const tries = Number(params[`pcmk_${action}_retries`] ?? DEFAULT_TRIES);
-  return Number.isInteger(tries) && tries >= 1 ? tries : DEFAULT_TRIES;
+  return readOption(FENCE_DEVICE_PARAMS, params, `pcmk_${action}_retries`);
 }
 
 /** Which node, in the words of the agent: `plug`, or `port` as older ones say, or what `pcmk_host_argument` names. */

@@ -1,10 +1,4 @@
-/**
- * How an attempt at a node ends, and what is remembered of it: done, failed with a pause before the next one, or spared.
- *
- * Pauses double from 1 s to 30 s; after `stonith-max-attempts` failures in a row a quarter of an hour passes, unless an
- * administrator asks for the shot.
- */
-import { plainProperties } from "../cib/plain-values.js";
+import { clusterProperty } from "../cib/option-tables.js";
 import type { FencingRecord } from "../cib/status.js";
 import { formatDuration } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
@@ -23,7 +17,6 @@ import type { Delay } from "./race.js";
 import { affirmed } from "./reach.js";
 import { WATCHDOG } from "./watchdog.js";
 
-const DEFAULT_MAX_ATTEMPTS = 10;
 const FIRST_PAUSE_MS = 1000;
 const LONGEST_PAUSE_MS = 30_000;
 const GIVEN_UP_PAUSE_MS = 900_000;
@@ -79,7 +72,7 @@ export function fail(state: FencerState, attempt: Attempt, why: string, world: F
   const { target } = attempt.request;
   const trouble = troubleKey(attempt.request);
   const count = (state.troubles[trouble]?.count ?? 0) + 1;
-  const max = Number(plainProperties(world.configuration)["stonith-max-attempts"] ?? DEFAULT_MAX_ATTEMPTS);
+  const max = clusterProperty(world.configuration, "stonith-max-attempts");
   const pause = count >= max ? GIVEN_UP_PAUSE_MS : Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (count - 1));
   const again = `again in ${pause / 1000} s, or after \`crm node fence ${target}\``;
   const done = attempt.request.action === "on" ? "switched on" : "fenced";

@@ -6,6 +6,9 @@
  * `status` for any name at all, and would shoot another machine than the one that is meant.
  * Rules: pacemaker-fenced(7), `pcmk_host_list`, `pcmk_host_map`, `pcmk_host_check`.
  */
+
+import { readOption } from "../cib/option.js";
+import { FENCE_DEVICE_PARAMS } from "../cib/option-tables.js";
 import type { NodeName } from "../model/names.js";
 import type { FenceAgentResult } from "../node/io.js";
 import type { FenceDevice } from "./device.js";
@@ -85,8 +88,9 @@ function either(yes: boolean): Reach {
 }
 
 function hostCheck({ params }: FenceDevice): HostCheck {
-  const { pcmk_host_check: check, pcmk_host_list: list, pcmk_host_map: map } = params;
-  if (check === "none" || check === "static-list" || check === "dynamic-list" || check === "status") return check;
+  const { pcmk_host_list: list, pcmk_host_map: map } = params;
+  const check = readOption(FENCE_DEVICE_PARAMS, params, "pcmk_host_check");
+  if (check) return check;
   return list !== undefined || map !== undefined ? "static-list" : "dynamic-list";
 }
 

@@ -24,8 +24,8 @@
  */
 import type { Configuration } from "../cib/configuration.js";
 import { DERIVED } from "../cib/option.js";
-import { plainProperties } from "../cib/plain-values.js";
-import { formatDuration, type Millis, parseDuration } from "../model/duration.js";
+import { clusterProperty } from "../cib/option-tables.js";
+import { formatDuration, type Millis } from "../model/duration.js";
 
 /** What fencing records call it, as Pacemaker does. */
 export const WATCHDOG = "watchdog";
@@ -45,18 +45,12 @@ export interface Reliance {
 
 /** `stonith-watchdog-timeout` for a node with such a device; -1 is the least that it needs. 0: nobody counts on watchdogs. */
 export function watchdogTimeout(configuration: Configuration, deviceMs: Millis, tokenMs: Millis): Millis {
-  const written = writtenTimeout(configuration);
-  return written === DERIVED ? neededTimeout(deviceMs, tokenMs) : (parseDuration(written) ?? 0);
+  const timeout = clusterProperty(configuration, "stonith-watchdog-timeout");
+  return timeout === DERIVED ? neededTimeout(deviceMs, tokenMs) : timeout;
 }
 
 export function countsOnWatchdogs(configuration: Configuration): boolean {
-  const written = writtenTimeout(configuration);
-  return written === DERIVED || (parseDuration(written) ?? 0) > 0;
-}
-
-function writtenTimeout(configuration: Configuration): string {
-  const { "stonith-watchdog-timeout": old, "fencing-watchdog-timeout": current } = plainProperties(configuration);
-  return current ?? old ?? "";
+  return clusterProperty(configuration, "stonith-watchdog-timeout") !== 0;
 }
 
 export function leaseMs(tokenMs: Millis): Millis {

@@ -12,5 +12,6 @@ const SPELLINGS: Readonly<Record<string, Role>> = {
 
 /** Accepts the older words Master and Slave, in any case, as the configurations of the field still hold them. */
 export function parseRole(text: string): Role | undefined {
-  return SPELLINGS[text.toLowerCase()];
+  const word = text.toLowerCase();
+  return Object.hasOwn(SPELLINGS, word) ? SPELLINGS[word] : undefined;
 }

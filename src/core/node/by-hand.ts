@@ -4,17 +4,16 @@
  *
  * Nothing follows from the result: what it started or stopped the cluster learns from its next monitor, or when it is told to look.
  */
-import { allResources, type OperationConfig, type Primitive } from "../cib/configuration.js";
-import { plainOptions } from "../cib/plain-values.js";
-import { parseDuration } from "../model/duration.js";
+import { allResources, type Configuration, type Primitive } from "../cib/configuration.js";
+import { readOption } from "../cib/option.js";
+import { OPERATION_OPTIONS } from "../cib/option-tables.js";
+import { plainOptions, plainValues } from "../cib/plain-values.js";
 import type { OperationResult, OperationSpec } from "./io.js";
 import { askedCommand, noteCommand } from "./journal-events.js";
 import type { Request } from "./requests.js";
 import { newestRevision, type Turn } from "./turn.js";
 
 type Asked = Extract<Request, { kind: "run-by-hand" }>;
-
-const USUAL_TIMEOUT_MS = 20_000;
 
 const LOOKING = ["monitor", "validate-all", "meta-data"];
 
@@ -42,7 +41,7 @@ function noResource({ resource }: Asked): string {
 /** What runs here is asked with the parameters that it runs with. */
 function specOf(turn: Turn, primitive: Primitive, params: OperationSpec["params"], asked: Asked): OperationSpec {
   const { operation, level } = asked;
-  const timeoutMs = asked.timeoutMs ?? timeoutOf(primitive.operations, operation);
+  const timeoutMs = asked.timeoutMs ?? timeoutOf(newestRevision(turn.state).configuration, primitive, operation);
   const active = turn.state.execution.active[primitive.id];
   const meta = { CRM_meta_timeout: String(timeoutMs), CRM_meta_on_node: turn.self };
   return {
@@ -55,9 +54,9 @@ function specOf(turn: Turn, primitive: Primitive, params: OperationSpec["params"
   };
 }
 
-function timeoutOf(operations: readonly OperationConfig[], name: string): number {
-  const written = operations.find((each) => each.name === name)?.options.timeout;
-  return (written === undefined ? undefined : parseDuration(written)) || USUAL_TIMEOUT_MS;
+function timeoutOf({ opDefaults, opDefaultSets }: Configuration, { operations }: Primitive, name: string): number {
+  const own = operations.find((each) => each.name === name)?.options;
+  return readOption(OPERATION_OPTIONS, { ...plainValues(opDefaults, opDefaultSets), ...own }, "timeout");
 }
 
 /** False when nobody asked for it. */

@@ -7,14 +7,14 @@
  * Never: an action that could make something active, or a shot, is ordered before every member has its intent.
  */
 
-import type { Configuration } from "../cib/configuration.js";
 import { leavesRecord, migrationEnds } from "../cib/operation-result.js";
+import { clusterProperty } from "../cib/option-tables.js";
 import { plainProperties } from "../cib/plain-values.js";
 import { lastFailureKey, type NodeStatus, type OperationRecord, operationKey, schedulerText } from "../cib/status.js";
 import { fencerDeadline, nextFencingTry } from "../fencing/fencer.js";
 import type { FencerState } from "../fencing/fencer-state.js";
 import { memberNames } from "../membership/view.js";
-import { parseDuration } from "../model/duration.js";
+import type { Millis } from "../model/duration.js";
 import { invariant } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import { mayRecover } from "../scheduler/cluster/options.js";
@@ -55,8 +55,6 @@ import type { Turn } from "./turn.js";
 import { callKey, endAction, want } from "./under-way.js";
 import { isQuorate } from "./verdict.js";
 
-const RECHECK_MS = 900_000;
-const DEADTIME_MS = 20_000;
 /** More than clocks drift between two decisions: somebody has set the clock. */
 const CLOCK_SET_MS = 5000;
 
@@ -145,9 +143,7 @@ function reportSchedulerError(turn: Turn, error: string | undefined): void {
 function follow(turn: Turn, decision: Decision, why: string): void {
   const targets = decision.graph.actions.flatMap((action) => (action.kind === "fence" ? [action.node] : []));
   driveFencer(turn, { kind: "decided", targets });
-  const changesIn = decision.recheckAt === undefined ? Number.POSITIVE_INFINITY : decision.recheckAt - turn.now.wall;
-  const recheck = option(turn.dc.revision.configuration, "cluster-recheck-interval", RECHECK_MS);
-  turn.updateDc({ recheckAt: turn.now.mono + Math.max(0, Math.min(changesIn, recheck)) });
+  turn.updateDc({ recheckAt: turn.now.mono + recheckDelay(turn, decision) });
   tellHeldBack(turn, decision);
   if (decision.graph.actions.length === 0) {
     settle(turn);
@@ -157,6 +153,14 @@ function follow(turn: Turn, decision: Decision, why: string): void {
   turn.updateDc({ walk, nextWalk: walk.id + 1 });
   announce(turn, walk, decision, why);
   journalDecision(turn, walk, decision, why);
+}
+
+/** Time until the scheduler runs again without an event; Infinity for never. */
+function recheckDelay({ dc, now }: Turn, { recheckAt = Number.POSITIVE_INFINITY }: Decision): Millis {
+  const interval = clusterProperty(dc.revision.configuration, "cluster-recheck-interval") || Number.POSITIVE_INFINITY;
+  // A time that had already passed when the scheduler ran would make the DC spin.
+  const isFuture = recheckAt > (dc.basis?.now ?? now.wall);
+  return Math.min(interval, isFuture ? Math.max(0, recheckAt - now.wall) : retryDelay(1));
 }
 
 /** Said once, not with every look at the same thing. */
@@ -175,12 +179,8 @@ function tellHeldBack(turn: Turn, { heldBack }: Decision): void {
  */
 function waitsForNodes(turn: Turn, { configuration, status, quorate }: TableFacts): number {
   const unseen = Object.values(status.nodes).some((node) => node.state === "unseen");
-  const until = turn.state.startedAt + option(configuration, "dc-deadtime", DEADTIME_MS);
+  const until = turn.state.startedAt + clusterProperty(configuration, "dc-deadtime");
   return unseen && mayRecover(quorate, readOptions(plainProperties(configuration), true)) ? until - turn.now.mono : 0;
-}
-
-function option(configuration: Configuration, name: string, fallback: number): number {
-  return parseDuration(plainProperties(configuration)[name] ?? "") ?? fallback;
 }
 
 function announce(turn: Turn, walk: Walk, decision: Decision, why: string): void {

@@ -12,9 +12,8 @@
 import type { Configuration } from "../cib/configuration.js";
 import { failureAttributes } from "../cib/failure-attributes.js";
 import { isFailedOperation, isProbe } from "../cib/operation-result.js";
-import { plainProperties } from "../cib/plain-values.js";
+import { clusterProperty } from "../cib/option-tables.js";
 import { lastFailureKey, type NodeStatus, type OperationRecord } from "../cib/status.js";
-import { parseBoolean } from "../model/boolean.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import { addScores, formatScore, INFINITY, parseScore } from "../model/score.js";
@@ -62,6 +61,5 @@ function seconds(millis: number): number {
 
 function isFatal(configuration: Configuration, record: OperationRecord): boolean {
   if (record.operation === "stop") return true;
-  const option = plainProperties(configuration)["start-failure-is-fatal"];
-  return record.operation === "start" && (parseBoolean(option ?? "true") ?? true);
+  return record.operation === "start" && clusterProperty(configuration, "start-failure-is-fatal");
 }

@@ -1,7 +1,8 @@
 /** What a DC waits for before it shoots: what the scheduler asks for, and where two nodes may shoot each other, so that one wins. */
 import type { Configuration } from "../cib/configuration.js";
-import { plainProperties } from "../cib/plain-values.js";
+import { clusterProperty } from "../cib/option-tables.js";
 import type { FencingRecord } from "../cib/status.js";
+import { deviceDelay } from "../fencing/delay.js";
 import { fenceDevices, stonithTimeout } from "../fencing/device.js";
 import { type Delay, type Racer, raceDelay } from "../fencing/race.js";
 import { memberNames } from "../membership/view.js";
@@ -9,7 +10,6 @@ import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import { type ClusterView, instanceViews } from "../scheduler/current.js";
 import type { FenceAction } from "../scheduler/graph.js";
-import { readOptions } from "../scheduler/unpack/options.js";
 import { tryView } from "./guarded-view.js";
 import { scheduleInput } from "./schedule-input.js";
 import type { NodeState } from "./state.js";
@@ -27,7 +27,7 @@ export function fenceDelays(turn: Turn, { node: target, action, delayMs = 0 }: F
 function mayShootBack(turn: Turn, target: NodeName): boolean {
   const { layout } = turn.state;
   if (Object.keys(layout.nodes).length !== 2 || memberNames(turn.dc.view).includes(target)) return false;
-  const { noQuorumPolicy } = readOptions(plainProperties(turn.dc.revision.configuration), true);
+  const noQuorumPolicy = clusterProperty(turn.dc.revision.configuration, "no-quorum-policy");
   return layout.quorum.twoNode || noQuorumPolicy === "ignore";
 }
 
@@ -38,7 +38,7 @@ function inRace(turn: Turn, target: NodeName): readonly Delay[] {
     own: racer(turn, view, turn.self),
     other: racer(turn, view, target),
     blind: isBlind(turn.state),
-    configured: hasDelays(configuration),
+    configured: hasDelays(configuration, [turn.self, target]),
     tokenMs: turn.state.settings.tokenMs,
     shotMs: longestShot(turn.state.table.fencing),
     timeoutMs: stonithTimeout(configuration),
@@ -60,11 +60,11 @@ function racer(turn: Turn, view: ClusterView | undefined, node: NodeName): Racer
   };
 }
 
-function hasDelays(configuration: Configuration): boolean {
-  const { "priority-fencing-delay": priority } = plainProperties(configuration);
-  const names = ["pcmk_delay_base", "pcmk_delay_max"];
+/** A delay of 0 is the default and decides no race, so it must not turn off the automatic delay. */
+function hasDelays(configuration: Configuration, nodes: readonly NodeName[]): boolean {
   return (
-    priority !== undefined || fenceDevices(configuration).some(({ params }) => names.some((name) => name in params))
+    clusterProperty(configuration, "priority-fencing-delay") > 0 ||
+    fenceDevices(configuration).some(({ params }) => nodes.some((node) => deviceDelay(params, node, 0.5) > 0))
   );
 }
 

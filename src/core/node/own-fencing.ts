@@ -11,7 +11,7 @@
  * Source: Pacemaker Explained, "Cluster Options", fence-reaction.
  */
 import { type Configuration, type Primitive, primitivesOf } from "../cib/configuration.js";
-import { plainProperties } from "../cib/plain-values.js";
+import { clusterProperty } from "../cib/option-tables.js";
 import type { FencingRecord } from "../cib/status.js";
 import { WATCHDOG } from "../fencing/watchdog.js";
 import { actingView } from "../membership/membership.js";
@@ -81,8 +81,7 @@ function panic(turn: Turn): void {
 const NO_REBOOT = "fence-reaction is panic, but quorate.yaml does not say how this machine is reset (reboot)";
 
 function reactsByPanic(configuration: Configuration): boolean {
-  const { "fence-reaction": old, "fencing-reaction": current } = plainProperties(configuration);
-  return (current ?? old) === "panic";
+  return clusterProperty(configuration, "fence-reaction") === "panic";
 }
 
 /** Of other nodes the DC does not know it. */

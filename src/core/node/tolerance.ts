@@ -6,6 +6,8 @@
  * says that it does not run, or that it is promoted or not, is believed at once.
  */
 import type { Values } from "../cib/configuration.js";
+import { readOption } from "../cib/option.js";
+import { OPERATION_OPTIONS } from "../cib/option-tables.js";
 import { type ExitCode, OcfRc } from "../model/ocf.js";
 import type { OperationResult } from "./io.js";
 
@@ -32,7 +34,7 @@ export function withTolerance(
   const kind = missOf(result);
   if (!kind) return { result, misses: NO_MISSES };
   const misses = { ...before, [kind]: before[kind] + 1 };
-  const limit = Number(params[`CRM_meta_${kind}`] ?? 1);
+  const limit = readOption(OPERATION_OPTIONS, { [kind]: params[`CRM_meta_${kind}`] ?? "" }, kind);
   if (!(misses[kind] < limit)) return { result, misses };
   const rc = expectedRc === OcfRc.promoted ? OcfRc.degradedPromoted : OcfRc.degraded;
   const exitReason = `${misses[kind]} of ${limit} ${kind} in a row: ${result.exitReason || `exit code ${result.rc}`}`;

@@ -4,13 +4,9 @@
  */
 import type { AttributeSet, Configuration, Values } from "../../../core/cib/configuration.js";
 import { applyEdit } from "../../../core/cib/edits.js";
+import { findOption } from "../../../core/cib/option.js";
 import { changedSets, changedValues, type ValueChanges } from "../../../core/cib/option-changes.js";
-import {
-  CLUSTER_PROPERTIES,
-  canonicalProperty,
-  effectiveProperty,
-  findOption,
-} from "../../../core/cib/option-tables.js";
+import { CLUSTER_PROPERTIES, canonicalProperty, effectiveProperty } from "../../../core/cib/option-tables.js";
 import { plainProperties, plainValues } from "../../../core/cib/plain-values.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { nearestName } from "../../../core/model/nearest-name.js";

@@ -12,7 +12,8 @@ import {
 } from "../../../core/cib/configuration.js";
 import { withPrimitive } from "../../../core/cib/each-resource.js";
 import { applyEdit } from "../../../core/cib/edits.js";
-import { findOption, RESOURCE_META } from "../../../core/cib/option-tables.js";
+import { findOption } from "../../../core/cib/option.js";
+import { RESOURCE_META } from "../../../core/cib/option-tables.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState, Edit } from "../../../core/node/requests.js";

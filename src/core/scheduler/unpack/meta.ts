@@ -5,12 +5,13 @@
  * then the built-in default. A parent's meta is complete before its children's: so its defaults come before theirs.
  */
 import type { AgentName, AttributeSet, Values } from "../../cib/configuration.js";
+import { readOption } from "../../cib/option.js";
+import { RESOURCE_META } from "../../cib/option-tables.js";
 import { parseBoolean } from "../../model/boolean.js";
-import { parseDuration } from "../../model/duration.js";
 import { parseRole, type Role } from "../../model/role.js";
 import { INFINITY, parseScore, type Score } from "../../model/score.js";
 import type { Cluster } from "../cluster/cluster.js";
-import { type MultipleActive, type Requires, type Resource, topOf } from "../cluster/resource.js";
+import { type Requires, type Resource, topOf } from "../cluster/resource.js";
 import { evaluateSets } from "./attribute-sets.js";
 import { factsOf } from "./facts.js";
 import { isConnection } from "./remote-node-names.js";
@@ -30,16 +31,16 @@ export function unpackMeta(cluster: Cluster, resource: Resource, written: Writte
   const { meta } = resource;
   const flag = (name: string, byDefault: boolean) => parseBoolean(meta[name] ?? "") ?? byDefault;
   const score = (name: string, byDefault: Score) => leadingScore(meta[name] ?? "") ?? byDefault;
-  resource.maintenance = cluster.options.maintenance || flag("maintenance", false);
-  resource.managed = flag("is-managed", true) && !resource.maintenance;
-  resource.critical = flag("critical", true);
+  resource.maintenance = cluster.options.maintenance || readOption(RESOURCE_META, meta, "maintenance");
+  resource.managed = readOption(RESOURCE_META, meta, "is-managed") && !resource.maintenance;
+  resource.critical = readOption(RESOURCE_META, meta, "critical");
   resource.notify = flag("notify", false);
   resource.unique = !isInClone(resource) || flag("globally-unique", false);
   resource.priority = score("priority", 0);
   resource.stickiness = score("resource-stickiness", isInClone(resource) ? 1 : 0);
   resource.migrationThreshold = migrationThreshold(score("migration-threshold", INFINITY));
-  resource.failureTimeout = parseDuration(meta["failure-timeout"] ?? "") ?? 0;
-  resource.multipleActive = multipleActive(meta["multiple-active"]);
+  resource.failureTimeout = readOption(RESOURCE_META, meta, "failure-timeout");
+  resource.multipleActive = readOption(RESOURCE_META, meta, "multiple-active");
   resource.targetRole = targetRole(resource, meta["target-role"]);
   if (resource.targetRole && resource.targetRole !== "Started") resource.nextRole = resource.targetRole;
   resource.leased = cluster.input.leases !== undefined && meta.requires?.toLowerCase() === "lease";
@@ -74,11 +75,6 @@ function isInClone(resource: Resource): boolean {
 
 function migrationThreshold(score: Score): Score {
   return score < 0 ? INFINITY : score;
-}
-
-function multipleActive(text: string | undefined): MultipleActive {
-  const word = text?.toLowerCase();
-  return word === "stop_only" || word === "block" || word === "stop_unexpected" ? word : "stop_start";
 }
 
 /**

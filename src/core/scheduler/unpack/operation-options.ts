@@ -6,7 +6,8 @@
  */
 import type { OperationConfig, Values } from "../../cib/configuration.js";
 import { OPERATION_ATTRIBUTES } from "../../cib/operation-attributes.js";
-import { parseBoolean } from "../../model/boolean.js";
+import { readOption } from "../../cib/option.js";
+import { OPERATION_OPTIONS } from "../../cib/option-tables.js";
 import { type Millis, parseDuration } from "../../model/duration.js";
 import { parseRole, type Role } from "../../model/role.js";
 import type { Cluster } from "../cluster/cluster.js";
@@ -16,8 +17,6 @@ import { evaluateSets } from "./attribute-sets.js";
 import { factsOf } from "./facts.js";
 import { parseTime } from "./iso-time.js";
 import { failRoleOf, onFailOf } from "./on-fail.js";
-
-const DEFAULT_TIMEOUT_MS: Millis = 20_000;
 
 export interface OperationOptions {
   /** The entry that was found, if any. */
@@ -71,7 +70,7 @@ export function findOperation(
 }
 
 export function isEnabled(op: OperationConfig): boolean {
-  return parseBoolean(op.options.enabled ?? "") ?? true;
+  return readOption(OPERATION_OPTIONS, op.options, "enabled");
 }
 
 function readOperation(cluster: Cluster, resource: Primitive, task: string, interval: Millis): OperationOptions {
@@ -91,13 +90,13 @@ function readOperation(cluster: Cluster, resource: Primitive, task: string, inte
   const onFail = onFailOf(cluster, resource, task, interval, meta);
   return {
     config,
-    timeout: timeoutOf(meta.timeout),
+    timeout: readOption(OPERATION_OPTIONS, meta, "timeout"),
     startDelay: startDelayOf(meta, interval, cluster.now),
     onFail,
     failRole: failRoleOf(resource, task, onFail, meta),
     needs: task === "start" || task === "promote" ? resource.requires : "nothing",
     role,
-    enabled: parseBoolean(meta.enabled ?? "") ?? true,
+    enabled: readOption(OPERATION_OPTIONS, meta, "enabled"),
     meta,
     params: evaluateSets(params, config?.paramSets, facts),
   };
@@ -119,11 +118,6 @@ function mostFrequentMonitor(resource: Primitive): OperationConfig | undefined {
     if (!best || op.interval < best.interval) best = op;
   }
   return best;
-}
-
-/** Zero would be a timeout that has passed before it began: counts as not said. */
-function timeoutOf(text: string | undefined): Millis {
-  return (text && parseDuration(text)) || DEFAULT_TIMEOUT_MS;
 }
 
 /** `interval-origin`: recurrences fall on this moment and whole intervals after it, so the first one waits for the next. */

@@ -3,27 +3,11 @@
  * Explained, "Cluster Options"). A value that cannot be read counts as the default.
  */
 import type { Configuration, Values } from "../../cib/configuration.js";
-import { parseBoolean } from "../../model/boolean.js";
-import { type Millis, parseDuration } from "../../model/duration.js";
-import { INFINITY, parseScore, type Score } from "../../model/score.js";
+import { readOption } from "../../cib/option.js";
+import { CLUSTER_PROPERTIES, type PropertyName } from "../../cib/option-tables.js";
 import type { RuleFacts } from "../cluster/node.js";
-import type { HealthStrategy, NoQuorumPolicy, Options, PlacementStrategy } from "../cluster/options.js";
+import type { NoQuorumPolicy, Options } from "../cluster/options.js";
 import { evaluateSets } from "./attribute-sets.js";
-
-/** The names that an option had before, newest first: what is said under the newest name counts. */
-const FORMER_NAMES: Readonly<Record<string, readonly string[]>> = {
-  "fencing-enabled": ["stonith-enabled"],
-  "fencing-action": ["stonith-action"],
-  "fencing-timeout": ["stonith-timeout"],
-  "fencing-watchdog-timeout": ["stonith-watchdog-timeout"],
-  "stop-removed-resources": ["stop-orphan-resources"],
-  "cancel-removed-actions": ["stop-orphan-actions"],
-};
-
-const PLACEMENTS: readonly PlacementStrategy[] = ["default", "utilization", "minimal", "balanced"];
-const HEALTH_STRATEGIES: readonly HealthStrategy[] = [
-  ...(["none", "migrate-on-red", "only-green", "progressive", "custom"] as const),
-];
 
 /** This set counts before all others, whatever their scores. */
 const FOREMOST_SET = "cib-bootstrap-options";
@@ -38,70 +22,41 @@ export function propertiesOf({ properties, propertySets }: Configuration, facts:
 
 /** `everQuorate`: no node is fenced for want of a quorum that this partition never had. */
 export function readOptions(values: Values, everQuorate: boolean): Options {
-  const read = new OptionReader(values);
-  const fencingEnabled = read.flag("fencing-enabled", true);
+  const read = <Name extends PropertyName>(name: Name) => readOption(CLUSTER_PROPERTIES, values, name);
+  const fencingEnabled = read("stonith-enabled");
   return {
     values,
     fencingEnabled,
-    fencingAction: read.text("fencing-action") === "off" ? "off" : "reboot",
-    fencingTimeout: read.duration("fencing-timeout", 60_000),
-    watchdogTimeout: read.duration("fencing-watchdog-timeout", 0),
-    startupFencing: read.flag("startup-fencing", true),
-    concurrentFencing: read.flag("concurrent-fencing", true),
-    priorityFencingDelay: read.duration("priority-fencing-delay", 0),
-    nodePendingTimeout: read.duration("node-pending-timeout", 0),
-    noQuorumPolicy: noQuorumPolicy(read.text("no-quorum-policy"), fencingEnabled, everQuorate),
-    symmetric: read.flag("symmetric-cluster", true),
-    maintenance: read.flag("maintenance-mode", false),
-    startFailureIsFatal: read.flag("start-failure-is-fatal", true),
-    stopAll: read.flag("stop-all-resources", false),
-    probes: read.flag("enable-startup-probes", true),
-    stopOrphans: read.flag("stop-removed-resources", true),
-    stopOrphanActions: read.flag("cancel-removed-actions", true),
-    removeAfterStop: read.flag("remove-after-stop", false),
-    shutdownLock: read.flag("shutdown-lock", false),
-    shutdownLockLimit: read.duration("shutdown-lock-limit", 0),
-    placement: PLACEMENTS.find((name) => name === read.text("placement-strategy")) ?? "default",
-    health: HEALTH_STRATEGIES.find((name) => name === read.text("node-health-strategy")) ?? "none",
-    healthBase: read.score("node-health-base", 0),
+    fencingAction: read("stonith-action"),
+    fencingTimeout: read("stonith-timeout"),
+    watchdogTimeout: read("stonith-watchdog-timeout"),
+    startupFencing: read("startup-fencing"),
+    concurrentFencing: read("concurrent-fencing"),
+    priorityFencingDelay: read("priority-fencing-delay"),
+    nodePendingTimeout: read("node-pending-timeout"),
+    noQuorumPolicy: noQuorumPolicy(read("no-quorum-policy"), fencingEnabled, everQuorate),
+    symmetric: read("symmetric-cluster"),
+    maintenance: read("maintenance-mode"),
+    startFailureIsFatal: read("start-failure-is-fatal"),
+    stopAll: read("stop-all-resources"),
+    probes: read("enable-startup-probes"),
+    stopOrphans: read("stop-orphan-resources"),
+    stopOrphanActions: read("stop-orphan-actions"),
+    removeAfterStop: read("remove-after-stop"),
+    shutdownLock: read("shutdown-lock"),
+    shutdownLockLimit: read("shutdown-lock-limit"),
+    placement: read("placement-strategy"),
+    health: read("node-health-strategy"),
+    healthBase: read("node-health-base"),
     healthScores: {
-      red: read.score("node-health-red", -INFINITY),
-      yellow: read.score("node-health-yellow", 0),
-      green: read.score("node-health-green", 0),
+      red: read("node-health-red"),
+      yellow: read("node-health-yellow"),
+      green: read("node-health-green"),
     },
-    clusterDelay: read.duration("cluster-delay", 60_000),
-    batchLimit: read.integer("batch-limit", 0),
-    migrationLimit: read.integer("migration-limit", -1),
+    clusterDelay: read("cluster-delay"),
+    batchLimit: read("batch-limit"),
+    migrationLimit: read("migration-limit"),
   };
-}
-
-class OptionReader {
-  constructor(private readonly values: Values) {}
-
-  text(name: string): string | undefined {
-    const names = [name, ...(FORMER_NAMES[name] ?? [])];
-    return names
-      .map((known) => this.values[known])
-      .find((value) => value !== undefined)
-      ?.toLowerCase();
-  }
-
-  flag(name: string, byDefault: boolean): boolean {
-    return parseBoolean(this.text(name) ?? "") ?? byDefault;
-  }
-
-  duration(name: string, byDefault: Millis): Millis {
-    return parseDuration(this.text(name) ?? "") ?? byDefault;
-  }
-
-  score(name: string, byDefault: Score): Score {
-    return parseScore(this.text(name) ?? "") ?? byDefault;
-  }
-
-  integer(name: string, byDefault: number): number {
-    const text = this.text(name);
-    return text !== undefined && /^-?\d+$/.test(text) ? Number(text) : byDefault;
-  }
 }
 
 function noQuorumPolicy(text: string | undefined, fencingEnabled: boolean, everQuorate: boolean): NoQuorumPolicy {

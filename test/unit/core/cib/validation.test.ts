@@ -269,7 +269,7 @@ describe("resources", () => {
       'resources.f.params.pcmk_host_check: pcmk_host_check is "satic-list", but must be one of static-list, dynamic-list, status, none [static-list]',
       'resources.f.params.pcmk_delay_base: pcmk_delay_base is "lb1:soon", but must be a time, such as 5s',
       'resources.f.params.pcmk_delay_max: pcmk_delay_max is "some", but must be a time, such as 20s or 500ms',
-      'resources.f.params.pcmk_action_limit: pcmk_action_limit is "0", but must be a whole number from 1 on, or -1 for any number',
+      'resources.f.params.pcmk_action_limit: pcmk_action_limit is "0", but must be a whole number from 1 to 1000000, or -1 for no limit',
       'resources.f.params.pcmk_host_argument: pcmk_host_argument is "a=b", but must be the name of a parameter, or none',
       'resources.f.params.pcmk_of_action: unknown fence device parameter "pcmk_of_action" [pcmk_off_action]',
       'resources.f.params.pcmk_off_timeout: pcmk_off_timeout is "never", but must be a time above zero, such as 20s or 500ms',

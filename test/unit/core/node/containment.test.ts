@@ -156,3 +156,17 @@ test("an exception while a request is handled undoes its changes and effects", (
   assert.deepEqual(turn.state, before);
   assert.ok(turn.effects.every(({ kind }) => kind === "trace"));
 });
+
+for (const [interval, runs] of [
+  ["0", 0],
+  ["P1M", 0],
+  ["1ms", 1],
+  ["5min", 3],
+] as const) {
+  test(`a stored cluster-recheck-interval of ${interval} polls ${runs} times in 16 minutes`, () => {
+    const { scheduler, run } = cluster({ ...BASE, properties: { "cluster-recheck-interval": interval } });
+    scheduler.runs = 0;
+    run(16 * 60_000);
+    assert.equal(scheduler.runs, runs);
+  });
+}
