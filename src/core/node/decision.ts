@@ -58,9 +58,17 @@ import { isQuorate } from "./verdict.js";
 /** More than clocks drift between two decisions: somebody has set the clock. */
 const CLOCK_SET_MS = 5000;
 
+/** Bounds the duration of a step. A large transition has thousands of actions that are ready at once. */
+const ACTIONS_PER_STEP = 32;
+
+/** If true, the node must be stepped again at once. */
+export function isDispatchLimitReached(turn: Turn): boolean {
+  return turn.dispatched >= ACTIONS_PER_STEP;
+}
+
 /** Decides and orders as far as is possible now. */
 export function proceed(turn: Turn): void {
-  while (turn.state.dc?.phase === "ready") {
+  while (turn.state.dc?.phase === "ready" && !isDispatchLimitReached(turn)) {
     askAgain(turn);
     const walk = turn.dc.walk;
     if (walk && !canFinish(turn, walk)) {
@@ -266,8 +274,9 @@ function grantShutdown(turn: Turn, node: NodeName): void {
 
 /** Starts what is ready; false when nothing was. */
 function dispatch(turn: Turn, walk: Walk): boolean {
-  const ready = readyActions(walk, (action) => isDelayed(turn, action));
+  const ready = readyActions(walk, (action) => isDelayed(turn, action)).slice(0, ACTIONS_PER_STEP - turn.dispatched);
   if (ready.length === 0) return false;
+  turn.dispatched += ready.length;
   turn.updateDc({ walk: ready.reduce((next, action) => actionStarted(next, action.id), walk) });
   journalOrders(turn, ready);
   order(

@@ -38,7 +38,15 @@ import { moveJudged, takeQueued, takeRequest } from "./commands.js";
 import { checkRequiredLevel, rejectRequest, rejectRevision } from "./compatibility.js";
 import { dampeningDeadline, dampeningTime } from "./dampening.js";
 import { becomeDc, gather, synchronised, takeReport, takeRevision, takeTable } from "./dc.js";
-import { decisionDeadline, decisionTime, orderCalls, proceed, takeDecision, takeSchedulerFailure } from "./decision.js";
+import {
+  decisionDeadline,
+  decisionTime,
+  isDispatchLimitReached,
+  orderCalls,
+  proceed,
+  takeDecision,
+  takeSchedulerFailure,
+} from "./decision.js";
 import { askDevice, deviceAnswered } from "./device-questions.js";
 import { coverEpoch, epochsWritten, reserveMore } from "./epochs.js";
 import { exchange, exchangeDeadline, exchanged, exchangeTime, fetched } from "./exchange.js";
@@ -219,7 +227,7 @@ function conclude(turn: Turn, before: NodeState): void {
   flushJournal(turn);
   const { state, now } = turn;
   // What became due while it was nobody's duty is due now: that is no stall.
-  state.wakeAt = Math.max(deadline(state, now.mono), now.mono);
+  state.wakeAt = isDispatchLimitReached(turn) ? now.mono : Math.max(deadline(state, now.mono), now.mono);
 }
 
 /** Monotonic time at which `time` must be handed in; Infinity for never. */

@@ -36,6 +36,8 @@ export class Turn {
   readonly state: Draft<NodeState>;
   /** Something was changed or asked for since this was last set to false; when peers were heard does not count. */
   hasChanged = false;
+  /** How many actions of the transition this step has started. */
+  dispatched = 0;
   /** The DC's part of the state, once this step has changed it. */
   #dc: Draft<DcState> | undefined;
 
