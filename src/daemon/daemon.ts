@@ -15,8 +15,8 @@ import type { QuorateConfig } from "../formats/quorate-config.js";
 import { AddressLifetimes } from "./executor/address-lifetimes.js";
 import type { ExecutorEvents, ExecutorService } from "./executor/executor-worker.js";
 import { type DeskSettings, GuestDesk, newToken } from "./guest-desk.js";
+import { IpcProxy, type IpcProxyHost } from "./ipc/ipc-proxy.js";
 import { IpcServer } from "./ipc/ipc-server.js";
-import { IpcThread, type IpcThreadHost } from "./ipc/ipc-thread.js";
 import { LayoutInFile } from "./layout-in-file.js";
 import { CarrierWatch } from "./links/carrier-watch.js";
 import { HeartbeatLinks } from "./links/heartbeat-links.js";
@@ -25,12 +25,11 @@ import type { Logger } from "./log.js";
 import { Loop, type World } from "./loop.js";
 import { claimDirectory } from "./own-directory.js";
 import { rebootMachine } from "./reboot.js";
-import { StoreThread } from "./store/store-thread.js";
-import { Thinker } from "./thinker.js";
-import { Thread } from "./threads/thread.js";
+import { StoreProxy } from "./store/store-proxy.js";
 import { WatchdogDevice } from "./watchdog-device.js";
 import { WitnessClient } from "./witness/client.js";
 import { witnessKey } from "./witness/tls.js";
+import { WorkerProcess } from "./workers/worker-process.js";
 
 export interface DaemonSettings {
   readonly config: QuorateConfig;
@@ -50,14 +49,13 @@ export interface DaemonEnds {
 }
 
 interface Parts {
-  readonly store: StoreThread;
+  readonly store: StoreProxy;
   readonly messages: PeerLinks;
   readonly heartbeats: HeartbeatLinks;
   readonly carriers: CarrierWatch;
-  readonly executor: Thread<ExecutorService>;
+  readonly executor: WorkerProcess<ExecutorService>;
   readonly lifetimes: AddressLifetimes;
-  readonly thinker: Thinker;
-  readonly commands: IpcThread;
+  readonly commands: IpcProxy;
   readonly witness: WitnessClient;
   readonly watchdog: WatchdogDevice | undefined;
   readonly file: LayoutInFile;
@@ -95,7 +93,7 @@ export class Daemon {
     const { config, configFile, version, self } = this.settings;
     const owner = { cluster: config.cluster, node: self };
     const store = await this.opened(
-      StoreThread.open({ stateDir: config.stateDir, owner }, this.logger, this.ends.onFatal),
+      StoreProxy.open({ stateDir: config.stateDir, owner }, this.logger, this.ends.onFatal),
     );
     await claimDirectory(config.runDir, 0o755);
     const watchdog = config.watchdog && WatchdogDevice.prepare(config.watchdog, config.runDir, this.logger);
@@ -105,10 +103,8 @@ export class Daemon {
     const lifetimes = new AddressLifetimes();
     this.closers.unshift(() => lifetimes.close());
     const executor = this.startExecutor(loop, lifetimes);
-    const thinker = new Thinker(this.logger);
-    this.closers.unshift(() => thinker.close());
     store.openDecisions(config.stateDir, config.runDir);
-    const host: IpcThreadHost = {
+    const host: IpcProxyHost = {
       request: (id, author, request) => loop.input({ kind: "request", id, author, request }),
       refused: (author, request, message) => loop.input({ kind: "refused", author, request, message }),
       state: () => loop.state(),
@@ -121,7 +117,7 @@ export class Daemon {
       },
     };
     const socket = IpcServer.socketPath(config.runDir);
-    const commands = await this.opened(IpcThread.open(config.runDir, host, this.logger));
+    const commands = await this.opened(IpcProxy.open(config.runDir, host, this.logger));
     await executor.call("open", { runDirectory: config.runDir, stateDirectory: config.stateDir, socket });
     const deskHost = {
       layout: () => loop.state().layout,
@@ -134,23 +130,23 @@ export class Daemon {
     this.logger.info(facts, `quorated ${version} starts`);
     const file = new LayoutInFile(configFile, config.layout, loop.state().layout, this.logger);
     this.closers.unshift(() => file.close());
-    loop.run(this.world({ store, ...links, executor, lifetimes, thinker, commands, witness, watchdog, file }));
+    loop.run(this.world({ store, ...links, executor, lifetimes, commands, witness, watchdog, file }));
   }
 
-  /** Agents run on a worker thread. Lease renewals are as urgent as heartbeats and stay on this one. */
-  private startExecutor(loop: Loop, lifetimes: AddressLifetimes): Thread<ExecutorService> {
+  /** Agents run in a worker process. Lease renewals are as urgent as heartbeats and stay in this one. */
+  private startExecutor(loop: Loop, lifetimes: AddressLifetimes): WorkerProcess<ExecutorService> {
     const events: ExecutorEvents = {
       processGone: (resource) => loop.input({ kind: "process-gone", resource }),
       addressGone: (resource, what) => loop.input({ kind: "address-gone", resource, what }),
       bequest: (resource, text) => loop.input({ kind: "bequest", resource, text }),
       addressesChanged: async (resource, addresses) => lifetimes.track(resource, addresses),
     };
-    const executor = new Thread<ExecutorService>("executor-worker", events, this.logger, this.ends.onFatal);
+    const executor = new WorkerProcess<ExecutorService>("executor-worker", events, this.logger, this.ends.onFatal);
     this.closers.unshift(() => executor.call("close").then(() => executor.terminate()));
     return executor;
   }
 
-  private nodeSettings({ incarnation }: StoreThread, watchdog: WatchdogDevice | undefined): NodeSettings {
+  private nodeSettings({ incarnation }: StoreProxy, watchdog: WatchdogDevice | undefined): NodeSettings {
     const { config, self, version } = this.settings;
     const { cluster, tokenMs, layout } = config;
     return {
@@ -207,18 +203,14 @@ export class Daemon {
   }
 
   private world(parts: Parts): World {
-    const { store, messages, heartbeats, carriers, executor, thinker, commands, witness, watchdog, file } = parts;
+    const { store, messages, heartbeats, carriers, executor, commands, witness, watchdog, file } = parts;
     return {
       heartbeat: (to, heartbeat) => heartbeats.send(to, heartbeat),
       send: (to, message) => messages.send(to, message),
       persist: (record) => store.persist(record),
       runOperation: (operation) => executor.call("runOperation", operation),
       runFenceAgent: (run) => executor.call("runFenceAgent", run),
-      think: async (question) => {
-        const answer = await thinker.think(question);
-        store.saveDecision(question, answer);
-        return answer;
-      },
+      think: (question) => store.think(question),
       reply: (id, response) => commands.reply(id, response),
       askWitness: (options, question) => witness.ask(options, question),
       layout: (layout) => {

@@ -3,7 +3,7 @@
  * something to be done, in a file. The node that decided has it, and no other.
  *
  * They are found beside the daemon's socket (client/decided-on.ts); what is there is a link, so that they outlast a restart of the machine.
- * Never: a decision waits for it, or anything fails with it. The files are written on the store's thread.
+ * Never: a decision waits for it, or anything fails with it. The files are written by the store worker.
  */
 import { rmSync, symlinkSync } from "node:fs";
 import { mkdir, readdir, rm } from "node:fs/promises";
@@ -17,7 +17,7 @@ const KEPT = 100;
 /** By then the cluster has done most of it. */
 const PAUSE_MS: Millis = 1000;
 
-export function isWorthSaving(answer: Answer): boolean {
+function isWorthSaving(answer: Answer): boolean {
   return answer.kind === "decided" && answer.decision.graph.actions.length > 0;
 }
 
@@ -38,7 +38,8 @@ export class DecisionFiles {
     return files;
   }
 
-  note(question: Question): void {
+  note(question: Question, answer: Answer): void {
+    if (!isWorthSaving(answer)) return;
     this.waiting.push(question);
     this.timer ??= setTimeout(() => void this.write(), PAUSE_MS).unref();
   }

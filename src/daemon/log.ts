@@ -9,8 +9,8 @@ import { type DestinationStream, type Logger, pino } from "pino";
 
 export type { Logger } from "pino";
 
-/** The part of a logger that worker threads have (threads/thread.ts). */
-export type ThreadLogger = Pick<Logger, "debug" | "info" | "warn" | "error">;
+/** The part of a logger that worker processes have (workers/worker-process.ts). */
+export type WorkerLogger = Pick<Logger, "debug" | "info" | "warn" | "error">;
 
 const MAX_WAITING_BYTES = 4 * 1024 * 1024;
 const MIN_INTERVAL_MS = 1000;

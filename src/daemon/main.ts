@@ -105,7 +105,7 @@ async function run(settings: DaemonSettings): Promise<void> {
 }
 
 function startRefusal(config: QuorateConfig, error: Error): Refusal {
-  // Errors from the store's thread keep their name, but not their class.
+  // Errors from the store worker keep their name, but not their class.
   if (error.name === StateDirectoryInUse.name) return new Refusal(ExitCode.doNotRespawn, `quorated: ${error.message}`);
   if (error.name === StateRefused.name) return new Refusal(ExitCode.system, `quorated: cannot start: ${error.message}`);
   const { code } = error as NodeJS.ErrnoException;

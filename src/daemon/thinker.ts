@@ -10,7 +10,7 @@ import { Worker } from "node:worker_threads";
 import { formatDuration } from "../core/model/duration.js";
 import { errorSummary } from "../core/model/invariant.js";
 import type { Answer, Question } from "../core/node/thinking.js";
-import type { Logger } from "./log.js";
+import type { WorkerLogger } from "./log.js";
 import type { Reply } from "./thinker-thread.js";
 
 const DEFAULTS = {
@@ -28,7 +28,7 @@ export class Thinker {
   private timer: NodeJS.Timeout | undefined;
 
   constructor(
-    private readonly logger: Logger,
+    private readonly logger: WorkerLogger,
     settings: Partial<typeof DEFAULTS> = {},
   ) {
     this.settings = { ...DEFAULTS, ...settings };

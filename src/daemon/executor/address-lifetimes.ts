@@ -8,7 +8,7 @@ import { type ChildProcessByStdio, spawn } from "node:child_process";
 import type { Writable } from "node:stream";
 import { SEARCH_PATH } from "../../agents/agent-files.js";
 import type { ResourceId } from "../../core/model/names.js";
-import { HELPER_PRIORITY } from "../priority.js";
+import { PRIORITY } from "../priority.js";
 import type { WatchedAddress } from "./address-watch.js";
 
 export class AddressLifetimes {
@@ -39,7 +39,7 @@ export class AddressLifetimes {
 
   private running(): ChildProcessByStdio<Writable, null, null> {
     if (this.ip) return this.ip;
-    const ip = spawn("sh", ["-c", `chrt --rr --pid ${HELPER_PRIORITY} $$; exec ip -force -batch -`], {
+    const ip = spawn("sh", ["-c", `chrt --rr --pid ${PRIORITY} $$; exec ip -force -batch -`], {
       stdio: ["pipe", "ignore", "ignore"],
       env: { PATH: SEARCH_PATH, LC_ALL: "C" },
     });

@@ -8,7 +8,7 @@
 import { SEARCH_PATH } from "../../agents/agent-files.js";
 import { type AlertRun, alertVariables } from "../../core/alerts/alert-runs.js";
 import { userIds } from "../accounts.js";
-import type { ThreadLogger } from "../log.js";
+import type { WorkerLogger } from "../log.js";
 import { type AgentEnd, runAgent } from "./agent-process.js";
 import { exitReason } from "./exit-reason.js";
 
@@ -22,7 +22,7 @@ export class AlertRunner {
   private readonly busy = new Set<string>();
   private leftOut = 0;
 
-  constructor(private readonly logger: ThreadLogger) {}
+  constructor(private readonly logger: WorkerLogger) {}
 
   run(run: AlertRun): void {
     this.waiting.push(run);

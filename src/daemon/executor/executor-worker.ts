@@ -1,7 +1,7 @@
-/** The thread that runs agents. Looking them up, parsing their meta-data and starting processes can all block. */
+/** The worker that runs agents. Looking them up, parsing their meta-data and starting processes can all block. */
 import { join } from "node:path";
 import type { AlertRun } from "../../core/alerts/alert-runs.js";
-import { connectToMain } from "../threads/thread.js";
+import { connectToMain } from "../workers/worker-process.js";
 import { AlertRunner } from "./alert-runner.js";
 import { Executor, type ExecutorNews, type ExecutorPlaces } from "./executor.js";
 import { ToolProcess } from "./tool-process.js";
@@ -12,7 +12,7 @@ export interface ExecutorService
   alert(run: AlertRun): void;
 }
 
-/** What the main thread serves. */
+/** What the main process serves. */
 export type ExecutorEvents = Required<Omit<ExecutorNews, "untraced">>;
 
 export function runExecutorWorker(): void {

@@ -10,7 +10,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
 import { join } from "node:path";
 import { PACKAGE } from "../../agents/agent-files.js";
-import type { ThreadLogger } from "../log.js";
+import type { WorkerLogger } from "../log.js";
 
 export class ToolProcess {
   readonly path: string;
@@ -24,7 +24,7 @@ export class ToolProcess {
   constructor(
     private readonly directory: string,
     private readonly socket: string,
-    private readonly logger: ThreadLogger,
+    private readonly logger: WorkerLogger,
   ) {
     this.path = join(directory, "socket");
   }

@@ -1,4 +1,4 @@
-/** Shares the IPC thread between users: one job per event-loop turn, users in rotation, each user's jobs in order. */
+/** Shares the IPC worker between users: one job per event-loop turn, users in rotation, each user's jobs in order. */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 
 export class FairQueue {

@@ -4,7 +4,7 @@
  * Requests get a number of the daemon's own, so that clients cannot mix up each other's answers. Watchers are told of
  * changes at most every 50 ms, each with the newest state only. The read-only socket shows public fields only.
  *
- * The daemon runs this server on a worker thread (ipc-worker.ts). All work for a client is charged to its user (quota.ts).
+ * The daemon runs this server on a worker process (ipc-worker.ts). All work for a client is charged to its user (quota.ts).
  *
  * The author of a request is who the client has shown to be (client-names.ts). What somebody may not do and wanted to is in the journal:
  * whoever can only look, or is bound by an access control list (access-control.ts).

@@ -1,10 +1,10 @@
-/** The thread that serves the IPC sockets. It answers queries from a replica and forwards all other requests. */
+/** The worker that serves the IPC sockets. It answers queries from a replica and forwards all other requests. */
 import type { Revision } from "../../core/cib/revision.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import { newestEntries } from "../../core/node/journal.js";
 import type { ClusterState, Request, Response } from "../../core/node/requests.js";
-import { type Delta, DeltaDecoder } from "../threads/delta.js";
-import { connectToMain } from "../threads/thread.js";
+import { type Delta, DeltaDecoder } from "../workers/delta.js";
+import { connectToMain } from "../workers/worker-process.js";
 import { type IpcHost, IpcServer } from "./ipc-server.js";
 import { ListReplica, type ListUpdate } from "./replica.js";
 
@@ -15,7 +15,7 @@ export interface IpcService {
   close(): void;
 }
 
-/** What the main thread serves (ipc-thread.ts). */
+/** What the main process serves (ipc-proxy.ts). */
 export interface NodeService {
   pullState(): Delta;
   pullHistory(): ListUpdate;

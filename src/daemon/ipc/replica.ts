@@ -1,13 +1,13 @@
 /**
- * The IPC thread's replica of the data that clients can query.
+ * The IPC worker's replica of the data that clients can query.
  *
  * The replica pulls deltas when it needs them. So it is never older than the request that it answers, nothing queues up
- * behind a busy IPC thread, and a daemon without clients does no work for it.
+ * behind a busy IPC worker, and a daemon without clients does no work for it.
  */
 import type { Revision } from "../../core/cib/revision.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { ClusterState } from "../../core/node/requests.js";
-import { type Delta, DeltaDecoder, DeltaEncoder } from "../threads/delta.js";
+import { type Delta, DeltaDecoder, DeltaEncoder } from "../workers/delta.js";
 
 /** Immutable data. Items that have not changed must keep their identity from one call to the next. */
 export interface Queryable {
@@ -21,7 +21,7 @@ export interface ListUpdate {
   readonly complete: boolean;
 }
 
-/** Sends a list in batches, so that a replica that is far behind cannot cause a long turn on the main thread. */
+/** Sends a list in batches, so that a replica that is far behind cannot cause a long turn on the main process. */
 export class ListSource<T> {
   private readonly encoder = new DeltaEncoder<readonly T[]>();
   private sent = new Set<T>();
@@ -42,7 +42,7 @@ export class ListReplica<T> {
 
   constructor(private readonly pull: () => Promise<ListUpdate>) {}
 
-  /** The current list. Concurrent reads take turns, so at most one pull waits for the main thread. */
+  /** The current list. Concurrent reads take turns, so at most one pull waits for the main process. */
   read(): Promise<readonly T[]> {
     const list = this.reading.then(() => this.catchUp());
     this.reading = list;

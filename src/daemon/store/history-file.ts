@@ -13,7 +13,7 @@ import { BASE_FEATURE_LEVEL, supportedLevel } from "../../core/cib/feature-level
 import { HISTORY_LIMIT, historyOf, isEmpty } from "../../core/cib/history.js";
 import { compareVersions, type Revision, type RevisionVersion } from "../../core/cib/revision.js";
 import { revision as revisionShape } from "../../wire/model-shapes.js";
-import { shareStructure } from "../threads/delta.js";
+import { shareStructure } from "../workers/delta.js";
 import { AppendedFile } from "./appended-file.js";
 import { formatLine, type Line, splitLines } from "./checked-line.js";
 import { readOrSetAside, replaceFile } from "./durable-file.js";

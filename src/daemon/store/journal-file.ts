@@ -15,7 +15,7 @@ import { dirname } from "node:path";
 import { KEPT_ENTRIES, newEntries, withEntries } from "../../core/journal/entries.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import { journalEntry } from "../../wire/journal-shapes.js";
-import type { ThreadLogger } from "../log.js";
+import type { WorkerLogger } from "../log.js";
 import { formatLine, parseLine } from "./checked-line.js";
 import { readOrSetAside, syncDirectory } from "./durable-file.js";
 
@@ -47,7 +47,7 @@ export class JournalFile {
   /** The newest entries that are there, in their order. Rejects with what the file system says. */
   static async open(
     path: string,
-    logger: ThreadLogger,
+    logger: WorkerLogger,
     { fileBytes = FILE_BYTES }: JournalOptions = {},
   ): Promise<{ file: JournalFile; entries: readonly JournalEntry[] }> {
     const before = await readEntries(previous(path), logger);
@@ -114,7 +114,7 @@ async function openToAppend(path: string): Promise<FileHandle> {
 
 async function readEntries(
   path: string,
-  logger: ThreadLogger,
+  logger: WorkerLogger,
 ): Promise<{ readonly entries: readonly JournalEntry[]; readonly goodBytes: number }> {
   const content = (await readOrSetAside(path)).content ?? Buffer.alloc(0);
   const entries: JournalEntry[] = [];

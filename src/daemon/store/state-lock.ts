@@ -32,9 +32,9 @@ export interface StateLock {
 }
 
 /** Throws StateDirectoryInUse, or what the file system says. */
-export async function lockStateDirectory(directory: string): Promise<StateLock> {
+export async function lockStateDirectory(directory: string, holderPid = process.pid): Promise<StateLock> {
   const path = join(directory, NAME);
-  const own = JSON.stringify(await thisProcess());
+  const own = JSON.stringify(await describeProcess(holderPid));
   for (let tries = 0; tries < TRIES; tries++) {
     if (await create(path, own)) return { release: () => release(path, own) };
     const holder = await readLock(path);
@@ -97,8 +97,8 @@ async function release(path: string, own: string): Promise<void> {
   if (holder === own) await rm(path, { force: true });
 }
 
-async function thisProcess(): Promise<Holder> {
-  return { pid: process.pid, startTime: processStartTime(process.pid) ?? "", bootId: await bootId() };
+async function describeProcess(pid: number): Promise<Holder> {
+  return { pid, startTime: processStartTime(pid) ?? "", bootId: await bootId() };
 }
 
 /** What is no lock of ours (an empty file after a power cut) has no holder. */

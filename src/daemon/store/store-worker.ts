@@ -1,10 +1,11 @@
-/** The thread that owns the state directory. The main thread talks to it through store-thread.ts. */
+/** The worker that owns the state directory (see store-proxy.ts). It also hosts the scheduler thread, whose inputs it saves. */
 import type { Revision } from "../../core/cib/revision.js";
 import type { DiskRecord, DiskState } from "../../core/node/io.js";
-import type { Question } from "../../core/node/thinking.js";
+import type { Answer, Question } from "../../core/node/thinking.js";
 import { DecisionFiles } from "../decision-files.js";
-import { type Delta, DeltaDecoder } from "../threads/delta.js";
-import { connectToMain } from "../threads/thread.js";
+import { Thinker } from "../thinker.js";
+import { type Delta, DeltaDecoder } from "../workers/delta.js";
+import { connectToMain } from "../workers/worker-process.js";
 import type { Owner } from "./state-refused.js";
 import { Store } from "./store.js";
 
@@ -18,7 +19,7 @@ export interface StoreService {
   openDecisions(stateDir: string, runDir: string): void;
   persist(record: DiskRecord): Promise<string | undefined>;
   persistRevision(revision: Delta): Promise<string | undefined>;
-  saveDecision(question: Delta): void;
+  think(question: Delta): Promise<Answer>;
   close(): Promise<void>;
 }
 
@@ -29,7 +30,7 @@ export function runStoreWorker(): void {
   let decisions: DecisionFiles;
   const service: StoreService = {
     open: async ({ stateDir, owner }) => {
-      store = await Store.open(stateDir, owner, logger, Date.now());
+      store = await Store.open(stateDir, owner, logger, Date.now(), process.ppid);
       return { disk: store.disk, incarnation: store.incarnation };
     },
     openDecisions: (stateDir, runDir) => {
@@ -37,8 +38,14 @@ export function runStoreWorker(): void {
     },
     persist: (record) => store.persist(record),
     persistRevision: (delta) => store.persist({ kind: "revision", revision: revisions.decode(delta) }),
-    saveDecision: (delta) => decisions.note(questions.decode(delta)),
+    think: async (delta) => {
+      const question = questions.decode(delta);
+      const answer = await thinker.think(question);
+      decisions.note(question, answer);
+      return answer;
+    },
     close: () => store.close(),
   };
   const { logger } = connectToMain(service);
+  const thinker = new Thinker(logger);
 }

@@ -10,7 +10,7 @@
  *
  * `persist` calls are carried out one after another in the order in which they came, each on disk before the next
  * begins; what waits together and is of one kind is written together. One that fails (a full or read-only disk) says so
- * and harms neither what is on disk nor those after it. The daemon runs the store on a worker thread (store-worker.ts).
+ * and harms neither what is on disk nor those after it. The daemon runs the store on a worker process (store-worker.ts).
  *
  * What is damaged or gone is found at the start (checksums, the other files, the newest revision as the epoch's file has
  * it). A node to which that happened must not lend its vote to others as if it knew what it promised (core/node/amnesia.ts),
@@ -24,7 +24,7 @@ import { join } from "node:path";
 import { compareVersions, formatVersion, type RevisionVersion } from "../../core/cib/revision.js";
 import { assertNever } from "../../core/model/invariant.js";
 import type { DiskRecord, DiskState, Memory } from "../../core/node/io.js";
-import type { ThreadLogger } from "../log.js";
+import type { WorkerLogger } from "../log.js";
 import { claimDirectory } from "../own-directory.js";
 import { type FoundHistory, HistoryFile } from "./history-file.js";
 import { JournalFile } from "./journal-file.js";
@@ -67,7 +67,7 @@ export class Store {
     private readonly owner: Owner,
     private readonly files: Files,
     private promised: Promised,
-    private readonly logger: ThreadLogger,
+    private readonly logger: WorkerLogger,
     readonly disk: DiskState,
     readonly incarnation: number,
   ) {
@@ -75,9 +75,15 @@ export class Store {
   }
 
   /** Throws StateDirectoryInUse, StateRefused, or what the file system says. */
-  static async open(directory: string, owner: Owner, logger: ThreadLogger, wallMs: number): Promise<Store> {
+  static async open(
+    directory: string,
+    owner: Owner,
+    logger: WorkerLogger,
+    wallMs: number,
+    daemonPid = process.pid,
+  ): Promise<Store> {
     await claimDirectory(directory, 0o750);
-    const lock = await lockStateDirectory(directory);
+    const lock = await lockStateDirectory(directory, daemonPid);
     try {
       return await Store.read(directory, owner, lock, logger, wallMs);
     } catch (error) {
@@ -90,7 +96,7 @@ export class Store {
     directory: string,
     owner: Owner,
     lock: StateLock,
-    logger: ThreadLogger,
+    logger: WorkerLogger,
     wallMs: number,
   ): Promise<Store> {
     const epochFile = await TwoCopyFile.open(join(directory, "epoch"));

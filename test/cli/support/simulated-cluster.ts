@@ -10,7 +10,7 @@ import { DEFAULT_QUORUM } from "../../../src/core/cib/layout.js";
 import type { NodeState } from "../../../src/core/node/node.js";
 import type { ClusterState, Request, Response } from "../../../src/core/node/requests.js";
 import { think } from "../../../src/core/node/thinking.js";
-import { DecisionFiles, isWorthSaving } from "../../../src/daemon/decision-files.js";
+import { DecisionFiles } from "../../../src/daemon/decision-files.js";
 import { IpcServer } from "../../../src/daemon/ipc/ipc-server.js";
 import { readConfiguration } from "../../../src/sim/configuration-text.js";
 import { type NodeCore, productionCore } from "../../../src/sim/host.js";
@@ -142,7 +142,7 @@ export class SimulatedCluster {
 
   private delivering(step: ReturnType<typeof productionCore.step>, asked: Map<number, Request>): typeof step {
     for (const effect of step.effects) {
-      if (effect.kind === "think" && isWorthSaving(think(effect.question))) this.decisions.note(effect.question);
+      if (effect.kind === "think") this.decisions.note(effect.question, think(effect.question));
       const request = effect.kind === "reply" ? asked.get(effect.id) : undefined;
       if (effect.kind !== "reply" || !request) continue;
       const asker = this.askers.get(request);

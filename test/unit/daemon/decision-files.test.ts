@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { decidedOn } from "../../../src/client/decided-on.js";
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
 import { type Question, think } from "../../../src/core/node/thinking.js";
-import { DecisionFiles, isWorthSaving } from "../../../src/daemon/decision-files.js";
+import { DecisionFiles } from "../../../src/daemon/decision-files.js";
 import { temporaryDirectory } from "./temporary-directory.js";
 
 const BEGAN = 1_800_000_000_000;
@@ -24,7 +24,7 @@ function question(now: number, resources: readonly (typeof vip)[] = [vip]): Ques
 test("the question of each decision that led to something, and no more than a hundred", async (context) => {
   const directory = temporaryDirectory(context);
   const files = DecisionFiles.open(join(directory, "state"), directory, assert.fail);
-  const note = (asked: Question) => isWorthSaving(think(asked)) && files.note(asked);
+  const note = (asked: Question) => files.note(asked, think(asked));
   for (let index = 0; index < 102; index++) note(question(BEGAN + 10 * index));
   note(question(BEGAN + 5000, []));
   await files.write();
@@ -44,7 +44,7 @@ test("where they cannot be written that is said once, and nobody is kept waiting
   const said: string[] = [];
   const files = DecisionFiles.open(join(directory, "state"), directory, (why) => said.push(why));
   for (const now of [BEGAN, BEGAN + 1]) {
-    files.note(question(now));
+    files.note(question(now), think(question(now)));
     await files.write();
   }
   assert.equal(said.length, 1);

@@ -1,5 +1,10 @@
-/** Typed calls between two threads. Calls arrive in order; arguments and results are copied by structured clone. */
-import type { MessagePort, Worker } from "node:worker_threads";
+/** Typed calls between two processes. Calls arrive in order; arguments and results are copied by structured clone. */
+
+/** A child process, or `process` in the child. */
+interface Port {
+  on(event: "message", listener: (message: Message) => void): unknown;
+  send?(message: Message, callback: () => void): unknown;
+}
 
 type Arguments<F> = F extends (...args: infer A) => unknown ? A : never;
 type Result<F> = F extends (...args: never[]) => infer R ? Awaited<R> : never;
@@ -9,14 +14,14 @@ type Message =
   | { readonly kind: "result"; readonly id: number; readonly value: unknown }
   | { readonly kind: "error"; readonly id: number; readonly error: object };
 
-/** `Remote` is the interface that the other thread serves. */
+/** `Remote` is the interface that the other process serves. */
 export class Channel<Remote> {
   private readonly pending = new Map<number, { resolve(value: unknown): void; reject(error: Error): void }>();
   private lastId = 0;
 
-  /** `served` holds the functions that the other thread may call. */
+  /** `served` holds the functions that the other process may call. */
   constructor(
-    private readonly port: MessagePort | Worker,
+    private readonly port: Port,
     private readonly served: object,
   ) {
     port.on("message", (message: Message) => this.receive(message));
@@ -29,7 +34,7 @@ export class Channel<Remote> {
     return new Promise((resolve, reject) => this.pending.set(id, { resolve, reject }));
   }
 
-  /** A call without a result. An exception is uncaught in the other thread. */
+  /** A call without a result. An exception is uncaught in the other process. */
   notify<K extends keyof Remote & string>(method: K, ...args: Arguments<Remote[K]>): void {
     this.post({ kind: "call", method, args });
   }
@@ -62,6 +67,7 @@ export class Channel<Remote> {
   }
 
   private post(message: Message): void {
-    this.port.postMessage(message);
+    // Sending fails only if the other process is gone, which is reported by its exit.
+    this.port.send?.(message, () => undefined);
   }
 }

@@ -1,13 +1,13 @@
 /**
- * The main thread's side of IPC. Sockets, decoding, access control, queries and encoding are all in ipc-worker.ts.
+ * The main process's side of IPC. Sockets, decoding, access control, queries and encoding are all in ipc-worker.ts.
  *
- * That thread handles untrusted input and holds no state of its own, so it is restarted if it dies. To its clients this
+ * That worker handles untrusted input and holds no state of its own, so it is restarted if it dies. To its clients this
  * looks like a restart of the daemon.
  */
 import type { Request, Response } from "../../core/node/requests.js";
 import type { Logger } from "../log.js";
-import { DeltaEncoder } from "../threads/delta.js";
-import { Thread } from "../threads/thread.js";
+import { DeltaEncoder } from "../workers/delta.js";
+import { WorkerProcess } from "../workers/worker-process.js";
 import type { IpcHost } from "./ipc-server.js";
 import type { IpcService, NodeService } from "./ipc-worker.js";
 import { ListSource, type Queryable } from "./replica.js";
@@ -16,11 +16,11 @@ const RESTART_DELAY_MS = 1000;
 const REVISIONS_PER_PULL = 1;
 const JOURNAL_ENTRIES_PER_PULL = 50;
 
-export type IpcThreadHost = IpcHost & Queryable;
+export type IpcProxyHost = IpcHost & Queryable;
 
-export class IpcThread {
+export class IpcProxy {
   private readonly pending = new Map<number, (response: Response) => void>();
-  private thread: Thread<IpcService> | undefined;
+  private worker: WorkerProcess<IpcService> | undefined;
   private restart: NodeJS.Timeout | undefined;
   private lastId = 0;
   private changeAnnounced = false;
@@ -28,13 +28,13 @@ export class IpcThread {
 
   private constructor(
     private readonly runDirectory: string,
-    private readonly host: IpcThreadHost,
+    private readonly host: IpcProxyHost,
     private readonly logger: Logger,
   ) {}
 
   /** Rejects if a socket cannot be created. */
-  static async open(runDirectory: string, host: IpcThreadHost, logger: Logger): Promise<IpcThread> {
-    const ipc = new IpcThread(runDirectory, host, logger);
+  static async open(runDirectory: string, host: IpcProxyHost, logger: Logger): Promise<IpcProxy> {
+    const ipc = new IpcProxy(runDirectory, host, logger);
     await ipc.start().catch(async (error) => {
       await ipc.close();
       throw error;
@@ -56,7 +56,7 @@ export class IpcThread {
   }
 
   changed(): void {
-    if (!this.changeAnnounced) this.thread?.notify("changed");
+    if (!this.changeAnnounced) this.worker?.notify("changed");
     this.changeAnnounced = true;
   }
 
@@ -65,8 +65,8 @@ export class IpcThread {
     clearTimeout(this.restart);
     // Replies of the last step must be posted before the connections are closed.
     await new Promise(setImmediate);
-    await this.thread?.call("close").catch(() => undefined);
-    await this.thread?.terminate();
+    await this.worker?.call("close").catch(() => undefined);
+    await this.worker?.terminate();
   }
 
   private async start(): Promise<void> {
@@ -85,15 +85,15 @@ export class IpcThread {
       refused: host.refused,
       invite: host.invite,
     };
-    this.thread = new Thread("ipc-worker", service, this.logger, (error) => this.restartAfter(error));
-    await this.thread.call("open", this.runDirectory);
+    this.worker = new WorkerProcess("ipc-worker", service, this.logger, (error) => this.restartAfter(error));
+    await this.worker.call("open", this.runDirectory);
   }
 
   private restartAfter(error: Error): void {
-    void this.thread?.terminate();
-    this.thread = undefined;
+    void this.worker?.terminate();
+    this.worker = undefined;
     if (this.closed) return;
-    this.logger.error({ err: error }, `the IPC thread failed and will be restarted: ${error.message}`);
+    this.logger.error({ err: error }, `the IPC worker failed and will be restarted: ${error.message}`);
     clearTimeout(this.restart);
     this.restart = setTimeout(() => this.start().catch((next) => this.restartAfter(next)), RESTART_DELAY_MS);
   }

@@ -1,7 +1,7 @@
 /**
- * Delta encoding of immutable data that is sent to another thread again and again.
+ * Delta encoding of immutable data that is sent to another process again and again.
  *
- * `postMessage` copies all of its argument on the sending thread. Successive states are mostly the same objects, so
+ * Serialising a whole state would block the sender. Successive states are mostly the same objects, so
  * sending only the difference is much cheaper, and the receiver's copies share their unchanged parts as well.
  */
 

@@ -1,0 +1,69 @@
+/**
+ * The daemon's worker processes. They run at normal priority, log through the main process and die with it.
+ *
+ * Worker threads would share locks with the real-time thread: message ports, V8's task queue, the kernel's lock on the
+ * address space. On a busy machine, a thread that was preempted while holding one delayed heartbeats by over 100 ms.
+ */
+import { type ChildProcess, spawn } from "node:child_process";
+import { join } from "node:path";
+import { PACKAGE } from "../../agents/agent-files.js";
+import type { WorkerLogger } from "../log.js";
+import { Channel } from "./channel.js";
+
+/** By default the young generation of each process grows to 48 MiB. */
+const NODE_OPTIONS = ["--max-semi-space-size=4"];
+
+interface LogSink {
+  log(level: keyof WorkerLogger, args: unknown[]): void;
+}
+
+/** The main process's handle on a worker that serves `Remote`. */
+export class WorkerProcess<Remote> extends Channel<Remote> {
+  private readonly child: ChildProcess;
+  private readonly exited: Promise<void>;
+  private terminating = false;
+
+  /** `program` is a name in bin/command.js. If the worker dies, `onDeath` is called and pending calls are rejected. */
+  constructor(program: string, served: object, logger: WorkerLogger, onDeath: (error: Error) => void) {
+    // A worker of a killed daemon must not write to the state directory or start an agent behind its successor's back.
+    const args = ["--pdeathsig", "KILL", process.execPath, ...NODE_OPTIONS, join(PACKAGE, "bin/tool.js"), program];
+    const child = spawn("setpriv", args, {
+      stdio: ["ignore", "ignore", "inherit", "ipc"],
+      serialization: "advanced",
+      detached: true,
+    });
+    const sink: LogSink = { log: (level, args) => Reflect.apply(logger[level], logger, args) };
+    super(child, { ...served, ...sink });
+    this.child = child;
+    this.exited = new Promise<string>((resolve) => {
+      child.on("error", ({ message }) => resolve(`could not be started: ${message}`));
+      child.on("exit", (code, signal) => resolve(`exited with ${signal ?? code}`));
+    }).then((how) => {
+      if (this.terminating) return;
+      const error = new Error(`${program} ${how}`);
+      this.rejectPending(error);
+      onDeath(error);
+    });
+  }
+
+  /** Pending calls are never answered. */
+  terminate(): Promise<void> {
+    this.terminating = true;
+    if (this.child.pid !== undefined) this.child.kill("SIGKILL");
+    return this.exited;
+  }
+}
+
+/** In a worker: serves `served` to the main process, which serves `Main`. */
+export function connectToMain<Main>(served: object): { main: Channel<Main>; logger: WorkerLogger } {
+  // A clean shutdown needs the workers until the end, even if the signal went to all processes of the service.
+  for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"]) process.on(signal, () => undefined);
+  process.on("disconnect", () => process.exit());
+  const channel = new Channel<LogSink>(process, served);
+  const at =
+    (level: keyof WorkerLogger) =>
+    (...args: unknown[]) =>
+      channel.notify("log", level, args);
+  const logger = { debug: at("debug"), info: at("info"), warn: at("warn"), error: at("error") };
+  return { main: channel as unknown as Channel<Main>, logger };
+}
