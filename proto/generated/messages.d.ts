@@ -147,6 +147,7 @@ export namespace quorate {
         layout?: (quorate.Layout.$Properties|null);
         layoutBefore?: (quorate.Layout.$Properties|null);
         secrets?: (quorate.Secrets.$Properties|null);
+        credentials?: (quorate.Credentials.$Properties|null);
         requestId?: (string|null);
         revertsParent?: (boolean|null);
         static encode(message: quorate.Revision.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
@@ -165,6 +166,7 @@ export namespace quorate {
             layout?: (quorate.Layout.$Properties|null);
             layoutBefore?: (quorate.Layout.$Properties|null);
             secrets?: (quorate.Secrets.$Properties|null);
+            credentials?: (quorate.Credentials.$Properties|null);
             requestId?: (string|null);
             revertsParent?: (boolean|null);
             $unknowns?: Uint8Array[];
@@ -180,10 +182,94 @@ export namespace quorate {
           layout?: quorate.Layout.$Shape|null;
           layoutBefore?: quorate.Layout.$Shape|null;
           secrets?: quorate.Secrets.$Shape|null;
+          credentials?: quorate.Credentials.$Shape|null;
           requestId?: string|null;
           revertsParent?: boolean|null;
           $unknowns?: Uint8Array[];
         };
+    }
+
+    interface ICredentials extends quorate.Credentials.$Properties {
+    }
+
+    class Credentials {
+        constructor(properties?: quorate.Credentials.$Properties);
+        $unknowns?: Uint8Array[];
+        tokens: quorate.JoinTokenRecord.$Properties[];
+        keys?: (quorate.ClusterKeys.$Properties|null);
+        rotationRequested: boolean;
+        excluded: string[];
+        static encode(message: quorate.Credentials.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Credentials & quorate.Credentials.$Shape;
+    }
+
+    namespace Credentials {
+        interface $Properties {
+            tokens?: (quorate.JoinTokenRecord.$Properties[]|null);
+            keys?: (quorate.ClusterKeys.$Properties|null);
+            rotationRequested?: (boolean|null);
+            excluded?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.Credentials.$Properties;
+    }
+
+    interface IClusterKeys extends quorate.ClusterKeys.$Properties {
+    }
+
+    class ClusterKeys {
+        constructor(properties?: quorate.ClusterKeys.$Properties);
+        $unknowns?: Uint8Array[];
+        current: string;
+        next?: (string|null);
+        previous?: (string|null);
+        retired: string[];
+        static encode(message: quorate.ClusterKeys.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClusterKeys & quorate.ClusterKeys.$Shape;
+    }
+
+    namespace ClusterKeys {
+        interface $Properties {
+            current?: (string|null);
+            next?: (string|null);
+            previous?: (string|null);
+            retired?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.ClusterKeys.$Properties;
+    }
+
+    interface IJoinTokenRecord extends quorate.JoinTokenRecord.$Properties {
+    }
+
+    class JoinTokenRecord {
+        constructor(properties?: quorate.JoinTokenRecord.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        author: string;
+        expires: number;
+        maxUses: number;
+        usedBy: string[];
+        secret: string;
+        created: number;
+        pending: string[];
+        static encode(message: quorate.JoinTokenRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JoinTokenRecord & quorate.JoinTokenRecord.$Shape;
+    }
+
+    namespace JoinTokenRecord {
+        interface $Properties {
+            id?: (string|null);
+            author?: (string|null);
+            expires?: (number|null);
+            maxUses?: (number|null);
+            usedBy?: (string[]|null);
+            secret?: (string|null);
+            created?: (number|null);
+            pending?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.JoinTokenRecord.$Properties;
     }
 
     interface ISecrets extends quorate.Secrets.$Properties {
@@ -2714,6 +2800,7 @@ export namespace quorate {
         stalls: quorate.StallReport.$Properties[];
         faults?: (quorate.FaultReports.$Properties|null);
         witness?: (quorate.WitnessStatus.$Properties|null);
+        keyRotation?: (quorate.KeyRotation.$Properties|null);
         machines: quorate.MachineReport.$Properties[];
         static encode(message: quorate.ClusterState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClusterState & quorate.ClusterState.$Shape;
@@ -2736,6 +2823,7 @@ export namespace quorate {
             stalls?: (quorate.StallReport.$Properties[]|null);
             faults?: (quorate.FaultReports.$Properties|null);
             witness?: (quorate.WitnessStatus.$Properties|null);
+            keyRotation?: (quorate.KeyRotation.$Properties|null);
             machines?: (quorate.MachineReport.$Properties[]|null);
             $unknowns?: Uint8Array[];
         }
@@ -2755,6 +2843,7 @@ export namespace quorate {
           stalls?: quorate.StallReport.$Shape[]|null;
           faults?: quorate.FaultReports.$Shape|null;
           witness?: quorate.WitnessStatus.$Shape|null;
+          keyRotation?: quorate.KeyRotation.$Shape|null;
           machines?: quorate.MachineReport.$Shape[]|null;
           $unknowns?: Uint8Array[];
         };
@@ -3006,8 +3095,10 @@ export namespace quorate {
         runByHand?: (quorate.RunByHand.$Properties|null);
         fail?: (quorate.FailRequest.$Properties|null);
         tidyFencing?: (quorate.TidyFencing.$Properties|null);
+        changeCredentials?: (quorate.ChangeCredentials.$Properties|null);
+        getJoinTokens?: (quorate.GetJoinTokens.$Properties|null);
         attempt?: (quorate.Attempt.$Properties|null);
-        kind?: ("getState"|"getHistory"|"replaceConfiguration"|"edit"|"move"|"restart"|"cleanup"|"refresh"|"fence"|"confirmOff"|"setStatusAttributes"|"changeLayout"|"cancelWaitForAll"|"confirmConfiguration"|"getJournal"|"askDevice"|"changeSecret"|"runByHand"|"fail"|"tidyFencing");
+        kind?: ("getState"|"getHistory"|"replaceConfiguration"|"edit"|"move"|"restart"|"cleanup"|"refresh"|"fence"|"confirmOff"|"setStatusAttributes"|"changeLayout"|"cancelWaitForAll"|"confirmConfiguration"|"getJournal"|"askDevice"|"changeSecret"|"runByHand"|"fail"|"tidyFencing"|"changeCredentials"|"getJoinTokens");
         static encode(message: quorate.Request.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Request & quorate.Request.$Shape;
     }
@@ -3034,8 +3125,10 @@ export namespace quorate {
             runByHand?: (quorate.RunByHand.$Properties|null);
             fail?: (quorate.FailRequest.$Properties|null);
             tidyFencing?: (quorate.TidyFencing.$Properties|null);
+            changeCredentials?: (quorate.ChangeCredentials.$Properties|null);
+            getJoinTokens?: (quorate.GetJoinTokens.$Properties|null);
             attempt?: (quorate.Attempt.$Properties|null);
-            kind?: ("getState"|"getHistory"|"replaceConfiguration"|"edit"|"move"|"restart"|"cleanup"|"refresh"|"fence"|"confirmOff"|"setStatusAttributes"|"changeLayout"|"cancelWaitForAll"|"confirmConfiguration"|"getJournal"|"askDevice"|"changeSecret"|"runByHand"|"fail"|"tidyFencing");
+            kind?: ("getState"|"getHistory"|"replaceConfiguration"|"edit"|"move"|"restart"|"cleanup"|"refresh"|"fence"|"confirmOff"|"setStatusAttributes"|"changeLayout"|"cancelWaitForAll"|"confirmConfiguration"|"getJournal"|"askDevice"|"changeSecret"|"runByHand"|"fail"|"tidyFencing"|"changeCredentials"|"getJoinTokens");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -3059,10 +3152,12 @@ export namespace quorate {
           runByHand?: quorate.RunByHand.$Shape|null;
           fail?: quorate.FailRequest.$Shape|null;
           tidyFencing?: quorate.TidyFencing.$Shape|null;
+          changeCredentials?: quorate.ChangeCredentials.$Shape|null;
+          getJoinTokens?: quorate.GetJoinTokens.$Shape|null;
           attempt?: quorate.Attempt.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "getState"; getState: quorate.GetState.$Shape; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "getHistory"; getState?: null; getHistory: quorate.GetHistory.$Shape; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "replaceConfiguration"; getState?: null; getHistory?: null; replaceConfiguration: quorate.ReplaceConfiguration.$Shape; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "edit"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit: quorate.EditRequest.$Shape; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "move"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move: quorate.MoveRequest.$Shape; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "restart"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart: quorate.RestartRequest.$Shape; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "cleanup"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup: quorate.CleanupRequest.$Shape; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "refresh"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh: quorate.CleanupRequest.$Shape; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "fence"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence: quorate.ShootRequest.$Shape; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "confirmOff"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff: quorate.FenceRequest.$Shape; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "setStatusAttributes"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes: quorate.AttributesRequest.$Shape; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "changeLayout"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout: quorate.ChangeLayout.$Shape; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "cancelWaitForAll"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll: quorate.CancelWaitForAll.$Shape; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "confirmConfiguration"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration: quorate.ConfirmConfiguration.$Shape; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "getJournal"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal: quorate.GetJournal.$Shape; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "askDevice"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice: quorate.AskDevice.$Shape; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "changeSecret"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret: quorate.ChangeSecret.$Shape; runByHand?: null; fail?: null; tidyFencing?: null }|{ kind?: "runByHand"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand: quorate.RunByHand.$Shape; fail?: null; tidyFencing?: null }|{ kind?: "fail"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail: quorate.FailRequest.$Shape; tidyFencing?: null }|{ kind?: "tidyFencing"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing: quorate.TidyFencing.$Shape })
+          ({ kind?: undefined; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "getState"; getState: quorate.GetState.$Shape; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "getHistory"; getState?: null; getHistory: quorate.GetHistory.$Shape; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "replaceConfiguration"; getState?: null; getHistory?: null; replaceConfiguration: quorate.ReplaceConfiguration.$Shape; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "edit"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit: quorate.EditRequest.$Shape; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "move"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move: quorate.MoveRequest.$Shape; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "restart"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart: quorate.RestartRequest.$Shape; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "cleanup"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup: quorate.CleanupRequest.$Shape; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "refresh"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh: quorate.CleanupRequest.$Shape; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "fence"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence: quorate.ShootRequest.$Shape; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "confirmOff"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff: quorate.FenceRequest.$Shape; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "setStatusAttributes"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes: quorate.AttributesRequest.$Shape; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "changeLayout"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout: quorate.ChangeLayout.$Shape; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "cancelWaitForAll"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll: quorate.CancelWaitForAll.$Shape; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "confirmConfiguration"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration: quorate.ConfirmConfiguration.$Shape; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "getJournal"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal: quorate.GetJournal.$Shape; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "askDevice"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice: quorate.AskDevice.$Shape; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "changeSecret"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret: quorate.ChangeSecret.$Shape; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "runByHand"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand: quorate.RunByHand.$Shape; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "fail"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail: quorate.FailRequest.$Shape; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "tidyFencing"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing: quorate.TidyFencing.$Shape; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "changeCredentials"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials: quorate.ChangeCredentials.$Shape; getJoinTokens?: null }|{ kind?: "getJoinTokens"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens: quorate.GetJoinTokens.$Shape })
         );
     }
 
@@ -3125,6 +3220,207 @@ export namespace quorate {
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.ConfirmConfiguration.$Properties;
+    }
+
+    interface IChangeCredentials extends quorate.ChangeCredentials.$Properties {
+    }
+
+    class ChangeCredentials {
+        constructor(properties?: quorate.ChangeCredentials.$Properties);
+        $unknowns?: Uint8Array[];
+        change?: (quorate.CredentialChange.$Properties|null);
+        comment: string;
+        static encode(message: quorate.ChangeCredentials.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ChangeCredentials & quorate.ChangeCredentials.$Shape;
+    }
+
+    namespace ChangeCredentials {
+        interface $Properties {
+            change?: (quorate.CredentialChange.$Properties|null);
+            comment?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          change?: quorate.CredentialChange.$Shape|null;
+          comment?: string|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface ICredentialChange extends quorate.CredentialChange.$Properties {
+    }
+
+    class CredentialChange {
+        constructor(properties?: quorate.CredentialChange.$Properties);
+        $unknowns?: Uint8Array[];
+        createToken?: (quorate.CreateToken.$Properties|null);
+        revokeToken?: (quorate.RevokeToken.$Properties|null);
+        redeemToken?: (quorate.RedeemToken.$Properties|null);
+        rotateKey?: (quorate.RotateKey.$Properties|null);
+        kind?: ("createToken"|"revokeToken"|"redeemToken"|"rotateKey");
+        static encode(message: quorate.CredentialChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CredentialChange & quorate.CredentialChange.$Shape;
+    }
+
+    namespace CredentialChange {
+        interface $Properties {
+            createToken?: (quorate.CreateToken.$Properties|null);
+            revokeToken?: (quorate.RevokeToken.$Properties|null);
+            redeemToken?: (quorate.RedeemToken.$Properties|null);
+            rotateKey?: (quorate.RotateKey.$Properties|null);
+            kind?: ("createToken"|"revokeToken"|"redeemToken"|"rotateKey");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          createToken?: quorate.CreateToken.$Shape|null;
+          revokeToken?: quorate.RevokeToken.$Shape|null;
+          redeemToken?: quorate.RedeemToken.$Shape|null;
+          rotateKey?: quorate.RotateKey.$Shape|null;
+          $unknowns?: Uint8Array[];
+        } & (
+          ({ kind?: undefined; createToken?: null; revokeToken?: null; redeemToken?: null; rotateKey?: null }|{ kind?: "createToken"; createToken: quorate.CreateToken.$Shape; revokeToken?: null; redeemToken?: null; rotateKey?: null }|{ kind?: "revokeToken"; createToken?: null; revokeToken: quorate.RevokeToken.$Shape; redeemToken?: null; rotateKey?: null }|{ kind?: "redeemToken"; createToken?: null; revokeToken?: null; redeemToken: quorate.RedeemToken.$Shape; rotateKey?: null }|{ kind?: "rotateKey"; createToken?: null; revokeToken?: null; redeemToken?: null; rotateKey: quorate.RotateKey.$Shape })
+        );
+    }
+
+    interface ICreateToken extends quorate.CreateToken.$Properties {
+    }
+
+    class CreateToken {
+        constructor(properties?: quorate.CreateToken.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        secret: string;
+        ttlMs: number;
+        maxUses: number;
+        static encode(message: quorate.CreateToken.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CreateToken & quorate.CreateToken.$Shape;
+    }
+
+    namespace CreateToken {
+        interface $Properties {
+            id?: (string|null);
+            secret?: (string|null);
+            ttlMs?: (number|null);
+            maxUses?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.CreateToken.$Properties;
+    }
+
+    interface IRevokeToken extends quorate.RevokeToken.$Properties {
+    }
+
+    class RevokeToken {
+        constructor(properties?: quorate.RevokeToken.$Properties);
+        $unknowns?: Uint8Array[];
+        id?: (string|null);
+        static encode(message: quorate.RevokeToken.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RevokeToken & quorate.RevokeToken.$Shape;
+    }
+
+    namespace RevokeToken {
+        interface $Properties {
+            id?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RevokeToken.$Properties;
+    }
+
+    interface IRedeemToken extends quorate.RedeemToken.$Properties {
+    }
+
+    class RedeemToken {
+        constructor(properties?: quorate.RedeemToken.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        node: string;
+        addresses: string[];
+        static encode(message: quorate.RedeemToken.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RedeemToken & quorate.RedeemToken.$Shape;
+    }
+
+    namespace RedeemToken {
+        interface $Properties {
+            id?: (string|null);
+            node?: (string|null);
+            addresses?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RedeemToken.$Properties;
+    }
+
+    interface IRotateKey extends quorate.RotateKey.$Properties {
+    }
+
+    class RotateKey {
+        constructor(properties?: quorate.RotateKey.$Properties);
+        $unknowns?: Uint8Array[];
+        excludeOffline: boolean;
+        static encode(message: quorate.RotateKey.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RotateKey & quorate.RotateKey.$Shape;
+    }
+
+    namespace RotateKey {
+        interface $Properties {
+            excludeOffline?: (boolean|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RotateKey.$Properties;
+    }
+
+    interface IGetJoinTokens extends quorate.GetJoinTokens.$Properties {
+    }
+
+    class GetJoinTokens {
+        constructor(properties?: quorate.GetJoinTokens.$Properties);
+        $unknowns?: Uint8Array[];
+        static encode(message: quorate.GetJoinTokens.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.GetJoinTokens & quorate.GetJoinTokens.$Shape;
+    }
+
+    namespace GetJoinTokens {
+        interface $Properties {
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.GetJoinTokens.$Properties;
+    }
+
+    interface IJoinTokens extends quorate.JoinTokens.$Properties {
+    }
+
+    class JoinTokens {
+        constructor(properties?: quorate.JoinTokens.$Properties);
+        $unknowns?: Uint8Array[];
+        tokens: quorate.JoinTokenRecord.$Properties[];
+        static encode(message: quorate.JoinTokens.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JoinTokens & quorate.JoinTokens.$Shape;
+    }
+
+    namespace JoinTokens {
+        interface $Properties {
+            tokens?: (quorate.JoinTokenRecord.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.JoinTokens.$Properties;
+    }
+
+    interface IKeyRotation extends quorate.KeyRotation.$Properties {
+    }
+
+    class KeyRotation {
+        constructor(properties?: quorate.KeyRotation.$Properties);
+        $unknowns?: Uint8Array[];
+        waitingFor: string[];
+        static encode(message: quorate.KeyRotation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.KeyRotation & quorate.KeyRotation.$Shape;
+    }
+
+    namespace KeyRotation {
+        interface $Properties {
+            waitingFor?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.KeyRotation.$Properties;
     }
 
     interface IRunByHand extends quorate.RunByHand.$Properties {
@@ -3800,7 +4096,8 @@ export namespace quorate {
         refused?: (quorate.Refused.$Properties|null);
         journal?: (quorate.JournalResponse.$Properties|null);
         ran?: (quorate.RanByHand.$Properties|null);
-        kind?: ("done"|"state"|"history"|"refused"|"journal"|"ran");
+        joinTokens?: (quorate.JoinTokens.$Properties|null);
+        kind?: ("done"|"state"|"history"|"refused"|"journal"|"ran"|"joinTokens");
         static encode(message: quorate.Response.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Response & quorate.Response.$Shape;
     }
@@ -3813,7 +4110,8 @@ export namespace quorate {
             refused?: (quorate.Refused.$Properties|null);
             journal?: (quorate.JournalResponse.$Properties|null);
             ran?: (quorate.RanByHand.$Properties|null);
-            kind?: ("done"|"state"|"history"|"refused"|"journal"|"ran");
+            joinTokens?: (quorate.JoinTokens.$Properties|null);
+            kind?: ("done"|"state"|"history"|"refused"|"journal"|"ran"|"joinTokens");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -3823,9 +4121,10 @@ export namespace quorate {
           refused?: quorate.Refused.$Shape|null;
           journal?: quorate.JournalResponse.$Shape|null;
           ran?: quorate.RanByHand.$Shape|null;
+          joinTokens?: quorate.JoinTokens.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; done?: null; state?: null; history?: null; refused?: null; journal?: null; ran?: null }|{ kind?: "done"; done: quorate.Done.$Shape; state?: null; history?: null; refused?: null; journal?: null; ran?: null }|{ kind?: "state"; done?: null; state: quorate.StateResponse.$Shape; history?: null; refused?: null; journal?: null; ran?: null }|{ kind?: "history"; done?: null; state?: null; history: quorate.HistoryResponse.$Shape; refused?: null; journal?: null; ran?: null }|{ kind?: "refused"; done?: null; state?: null; history?: null; refused: quorate.Refused.$Shape; journal?: null; ran?: null }|{ kind?: "journal"; done?: null; state?: null; history?: null; refused?: null; journal: quorate.JournalResponse.$Shape; ran?: null }|{ kind?: "ran"; done?: null; state?: null; history?: null; refused?: null; journal?: null; ran: quorate.RanByHand.$Shape })
+          ({ kind?: undefined; done?: null; state?: null; history?: null; refused?: null; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "done"; done: quorate.Done.$Shape; state?: null; history?: null; refused?: null; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "state"; done?: null; state: quorate.StateResponse.$Shape; history?: null; refused?: null; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "history"; done?: null; state?: null; history: quorate.HistoryResponse.$Shape; refused?: null; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "refused"; done?: null; state?: null; history?: null; refused: quorate.Refused.$Shape; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "journal"; done?: null; state?: null; history?: null; refused?: null; journal: quorate.JournalResponse.$Shape; ran?: null; joinTokens?: null }|{ kind?: "ran"; done?: null; state?: null; history?: null; refused?: null; journal?: null; ran: quorate.RanByHand.$Shape; joinTokens?: null }|{ kind?: "joinTokens"; done?: null; state?: null; history?: null; refused?: null; journal?: null; ran?: null; joinTokens: quorate.JoinTokens.$Shape })
         );
     }
 
@@ -5350,7 +5649,6 @@ export namespace quorate {
         constructor(properties?: quorate.JoinToken.$Properties);
         $unknowns?: Uint8Array[];
         cluster: string;
-        until: number;
         secret: Uint8Array;
         addresses: string[];
         port: number;
@@ -5361,7 +5659,6 @@ export namespace quorate {
     namespace JoinToken {
         interface $Properties {
             cluster?: (string|null);
-            until?: (number|null);
             secret?: (Uint8Array|null);
             addresses?: (string[]|null);
             port?: (number|null);
@@ -5439,6 +5736,7 @@ export namespace quorate {
         port: number;
         linkMode: quorate.LinkMode;
         layout?: (quorate.Layout.$Properties|null);
+        knownKeyIds: string[];
         static encode(message: quorate.JoinWelcome.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JoinWelcome & quorate.JoinWelcome.$Shape;
     }
@@ -5451,6 +5749,7 @@ export namespace quorate {
             port?: (number|null);
             linkMode?: (quorate.LinkMode|null);
             layout?: (quorate.Layout.$Properties|null);
+            knownKeyIds?: (string[]|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -5460,6 +5759,7 @@ export namespace quorate {
           port?: number|null;
           linkMode?: quorate.LinkMode|null;
           layout?: quorate.Layout.$Shape|null;
+          knownKeyIds?: string[]|null;
           $unknowns?: Uint8Array[];
         };
     }
@@ -6785,7 +7085,10 @@ export namespace quorate {
         question?: (quorate.WitnessQuestion.$Properties|null);
         answer?: (quorate.WitnessAnswer.$Properties|null);
         goodbye?: (quorate.WitnessGoodbye.$Properties|null);
-        kind?: ("hello"|"question"|"answer"|"goodbye");
+        stageKey?: (quorate.WitnessKey.$Properties|null);
+        commitKey?: (quorate.WitnessKey.$Properties|null);
+        keyStored?: (quorate.WitnessKeyStored.$Properties|null);
+        kind?: ("hello"|"question"|"answer"|"goodbye"|"stageKey"|"commitKey"|"keyStored");
         static encode(message: quorate.WitnessFrame.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessFrame & quorate.WitnessFrame.$Shape;
     }
@@ -6796,7 +7099,10 @@ export namespace quorate {
             question?: (quorate.WitnessQuestion.$Properties|null);
             answer?: (quorate.WitnessAnswer.$Properties|null);
             goodbye?: (quorate.WitnessGoodbye.$Properties|null);
-            kind?: ("hello"|"question"|"answer"|"goodbye");
+            stageKey?: (quorate.WitnessKey.$Properties|null);
+            commitKey?: (quorate.WitnessKey.$Properties|null);
+            keyStored?: (quorate.WitnessKeyStored.$Properties|null);
+            kind?: ("hello"|"question"|"answer"|"goodbye"|"stageKey"|"commitKey"|"keyStored");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -6804,9 +7110,12 @@ export namespace quorate {
           question?: quorate.WitnessQuestion.$Shape|null;
           answer?: quorate.WitnessAnswer.$Shape|null;
           goodbye?: quorate.WitnessGoodbye.$Shape|null;
+          stageKey?: quorate.WitnessKey.$Shape|null;
+          commitKey?: quorate.WitnessKey.$Shape|null;
+          keyStored?: quorate.WitnessKeyStored.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; hello?: null; question?: null; answer?: null; goodbye?: null }|{ kind?: "hello"; hello: quorate.WitnessHello.$Shape; question?: null; answer?: null; goodbye?: null }|{ kind?: "question"; hello?: null; question: quorate.WitnessQuestion.$Shape; answer?: null; goodbye?: null }|{ kind?: "answer"; hello?: null; question?: null; answer: quorate.WitnessAnswer.$Shape; goodbye?: null }|{ kind?: "goodbye"; hello?: null; question?: null; answer?: null; goodbye: quorate.WitnessGoodbye.$Shape })
+          ({ kind?: undefined; hello?: null; question?: null; answer?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "hello"; hello: quorate.WitnessHello.$Shape; question?: null; answer?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "question"; hello?: null; question: quorate.WitnessQuestion.$Shape; answer?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "answer"; hello?: null; question?: null; answer: quorate.WitnessAnswer.$Shape; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "goodbye"; hello?: null; question?: null; answer?: null; goodbye: quorate.WitnessGoodbye.$Shape; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "stageKey"; hello?: null; question?: null; answer?: null; goodbye?: null; stageKey: quorate.WitnessKey.$Shape; commitKey?: null; keyStored?: null }|{ kind?: "commitKey"; hello?: null; question?: null; answer?: null; goodbye?: null; stageKey?: null; commitKey: quorate.WitnessKey.$Shape; keyStored?: null }|{ kind?: "keyStored"; hello?: null; question?: null; answer?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored: quorate.WitnessKeyStored.$Shape })
         );
     }
 
@@ -6937,6 +7246,46 @@ export namespace quorate {
         WITNESS_VERDICT_WAIT = 2,
         WITNESS_VERDICT_REFUSED = 3,
         WITNESS_VERDICT_NOTED = 4
+    }
+
+    interface IWitnessKey extends quorate.WitnessKey.$Properties {
+    }
+
+    class WitnessKey {
+        constructor(properties?: quorate.WitnessKey.$Properties);
+        $unknowns?: Uint8Array[];
+        number: number;
+        key: Uint8Array;
+        static encode(message: quorate.WitnessKey.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessKey & quorate.WitnessKey.$Shape;
+    }
+
+    namespace WitnessKey {
+        interface $Properties {
+            number?: (number|null);
+            key?: (Uint8Array|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.WitnessKey.$Properties;
+    }
+
+    interface IWitnessKeyStored extends quorate.WitnessKeyStored.$Properties {
+    }
+
+    class WitnessKeyStored {
+        constructor(properties?: quorate.WitnessKeyStored.$Properties);
+        $unknowns?: Uint8Array[];
+        number: number;
+        static encode(message: quorate.WitnessKeyStored.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessKeyStored & quorate.WitnessKeyStored.$Shape;
+    }
+
+    namespace WitnessKeyStored {
+        interface $Properties {
+            number?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.WitnessKeyStored.$Properties;
     }
 
     interface IWitnessGoodbye extends quorate.WitnessGoodbye.$Properties {

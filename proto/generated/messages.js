@@ -603,6 +603,7 @@ export const quorate = $root.quorate = (() => {
         Revision.prototype.layout = null;
         Revision.prototype.layoutBefore = null;
         Revision.prototype.secrets = null;
+        Revision.prototype.credentials = null;
         Revision.prototype.requestId = null;
         Revision.prototype.revertsParent = null;
 
@@ -635,6 +636,12 @@ export const quorate = $root.quorate = (() => {
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(Revision.prototype, "_secrets", {
             get: $util.oneOfGetter($oneOfFields = ["secrets"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Revision.prototype, "_credentials", {
+            get: $util.oneOfGetter($oneOfFields = ["credentials"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -677,6 +684,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.Secrets.encode(message.secrets, writer.uint32(74).fork(), _depth + 1).ldelim();
             if (message.featureLevel != null && $Object.hasOwnProperty.call(message, "featureLevel"))
                 writer.uint32(120).uint32(message.featureLevel);
+            if (message.credentials != null && $Object.hasOwnProperty.call(message, "credentials"))
+                $root.quorate.Credentials.encode(message.credentials, writer.uint32(162).fork(), _depth + 1).ldelim();
             if (message.requestId != null && $Object.hasOwnProperty.call(message, "requestId"))
                 writer.uint32(242).string(message.requestId);
             if (message.revertsParent != null && $Object.hasOwnProperty.call(message, "revertsParent"))
@@ -788,6 +797,13 @@ export const quorate = $root.quorate = (() => {
                         message._secrets = "secrets";
                         continue;
                     }
+                case 20: {
+                        if (wireType !== 2)
+                            break;
+                        message.credentials = $root.quorate.Credentials.decode(reader, reader.size(), $undefined, _depth + 1, message.credentials);
+                        message._credentials = "credentials";
+                        continue;
+                    }
                 case 30: {
                         if (wireType !== 2)
                             break;
@@ -820,6 +836,429 @@ export const quorate = $root.quorate = (() => {
         };
 
         return Revision;
+    })();
+
+    quorate.Credentials = (function() {
+
+        const Credentials = function (properties) {
+            this.tokens = [];
+            this.excluded = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Credentials.prototype.tokens = $util.emptyArray;
+        Credentials.prototype.keys = null;
+        Credentials.prototype.rotationRequested = false;
+        Credentials.prototype.excluded = $util.emptyArray;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Credentials.prototype, "_keys", {
+            get: $util.oneOfGetter($oneOfFields = ["keys"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        Credentials.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.tokens != null && message.tokens.length)
+                for (let i = 0; i < message.tokens.length; ++i)
+                    $root.quorate.JoinTokenRecord.encode(message.tokens[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.keys != null && $Object.hasOwnProperty.call(message, "keys"))
+                $root.quorate.ClusterKeys.encode(message.keys, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.rotationRequested != null && $Object.hasOwnProperty.call(message, "rotationRequested") && message.rotationRequested !== false)
+                writer.uint32(24).bool(message.rotationRequested);
+            if (message.excluded != null && message.excluded.length)
+                for (let i = 0; i < message.excluded.length; ++i)
+                    writer.uint32(34).string(message.excluded[i]);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Credentials.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.Credentials();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.tokens && message.tokens.length))
+                            message.tokens = [];
+                        message.tokens.push($root.quorate.JoinTokenRecord.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.keys = $root.quorate.ClusterKeys.decode(reader, reader.size(), $undefined, _depth + 1, message.keys);
+                        message._keys = "keys";
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.rotationRequested = value;
+                        else
+                            delete message.rotationRequested;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.excluded && message.excluded.length))
+                            message.excluded = [];
+                        message.excluded.push(reader.stringVerify());
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Credentials;
+    })();
+
+    quorate.ClusterKeys = (function() {
+
+        const ClusterKeys = function (properties) {
+            this.retired = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        ClusterKeys.prototype.current = "";
+        ClusterKeys.prototype.next = null;
+        ClusterKeys.prototype.previous = null;
+        ClusterKeys.prototype.retired = $util.emptyArray;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ClusterKeys.prototype, "_next", {
+            get: $util.oneOfGetter($oneOfFields = ["next"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ClusterKeys.prototype, "_previous", {
+            get: $util.oneOfGetter($oneOfFields = ["previous"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        ClusterKeys.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.current != null && $Object.hasOwnProperty.call(message, "current") && message.current !== "")
+                writer.uint32(10).string(message.current);
+            if (message.next != null && $Object.hasOwnProperty.call(message, "next"))
+                writer.uint32(18).string(message.next);
+            if (message.previous != null && $Object.hasOwnProperty.call(message, "previous"))
+                writer.uint32(26).string(message.previous);
+            if (message.retired != null && message.retired.length)
+                for (let i = 0; i < message.retired.length; ++i)
+                    writer.uint32(34).string(message.retired[i]);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        ClusterKeys.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.ClusterKeys();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.current = value;
+                        else
+                            delete message.current;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.next = reader.stringVerify();
+                        message._next = "next";
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.previous = reader.stringVerify();
+                        message._previous = "previous";
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.retired && message.retired.length))
+                            message.retired = [];
+                        message.retired.push(reader.stringVerify());
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return ClusterKeys;
+    })();
+
+    quorate.JoinTokenRecord = (function() {
+
+        const JoinTokenRecord = function (properties) {
+            this.usedBy = [];
+            this.pending = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        JoinTokenRecord.prototype.id = "";
+        JoinTokenRecord.prototype.author = "";
+        JoinTokenRecord.prototype.expires = 0;
+        JoinTokenRecord.prototype.maxUses = 0;
+        JoinTokenRecord.prototype.usedBy = $util.emptyArray;
+        JoinTokenRecord.prototype.secret = "";
+        JoinTokenRecord.prototype.created = 0;
+        JoinTokenRecord.prototype.pending = $util.emptyArray;
+
+        JoinTokenRecord.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                writer.uint32(10).string(message.id);
+            if (message.author != null && $Object.hasOwnProperty.call(message, "author") && message.author !== "")
+                writer.uint32(18).string(message.author);
+            if (message.expires != null && $Object.hasOwnProperty.call(message, "expires") && !$Object.is(message.expires, 0))
+                writer.uint32(25).double(message.expires);
+            if (message.maxUses != null && $Object.hasOwnProperty.call(message, "maxUses") && !$Object.is(message.maxUses, 0))
+                writer.uint32(33).double(message.maxUses);
+            if (message.usedBy != null && message.usedBy.length)
+                for (let i = 0; i < message.usedBy.length; ++i)
+                    writer.uint32(42).string(message.usedBy[i]);
+            if (message.secret != null && $Object.hasOwnProperty.call(message, "secret") && message.secret !== "")
+                writer.uint32(50).string(message.secret);
+            if (message.created != null && $Object.hasOwnProperty.call(message, "created") && !$Object.is(message.created, 0))
+                writer.uint32(57).double(message.created);
+            if (message.pending != null && message.pending.length)
+                for (let i = 0; i < message.pending.length; ++i)
+                    writer.uint32(66).string(message.pending[i]);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        JoinTokenRecord.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.JoinTokenRecord();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.id = value;
+                        else
+                            delete message.id;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.author = value;
+                        else
+                            delete message.author;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.expires = value;
+                        else
+                            delete message.expires;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.maxUses = value;
+                        else
+                            delete message.maxUses;
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.usedBy && message.usedBy.length))
+                            message.usedBy = [];
+                        message.usedBy.push(reader.stringVerify());
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.secret = value;
+                        else
+                            delete message.secret;
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.created = value;
+                        else
+                            delete message.created;
+                        continue;
+                    }
+                case 8: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.pending && message.pending.length))
+                            message.pending = [];
+                        message.pending.push(reader.stringVerify());
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return JoinTokenRecord;
     })();
 
     quorate.Secrets = (function() {
@@ -11650,6 +12089,7 @@ export const quorate = $root.quorate = (() => {
         ClusterState.prototype.stalls = $util.emptyArray;
         ClusterState.prototype.faults = null;
         ClusterState.prototype.witness = null;
+        ClusterState.prototype.keyRotation = null;
         ClusterState.prototype.machines = $util.emptyArray;
 
         let $oneOfFields;
@@ -11675,6 +12115,12 @@ export const quorate = $root.quorate = (() => {
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(ClusterState.prototype, "_witness", {
             get: $util.oneOfGetter($oneOfFields = ["witness"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ClusterState.prototype, "_keyRotation", {
+            get: $util.oneOfGetter($oneOfFields = ["keyRotation"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -11720,6 +12166,8 @@ export const quorate = $root.quorate = (() => {
                     $root.quorate.MachineReport.encode(message.machines[i], writer.uint32(122).fork(), _depth + 1).ldelim();
             if (message.faults != null && $Object.hasOwnProperty.call(message, "faults"))
                 $root.quorate.FaultReports.encode(message.faults, writer.uint32(162).fork(), _depth + 1).ldelim();
+            if (message.keyRotation != null && $Object.hasOwnProperty.call(message, "keyRotation"))
+                $root.quorate.KeyRotation.encode(message.keyRotation, writer.uint32(322).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -11867,6 +12315,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.witness = $root.quorate.WitnessStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.witness);
                         message._witness = "witness";
+                        continue;
+                    }
+                case 40: {
+                        if (wireType !== 2)
+                            break;
+                        message.keyRotation = $root.quorate.KeyRotation.decode(reader, reader.size(), $undefined, _depth + 1, message.keyRotation);
+                        message._keyRotation = "keyRotation";
                         continue;
                     }
                 case 15: {
@@ -12924,12 +13379,14 @@ export const quorate = $root.quorate = (() => {
         Request.prototype.runByHand = null;
         Request.prototype.fail = null;
         Request.prototype.tidyFencing = null;
+        Request.prototype.changeCredentials = null;
+        Request.prototype.getJoinTokens = null;
         Request.prototype.attempt = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(Request.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["getState", "getHistory", "replaceConfiguration", "edit", "move", "restart", "cleanup", "refresh", "fence", "confirmOff", "setStatusAttributes", "changeLayout", "cancelWaitForAll", "confirmConfiguration", "getJournal", "askDevice", "changeSecret", "runByHand", "fail", "tidyFencing"]),
+            get: $util.oneOfGetter($oneOfFields = ["getState", "getHistory", "replaceConfiguration", "edit", "move", "restart", "cleanup", "refresh", "fence", "confirmOff", "setStatusAttributes", "changeLayout", "cancelWaitForAll", "confirmConfiguration", "getJournal", "askDevice", "changeSecret", "runByHand", "fail", "tidyFencing", "changeCredentials", "getJoinTokens"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -12988,6 +13445,10 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.FailRequest.encode(message.fail, writer.uint32(194).fork(), _depth + 1).ldelim();
             if (message.tidyFencing != null && $Object.hasOwnProperty.call(message, "tidyFencing"))
                 $root.quorate.TidyFencing.encode(message.tidyFencing, writer.uint32(202).fork(), _depth + 1).ldelim();
+            if (message.changeCredentials != null && $Object.hasOwnProperty.call(message, "changeCredentials"))
+                $root.quorate.ChangeCredentials.encode(message.changeCredentials, writer.uint32(322).fork(), _depth + 1).ldelim();
+            if (message.getJoinTokens != null && $Object.hasOwnProperty.call(message, "getJoinTokens"))
+                $root.quorate.GetJoinTokens.encode(message.getJoinTokens, writer.uint32(330).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -13159,6 +13620,20 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.tidyFencing = $root.quorate.TidyFencing.decode(reader, reader.size(), $undefined, _depth + 1, message.tidyFencing);
                         message.kind = "tidyFencing";
+                        continue;
+                    }
+                case 40: {
+                        if (wireType !== 2)
+                            break;
+                        message.changeCredentials = $root.quorate.ChangeCredentials.decode(reader, reader.size(), $undefined, _depth + 1, message.changeCredentials);
+                        message.kind = "changeCredentials";
+                        continue;
+                    }
+                case 41: {
+                        if (wireType !== 2)
+                            break;
+                        message.getJoinTokens = $root.quorate.GetJoinTokens.decode(reader, reader.size(), $undefined, _depth + 1, message.getJoinTokens);
+                        message.kind = "getJoinTokens";
                         continue;
                     }
                 case 15: {
@@ -13460,6 +13935,841 @@ export const quorate = $root.quorate = (() => {
         };
 
         return ConfirmConfiguration;
+    })();
+
+    quorate.ChangeCredentials = (function() {
+
+        const ChangeCredentials = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        ChangeCredentials.prototype.change = null;
+        ChangeCredentials.prototype.comment = "";
+
+        ChangeCredentials.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.change != null && $Object.hasOwnProperty.call(message, "change"))
+                $root.quorate.CredentialChange.encode(message.change, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.comment != null && $Object.hasOwnProperty.call(message, "comment") && message.comment !== "")
+                writer.uint32(18).string(message.comment);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        ChangeCredentials.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.ChangeCredentials();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.change = $root.quorate.CredentialChange.decode(reader, reader.size(), $undefined, _depth + 1, message.change);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.comment = value;
+                        else
+                            delete message.comment;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return ChangeCredentials;
+    })();
+
+    quorate.CredentialChange = (function() {
+
+        const CredentialChange = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        CredentialChange.prototype.createToken = null;
+        CredentialChange.prototype.revokeToken = null;
+        CredentialChange.prototype.redeemToken = null;
+        CredentialChange.prototype.rotateKey = null;
+
+        let $oneOfFields;
+
+        $Object.defineProperty(CredentialChange.prototype, "kind", {
+            get: $util.oneOfGetter($oneOfFields = ["createToken", "revokeToken", "redeemToken", "rotateKey"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        CredentialChange.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.createToken != null && $Object.hasOwnProperty.call(message, "createToken"))
+                $root.quorate.CreateToken.encode(message.createToken, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.revokeToken != null && $Object.hasOwnProperty.call(message, "revokeToken"))
+                $root.quorate.RevokeToken.encode(message.revokeToken, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.redeemToken != null && $Object.hasOwnProperty.call(message, "redeemToken"))
+                $root.quorate.RedeemToken.encode(message.redeemToken, writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.rotateKey != null && $Object.hasOwnProperty.call(message, "rotateKey"))
+                $root.quorate.RotateKey.encode(message.rotateKey, writer.uint32(34).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        CredentialChange.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.CredentialChange();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.createToken = $root.quorate.CreateToken.decode(reader, reader.size(), $undefined, _depth + 1, message.createToken);
+                        message.kind = "createToken";
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.revokeToken = $root.quorate.RevokeToken.decode(reader, reader.size(), $undefined, _depth + 1, message.revokeToken);
+                        message.kind = "revokeToken";
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.redeemToken = $root.quorate.RedeemToken.decode(reader, reader.size(), $undefined, _depth + 1, message.redeemToken);
+                        message.kind = "redeemToken";
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        message.rotateKey = $root.quorate.RotateKey.decode(reader, reader.size(), $undefined, _depth + 1, message.rotateKey);
+                        message.kind = "rotateKey";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return CredentialChange;
+    })();
+
+    quorate.CreateToken = (function() {
+
+        const CreateToken = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        CreateToken.prototype.id = "";
+        CreateToken.prototype.secret = "";
+        CreateToken.prototype.ttlMs = 0;
+        CreateToken.prototype.maxUses = 0;
+
+        CreateToken.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                writer.uint32(10).string(message.id);
+            if (message.secret != null && $Object.hasOwnProperty.call(message, "secret") && message.secret !== "")
+                writer.uint32(18).string(message.secret);
+            if (message.ttlMs != null && $Object.hasOwnProperty.call(message, "ttlMs") && !$Object.is(message.ttlMs, 0))
+                writer.uint32(25).double(message.ttlMs);
+            if (message.maxUses != null && $Object.hasOwnProperty.call(message, "maxUses") && !$Object.is(message.maxUses, 0))
+                writer.uint32(33).double(message.maxUses);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        CreateToken.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.CreateToken();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.id = value;
+                        else
+                            delete message.id;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.secret = value;
+                        else
+                            delete message.secret;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.ttlMs = value;
+                        else
+                            delete message.ttlMs;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.maxUses = value;
+                        else
+                            delete message.maxUses;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return CreateToken;
+    })();
+
+    quorate.RevokeToken = (function() {
+
+        const RevokeToken = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        RevokeToken.prototype.id = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(RevokeToken.prototype, "_id", {
+            get: $util.oneOfGetter($oneOfFields = ["id"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        RevokeToken.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
+                writer.uint32(10).string(message.id);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        RevokeToken.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.RevokeToken();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.id = reader.stringVerify();
+                        message._id = "id";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return RevokeToken;
+    })();
+
+    quorate.RedeemToken = (function() {
+
+        const RedeemToken = function (properties) {
+            this.addresses = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        RedeemToken.prototype.id = "";
+        RedeemToken.prototype.node = "";
+        RedeemToken.prototype.addresses = $util.emptyArray;
+
+        RedeemToken.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                writer.uint32(10).string(message.id);
+            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
+                writer.uint32(18).string(message.node);
+            if (message.addresses != null && message.addresses.length)
+                for (let i = 0; i < message.addresses.length; ++i)
+                    writer.uint32(26).string(message.addresses[i]);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        RedeemToken.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.RedeemToken();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.id = value;
+                        else
+                            delete message.id;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.node = value;
+                        else
+                            delete message.node;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.addresses && message.addresses.length))
+                            message.addresses = [];
+                        message.addresses.push(reader.stringVerify());
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return RedeemToken;
+    })();
+
+    quorate.RotateKey = (function() {
+
+        const RotateKey = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        RotateKey.prototype.excludeOffline = false;
+
+        RotateKey.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.excludeOffline != null && $Object.hasOwnProperty.call(message, "excludeOffline") && message.excludeOffline !== false)
+                writer.uint32(8).bool(message.excludeOffline);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        RotateKey.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.RotateKey();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.excludeOffline = value;
+                        else
+                            delete message.excludeOffline;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return RotateKey;
+    })();
+
+    quorate.GetJoinTokens = (function() {
+
+        const GetJoinTokens = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        GetJoinTokens.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        GetJoinTokens.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.GetJoinTokens();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                reader.skipType(tag & 7, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return GetJoinTokens;
+    })();
+
+    quorate.JoinTokens = (function() {
+
+        const JoinTokens = function (properties) {
+            this.tokens = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        JoinTokens.prototype.tokens = $util.emptyArray;
+
+        JoinTokens.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.tokens != null && message.tokens.length)
+                for (let i = 0; i < message.tokens.length; ++i)
+                    $root.quorate.JoinTokenRecord.encode(message.tokens[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        JoinTokens.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.JoinTokens();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.tokens && message.tokens.length))
+                            message.tokens = [];
+                        message.tokens.push($root.quorate.JoinTokenRecord.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return JoinTokens;
+    })();
+
+    quorate.KeyRotation = (function() {
+
+        const KeyRotation = function (properties) {
+            this.waitingFor = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        KeyRotation.prototype.waitingFor = $util.emptyArray;
+
+        KeyRotation.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.waitingFor != null && message.waitingFor.length)
+                for (let i = 0; i < message.waitingFor.length; ++i)
+                    writer.uint32(10).string(message.waitingFor[i]);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        KeyRotation.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.KeyRotation();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.waitingFor && message.waitingFor.length))
+                            message.waitingFor = [];
+                        message.waitingFor.push(reader.stringVerify());
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return KeyRotation;
     })();
 
     quorate.RunByHand = (function() {
@@ -16363,11 +17673,12 @@ export const quorate = $root.quorate = (() => {
         Response.prototype.refused = null;
         Response.prototype.journal = null;
         Response.prototype.ran = null;
+        Response.prototype.joinTokens = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(Response.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["done", "state", "history", "refused", "journal", "ran"]),
+            get: $util.oneOfGetter($oneOfFields = ["done", "state", "history", "refused", "journal", "ran", "joinTokens"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -16390,6 +17701,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.JournalResponse.encode(message.journal, writer.uint32(42).fork(), _depth + 1).ldelim();
             if (message.ran != null && $Object.hasOwnProperty.call(message, "ran"))
                 $root.quorate.RanByHand.encode(message.ran, writer.uint32(50).fork(), _depth + 1).ldelim();
+            if (message.joinTokens != null && $Object.hasOwnProperty.call(message, "joinTokens"))
+                $root.quorate.JoinTokens.encode(message.joinTokens, writer.uint32(162).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -16463,6 +17776,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.ran = $root.quorate.RanByHand.decode(reader, reader.size(), $undefined, _depth + 1, message.ran);
                         message.kind = "ran";
+                        continue;
+                    }
+                case 20: {
+                        if (wireType !== 2)
+                            break;
+                        message.joinTokens = $root.quorate.JoinTokens.decode(reader, reader.size(), $undefined, _depth + 1, message.joinTokens);
+                        message.kind = "joinTokens";
                         continue;
                     }
                 }
@@ -22786,7 +24106,6 @@ export const quorate = $root.quorate = (() => {
         };
 
         JoinToken.prototype.cluster = "";
-        JoinToken.prototype.until = 0;
         JoinToken.prototype.secret = $util.newBuffer([]);
         JoinToken.prototype.addresses = $util.emptyArray;
         JoinToken.prototype.port = 0;
@@ -22800,8 +24119,6 @@ export const quorate = $root.quorate = (() => {
                 throw $Error("max depth exceeded");
             if (message.cluster != null && $Object.hasOwnProperty.call(message, "cluster") && message.cluster !== "")
                 writer.uint32(10).string(message.cluster);
-            if (message.until != null && $Object.hasOwnProperty.call(message, "until") && !$Object.is(message.until, 0))
-                writer.uint32(17).double(message.until);
             if (message.secret != null && $Object.hasOwnProperty.call(message, "secret") && message.secret.length)
                 writer.uint32(26).bytes(message.secret);
             if (message.addresses != null && message.addresses.length)
@@ -22849,15 +24166,6 @@ export const quorate = $root.quorate = (() => {
                             message.cluster = value;
                         else
                             delete message.cluster;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.until = value;
-                        else
-                            delete message.until;
                         continue;
                     }
                 case 3: {
@@ -23135,6 +24443,7 @@ export const quorate = $root.quorate = (() => {
     quorate.JoinWelcome = (function() {
 
         const JoinWelcome = function (properties) {
+            this.knownKeyIds = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -23147,6 +24456,7 @@ export const quorate = $root.quorate = (() => {
         JoinWelcome.prototype.port = 0;
         JoinWelcome.prototype.linkMode = 0;
         JoinWelcome.prototype.layout = null;
+        JoinWelcome.prototype.knownKeyIds = $util.emptyArray;
 
         JoinWelcome.encode = function (message, writer, _depth) {
             if (!writer)
@@ -23167,6 +24477,9 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(40).int32(message.linkMode);
             if (message.layout != null && $Object.hasOwnProperty.call(message, "layout"))
                 $root.quorate.Layout.encode(message.layout, writer.uint32(50).fork(), _depth + 1).ldelim();
+            if (message.knownKeyIds != null && message.knownKeyIds.length)
+                for (let i = 0; i < message.knownKeyIds.length; ++i)
+                    writer.uint32(58).string(message.knownKeyIds[i]);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -23249,6 +24562,14 @@ export const quorate = $root.quorate = (() => {
                         if (wireType !== 2)
                             break;
                         message.layout = $root.quorate.Layout.decode(reader, reader.size(), $undefined, _depth + 1, message.layout);
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.knownKeyIds && message.knownKeyIds.length))
+                            message.knownKeyIds = [];
+                        message.knownKeyIds.push(reader.stringVerify());
                         continue;
                     }
                 }
@@ -28638,11 +29959,14 @@ export const quorate = $root.quorate = (() => {
         WitnessFrame.prototype.question = null;
         WitnessFrame.prototype.answer = null;
         WitnessFrame.prototype.goodbye = null;
+        WitnessFrame.prototype.stageKey = null;
+        WitnessFrame.prototype.commitKey = null;
+        WitnessFrame.prototype.keyStored = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(WitnessFrame.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["hello", "question", "answer", "goodbye"]),
+            get: $util.oneOfGetter($oneOfFields = ["hello", "question", "answer", "goodbye", "stageKey", "commitKey", "keyStored"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -28661,6 +29985,12 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.WitnessAnswer.encode(message.answer, writer.uint32(26).fork(), _depth + 1).ldelim();
             if (message.goodbye != null && $Object.hasOwnProperty.call(message, "goodbye"))
                 $root.quorate.WitnessGoodbye.encode(message.goodbye, writer.uint32(34).fork(), _depth + 1).ldelim();
+            if (message.stageKey != null && $Object.hasOwnProperty.call(message, "stageKey"))
+                $root.quorate.WitnessKey.encode(message.stageKey, writer.uint32(42).fork(), _depth + 1).ldelim();
+            if (message.commitKey != null && $Object.hasOwnProperty.call(message, "commitKey"))
+                $root.quorate.WitnessKey.encode(message.commitKey, writer.uint32(50).fork(), _depth + 1).ldelim();
+            if (message.keyStored != null && $Object.hasOwnProperty.call(message, "keyStored"))
+                $root.quorate.WitnessKeyStored.encode(message.keyStored, writer.uint32(58).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -28720,6 +30050,27 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.goodbye = $root.quorate.WitnessGoodbye.decode(reader, reader.size(), $undefined, _depth + 1, message.goodbye);
                         message.kind = "goodbye";
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        message.stageKey = $root.quorate.WitnessKey.decode(reader, reader.size(), $undefined, _depth + 1, message.stageKey);
+                        message.kind = "stageKey";
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        message.commitKey = $root.quorate.WitnessKey.decode(reader, reader.size(), $undefined, _depth + 1, message.commitKey);
+                        message.kind = "commitKey";
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 2)
+                            break;
+                        message.keyStored = $root.quorate.WitnessKeyStored.decode(reader, reader.size(), $undefined, _depth + 1, message.keyStored);
+                        message.kind = "keyStored";
                         continue;
                     }
                 }
@@ -29271,6 +30622,182 @@ export const quorate = $root.quorate = (() => {
         values[valuesById[3] = "WITNESS_VERDICT_REFUSED"] = 3;
         values[valuesById[4] = "WITNESS_VERDICT_NOTED"] = 4;
         return values;
+    })();
+
+    quorate.WitnessKey = (function() {
+
+        const WitnessKey = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        WitnessKey.prototype.number = 0;
+        WitnessKey.prototype.key = $util.newBuffer([]);
+
+        WitnessKey.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.number != null && $Object.hasOwnProperty.call(message, "number") && !$Object.is(message.number, 0))
+                writer.uint32(9).double(message.number);
+            if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                writer.uint32(18).bytes(message.key);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        WitnessKey.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.WitnessKey();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.number = value;
+                        else
+                            delete message.number;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.bytes()).length)
+                            message.key = value;
+                        else
+                            delete message.key;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return WitnessKey;
+    })();
+
+    quorate.WitnessKeyStored = (function() {
+
+        const WitnessKeyStored = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        WitnessKeyStored.prototype.number = 0;
+
+        WitnessKeyStored.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.number != null && $Object.hasOwnProperty.call(message, "number") && !$Object.is(message.number, 0))
+                writer.uint32(9).double(message.number);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        WitnessKeyStored.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.WitnessKeyStored();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.number = value;
+                        else
+                            delete message.number;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return WitnessKeyStored;
     })();
 
     quorate.WitnessGoodbye = (function() {

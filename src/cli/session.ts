@@ -6,6 +6,7 @@
  */
 
 import type { ClusterClient } from "../client/cluster-client.js";
+import type { JoinTokenInfo } from "../core/cib/credentials.js";
 import { NO_REVISION } from "../core/cib/history.js";
 import type { Revision, RevisionVersion } from "../core/cib/revision.js";
 import type { JournalEntry } from "../core/journal/entry.js";
@@ -160,7 +161,13 @@ export class Session {
     throw new CommandError(ExitCode.error, "the daemon answered with something else than how the operation ended");
   }
 
-  /** A token for `crm cluster join`. */
+  async joinTokens(): Promise<readonly JoinTokenInfo[]> {
+    const response = await this.exchange({ kind: "get-join-tokens" });
+    if (response.kind === "join-tokens") return response.tokens;
+    throw new CommandError(ExitCode.error, `expected join tokens from the daemon, but got a ${response.kind} response`);
+  }
+
+  /** A random join token that is not yet recorded in the cluster. */
   async invite(): Promise<string> {
     const response = await this.answered((client) => client.invite());
     return response.kind === "done" ? response.message : "";

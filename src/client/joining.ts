@@ -9,16 +9,17 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect, type TLSSocket } from "node:tls";
 import type { Guest } from "../core/joining/admission.js";
-import { invitationIdentity } from "../core/joining/invitation.js";
+import { NEW_TOKEN_HINT } from "../core/joining/tokens.js";
 import { joinFrameCodec } from "../wire/codec.js";
 import { firstFrame } from "../wire/first-frame.js";
 import { PROTOCOL } from "../wire/frames.js";
 import { frame } from "../wire/framing.js";
 import type { JoinFrame, JoinToken } from "../wire/join-shapes.js";
-import { pskClient } from "../wire/psk.js";
+import { GUEST, pskClientAs } from "../wire/psk.js";
 
 export type { JoinToken, Welcome } from "../wire/join-shapes.js";
 export { readJoinToken } from "../wire/join-token.js";
+export { keyId } from "../wire/psk.js";
 
 const CONNECT_MS = 3000;
 /** The node is written on every disk first. */
@@ -40,7 +41,7 @@ export async function askToJoin(token: JoinToken, guest: Guest): Promise<JoinAns
           });
     if (socket) return ask(socket, guest);
   }
-  throw new NoMember(`no member of ${token.cluster} answers: ${troubles.join("; ")}`);
+  throw new NoMember(`cannot join ${token.cluster}: ${troubles.join("; ")}`);
 }
 
 /** This machine's address on the way to each of the member's, as the kernel would choose it. Nothing is sent. */
@@ -62,21 +63,18 @@ async function ownAddressTowards(address: string, port: number): Promise<string>
 }
 
 function call(token: JoinToken, host: string, localAddress: string): Promise<TLSSocket> {
-  const options = { ...pskClient(invitationIdentity(token), token.secret), host, port: token.port, localAddress };
+  const options = { ...pskClientAs(token.cluster, GUEST, token.secret), host, port: token.port, localAddress };
   return new Promise((resolve, reject) => {
     const socket = connect(options);
-    let connected = false;
     const timeout = setTimeout(() => socket.destroy(new Error("no answer")), CONNECT_MS);
-    socket.once("connect", () => {
-      connected = true;
-    });
     socket.once("secureConnect", () => {
       clearTimeout(timeout);
       resolve(socket);
     });
-    socket.on("error", (error) => {
+    socket.on("error", (error: NodeJS.ErrnoException) => {
       clearTimeout(timeout);
-      reject(connected ? new Error(`does not know this token (${error.message})`) : error);
+      const rejected = `the token is unknown, expired or revoked (${NEW_TOKEN_HINT})`;
+      reject(error.code?.startsWith("ERR_SSL_") ? new Error(rejected) : error);
     });
   });
 }

@@ -2,10 +2,72 @@
  * The cluster key: 256 random bits that make a machine a node of this cluster. 64 hexadecimal digits in a file that only
  * its owner can read; anything else is refused with what to do, never guessed at.
  */
+
+import { hkdfSync } from "node:crypto";
 import type { Stats } from "node:fs";
-import { readFile, stat } from "node:fs/promises";
+import { readFile, realpath, stat } from "node:fs/promises";
+import type { Keyring } from "../core/cib/credentials.js";
+import type { Logger } from "./log.js";
+import { replaceFile } from "./store/durable-file.js";
 
 const DIGITS = 64;
+
+/** A keyring in binary form. */
+export interface LinkKeys {
+  readonly clusterKey: Buffer;
+  /** Accepted too, during a key rotation. */
+  readonly alternateKey?: Buffer | undefined;
+}
+
+export function linkKeysOf({ current, alternate }: Keyring): LinkKeys {
+  return {
+    clusterKey: Buffer.from(current, "hex"),
+    alternateKey: alternate ? Buffer.from(alternate, "hex") : undefined,
+  };
+}
+
+export function acceptedKeys({ clusterKey, alternateKey }: LinkKeys): readonly Buffer[] {
+  return alternateKey ? [clusterKey, alternateKey] : [clusterKey];
+}
+
+/** A 32-byte key for one purpose (HKDF-SHA256). It does not reveal the cluster key. */
+export function deriveKey(clusterKey: Buffer, ...purpose: readonly (string | number)[]): Buffer {
+  return Buffer.from(hkdfSync("sha256", clusterKey, "", JSON.stringify(purpose), 32));
+}
+
+/**
+ * Keeps the key file up to date. A failure is only logged: the state directory has the key too, and the next start
+ * tries again.
+ */
+export class KeyFile {
+  private writing: Promise<void> = Promise.resolve();
+
+  constructor(
+    private readonly path: string,
+    private written: Buffer,
+    private readonly logger: Logger,
+  ) {}
+
+  update(key: Buffer): void {
+    this.writing = this.writing.then(() => this.write(key));
+  }
+
+  close(): Promise<void> {
+    return this.writing;
+  }
+
+  private async write(key: Buffer): Promise<void> {
+    if (key.equals(this.written)) return;
+    try {
+      await replaceFile(await realpath(this.path).catch(() => this.path), `${key.toString("hex")}\n`);
+      this.written = key;
+      this.logger.info(`wrote the current cluster key to ${this.path}`);
+    } catch (error) {
+      const advice = "this node now depends on its state directory; make the file writable and restart quorated";
+      this.logger.error(`cannot write the new cluster key to ${this.path} (${(error as Error).message}): ${advice}`);
+    }
+  }
+}
 
 export type KeyResult = { readonly ok: true; readonly key: Buffer } | { readonly ok: false; readonly why: string };
 

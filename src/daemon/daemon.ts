@@ -5,22 +5,22 @@
  * and the incarnation is new), then the links, then the sockets for commands, then the node itself. Ended in the other
  * order. Inputs that arrive while it starts wait in the loop.
  */
-import type { TLSSocket } from "node:tls";
-import type { Invitation } from "../core/joining/invitation.js";
 import type { NodeName } from "../core/model/names.js";
 import type { NodeSettings } from "../core/node/io.js";
 import type { Request } from "../core/node/requests.js";
 import type { TraceEvent } from "../core/node/trace.js";
 import type { QuorateConfig } from "../formats/quorate-config.js";
+import { KeyFile, type LinkKeys, linkKeysOf } from "./cluster-key.js";
 import { AddressLifetimes } from "./executor/address-lifetimes.js";
 import type { ExecutorEvents, ExecutorService } from "./executor/executor-worker.js";
-import { type DeskSettings, GuestDesk, newToken } from "./guest-desk.js";
+import { GuestDesk, newToken } from "./guest-desk.js";
 import { IpcProxy, type IpcProxyHost } from "./ipc/ipc-proxy.js";
 import { IpcServer } from "./ipc/ipc-server.js";
 import { LayoutInFile } from "./layout-in-file.js";
 import { CarrierWatch } from "./links/carrier-watch.js";
 import { HeartbeatLinks } from "./links/heartbeat-links.js";
 import { PeerLinks } from "./links/peer-links.js";
+import type { ListenerHost } from "./links/psk-listener.js";
 import type { Logger } from "./log.js";
 import { Loop, type World } from "./loop.js";
 import { claimDirectory } from "./own-directory.js";
@@ -110,21 +110,19 @@ export class Daemon {
       state: () => loop.state(),
       history: () => loop.history(),
       journal: () => loop.journal(),
-      invite: (author) => {
-        this.logger.info({ author }, `${author} is given a token with which machines can join for an hour`);
-        loop.input({ kind: "invited", author });
-        return newToken(this.deskSettings(), loop.state().layout);
-      },
+      invite: () => newToken({ ...config, self }, loop.state().layout),
     };
     const socket = IpcServer.socketPath(config.runDir);
     const commands = await this.opened(IpcProxy.open(config.runDir, host, this.logger));
     await executor.call("open", { runDirectory: config.runDir, stateDirectory: config.stateDir, socket });
     const deskHost = {
       layout: () => loop.state().layout,
+      credentials: () => loop.credentials(),
+      keyring: () => loop.keyring(),
       request: (author: string, request: Request) => commands.request(author, request),
     };
-    this.desk = new GuestDesk(this.deskSettings(), deskHost, this.logger);
-    const witness = this.openWitness();
+    this.desk = new GuestDesk({ ...config, self }, deskHost, this.logger);
+    const witness = this.openWitness(linkKeysOf(loop.keyring()));
     const { epoch, revisions } = store.disk;
     const facts = { incarnation: store.incarnation, epoch, revisions: revisions.length };
     this.logger.info(facts, `quorated ${version} starts`);
@@ -151,19 +149,15 @@ export class Daemon {
     const { cluster, tokenMs, layout } = config;
     return {
       ...{ cluster, self, version, layout, incarnation, tokenMs },
+      clusterKey: this.settings.clusterKey.toString("hex"),
       ...(watchdog ? { watchdog: watchdog.settings } : {}),
       ...(config.reboot ? { canReboot: true } : {}),
     };
   }
 
-  private deskSettings(): DeskSettings {
-    const { config, self, clusterKey } = this.settings;
-    return { ...config, self, clusterKey };
-  }
-
   /** It connects when there is a witness to be asked. */
-  private openWitness(): WitnessClient {
-    const { config, self, clusterKey } = this.settings;
+  private openWitness({ clusterKey }: LinkKeys): WitnessClient {
+    const { config, self } = this.settings;
     const asker = { cluster: config.cluster, node: self };
     const witness = new WitnessClient(asker, witnessKey(config.cluster, clusterKey), this.logger);
     this.closers.unshift(() => witness.close());
@@ -174,18 +168,18 @@ export class Daemon {
     loop: Loop,
     incarnation: number,
   ): Promise<Pick<Parts, "messages" | "heartbeats" | "carriers">> {
-    const { config, self, clusterKey } = this.settings;
+    const { config, self } = this.settings;
     const { cluster, port, tokenMs, linkMode: mode } = config;
     // what the cluster has agreed upon counts, not the file: that may be older
     const places = loop.state().layout.nodes;
-    const common = { cluster, clusterKey, self, incarnation, port, places };
-    const receiveGuest = (socket: TLSSocket, invitation: Invitation) => {
-      if (this.desk) void this.desk.receive(socket, invitation);
-      else socket.destroy();
+    const common = { cluster, ...linkKeysOf(loop.keyring()), self, incarnation, port, places };
+    const guests: ListenerHost = {
+      keyFor: (identity) => this.desk?.keyFor(identity),
+      accept: (socket, identity) => void this.desk?.accept(socket, identity),
     };
     const messages = await this.opened(
       PeerLinks.open(
-        { ...common, tokenMs, mode, receiveGuest },
+        { ...common, tokenMs, mode, guests },
         this.logger,
         (from, sender, message) => loop.input({ kind: "message", from, incarnation: sender, message }),
         (peer, ended) => loop.input({ kind: "connection-closed", peer, incarnation: ended }),
@@ -204,6 +198,9 @@ export class Daemon {
 
   private world(parts: Parts): World {
     const { store, messages, heartbeats, carriers, executor, commands, witness, watchdog, file } = parts;
+    const { config, clusterKey } = this.settings;
+    const keyFile = new KeyFile(config.keyFile, clusterKey, this.logger);
+    this.closers.unshift(() => keyFile.close());
     return {
       heartbeat: (to, heartbeat) => heartbeats.send(to, heartbeat),
       send: (to, message) => messages.send(to, message),
@@ -213,6 +210,14 @@ export class Daemon {
       think: (question) => store.think(question),
       reply: (id, response) => commands.reply(id, response),
       askWitness: (options, question) => witness.ask(options, question),
+      updateWitnessKey: (update) => witness.updateKey(update),
+      keyring: (keyring) => {
+        const keys = linkKeysOf(keyring);
+        heartbeats.setKeys(keys);
+        messages.setKeys(keys);
+        witness.setKey(witnessKey(config.cluster, keys.clusterKey));
+        keyFile.update(keys.clusterKey);
+      },
       layout: (layout) => {
         const { nodes } = layout;
         file.follow(layout);

@@ -1,108 +1,128 @@
 /**
- * How a machine becomes a node: it is given a token, calls a member with it, and is told all that a node needs to know.
+ * The member's side of `crm cluster join`.
  *
- *     member                                               a machine that knows nothing but its token
- *     token = cluster, end, own addresses, secret   ...>   typed there by an administrator
- *                                              <---   TLS with the secret; `question`: my name, my addresses
- *     the DC adds it to the layout, on every disk
- *     `welcome`: the cluster key, the layout        --->   writes its files, starts its daemon, and joins as any node
- *
- * The secret is derived from the cluster key, the cluster's name and the end of the invitation (HKDF-SHA256), so nothing is kept
- * of a token, and every member can check each one that any member has made. What that means for who
- * - has no token: the handshake fails, as for any stranger; the secret has 128 bits, and does not lead to the key;
- * - has one that has ended: is told so, and nothing else. A later end has another secret, so an end cannot be moved;
- * - plays the member for a machine with a token: needs the secret, too. With that of an ended token it is not asked, because
- *   the machine looks at the end first, by its own clock;
- * - listens, and learns the secret later: each connection has ephemeral keys, so what was recorded stays closed;
- * - tears the connection: nothing has happened yet, or the node is in the layout and has not heard it. Its vote does not count
- *   before it joins, so nothing waits for it; the same command, again, finds it known and goes on;
- * - resumes the TLS session of a guest: has shown no key, and is turned away (links/tls-psk.ts).
- * Who has a token that holds is who may become a node: it is worth as much as the cluster key, for an hour.
+ * The joining machine (the guest) connects to the message port, with the secret of a join token as the TLS pre-shared
+ * key, and sends its name and addresses. The DC decides (core/node/credential-changes.ts). The guest receives the
+ * cluster key only after the use of the token is on every member's disk.
  */
+import { randomBytes } from "node:crypto";
 import type { TLSSocket } from "node:tls";
+import { type Credentials, type Keyring, knownKeys } from "../core/cib/credentials.js";
 import type { Layout } from "../core/cib/layout.js";
-import { admit, type Guest } from "../core/joining/admission.js";
-import { type Invitation, invitationTrouble, invite } from "../core/joining/invitation.js";
+import type { Guest } from "../core/joining/admission.js";
+import { unexpiredTokens } from "../core/joining/tokens.js";
+import type { NodeName } from "../core/model/names.js";
 import type { Request, Response } from "../core/node/requests.js";
+import { isNodeName } from "../core/quorum/layout-checks.js";
 import { joinFrameCodec } from "../wire/codec.js";
 import { firstFrame } from "../wire/first-frame.js";
 import { type ProtocolVersion, versionRefusal } from "../wire/frames.js";
 import { frame } from "../wire/framing.js";
 import type { JoinFrame, Welcome } from "../wire/join-shapes.js";
 import { printJoinToken } from "../wire/join-token.js";
-import { invitationKey, type PskSettings } from "./links/tls-psk.js";
-import type { Logger } from "./log.js";
+import { keyId, type PskIdentity } from "../wire/psk.js";
+import { FailureBudget } from "./failure-budget.js";
+import type { ListenerHost } from "./links/psk-listener.js";
+import { type Logger, RateLimitedLog } from "./log.js";
 
-const QUESTION = { sizeBytes: 16 * 1024, withinMs: 10_000 };
-const MOST_GUESTS = 16;
+const QUESTION = { sizeBytes: 1024, withinMs: 10_000 };
+const MAX_GUESTS_PER_TOKEN = 8;
+/** Refusals are journalled, and a used token must not be a way to flood the journal. */
+const MAX_REFUSALS_PER_MINUTE = 10;
+const SECRET_BYTES = 16;
 
-export interface DeskSettings extends PskSettings, Pick<Welcome, "tokenMs" | "port" | "linkMode"> {}
+export interface DeskSettings extends Pick<Welcome, "cluster" | "tokenMs" | "port" | "linkMode"> {
+  readonly self: NodeName;
+}
 
 export interface DeskHost {
   readonly layout: () => Layout;
+  readonly credentials: () => Credentials;
+  readonly keyring: () => Keyring;
   readonly request: (author: string, request: Request) => Promise<Response>;
 }
 
 type Answer = Exclude<JoinFrame, { kind: "question" }>;
 
-/** A new token, as text. */
-export function newToken(settings: DeskSettings, { nodes }: Layout): string {
-  const { cluster, self, port } = settings;
-  const invitation = invite(cluster, Date.now());
-  const addresses = nodes[self]?.addresses ?? [];
-  return printJoinToken({ ...invitation, secret: invitationKey(settings, invitation), addresses, port });
+/** A random token that points to this node. It is valid only after the cluster has recorded it. */
+export function newToken(
+  { cluster, self, port }: Pick<DeskSettings, "cluster" | "self" | "port">,
+  { nodes }: Layout,
+): string {
+  return printJoinToken({ cluster, secret: randomBytes(SECRET_BYTES), addresses: nodes[self]?.addresses ?? [], port });
 }
 
-export class GuestDesk {
-  private guests = 0;
+export class GuestDesk implements ListenerHost {
+  /** By token id, so that abuse of one token does not affect the others. */
+  private readonly quotas = new Map<string, { guests: number; readonly refusals: FailureBudget }>();
+  private readonly rare: RateLimitedLog;
 
   constructor(
     private readonly settings: DeskSettings,
     private readonly host: DeskHost,
     private readonly logger: Logger,
-  ) {}
+  ) {
+    this.rare = new RateLimitedLog(logger);
+  }
 
-  /** Its secret is right. Never rejects. */
-  async receive(socket: TLSSocket, invitation: Invitation): Promise<void> {
+  keyFor(identity: Pick<PskIdentity, "keyId">): Buffer | undefined {
+    const token = unexpiredTokens(this.host.credentials().tokens, Date.now()).find(({ id }) => id === identity.keyId);
+    return token && Buffer.from(token.secret, "hex");
+  }
+
+  /** The guest has proved the token's secret. Never rejects. */
+  async accept(socket: TLSSocket, { keyId: id }: PskIdentity): Promise<void> {
     const from = socket.remoteAddress ?? "";
-    this.guests += 1;
+    const quota = this.quotaOf(id);
+    quota.guests += 1;
     try {
-      if (this.guests > MOST_GUESTS) throw new Error("too many machines join at once");
-      const answer = await this.answerTo(await firstFrame(socket, QUESTION), invitation, from);
-      socket.end(frame(joinFrameCodec.encode(answer)));
+      if (quota.guests > MAX_GUESTS_PER_TOKEN) throw new Error(`too many connections with join token ${id}`);
+      const asked = joinFrameCodec.decode(await firstFrame(socket, QUESTION));
+      if (!asked.ok) throw new Error(asked.reason);
+      if (asked.value.kind !== "question") throw new Error(`unexpected ${asked.value.kind} frame`);
+      const answer: Answer = quota.refusals.isExhausted
+        ? { kind: "refused", code: "failed", message: "too many failed attempts with this token: wait a minute" }
+        : await this.redeem(id, asked.value, from);
+      if (answer.kind === "refused" && !["try-again", "not-connected"].includes(answer.code))
+        quota.refusals.recordFailure();
+      socket.write(frame(joinFrameCodec.encode(answer)));
+      socket.destroySoon();
     } catch (error) {
-      const why = (error as Error).message;
-      this.logger.warn({ from, why }, `a machine that was invited asked nothing that can be answered: ${why}`);
+      this.rare.warn(from, { from }, `dropped a join request from ${from}: ${(error as Error).message}`);
       socket.destroy();
     } finally {
-      this.guests -= 1;
+      quota.guests -= 1;
     }
   }
 
-  private async answerTo(bytes: Buffer, invitation: Invitation, from: string): Promise<Answer> {
-    const ended = invitationTrouble(invitation, Date.now(), `the clock of ${this.settings.self}`);
-    if (ended !== undefined) return { kind: "refused", code: "failed", message: ended };
-    const asked = joinFrameCodec.decode(bytes);
-    if (!asked.ok) throw new Error(asked.reason);
-    if (asked.value.kind !== "question") throw new Error(`a guest says no ${asked.value.kind}`);
-    const answer = await this.take(asked.value, from);
-    const { node } = asked.value;
-    const outcome = answer.kind === "refused" ? `refused: ${answer.message}` : "it is given the key of the cluster";
-    this.logger.info({ node, from }, `${node} at ${from} asks to join: ${outcome}`);
-    return answer;
+  private quotaOf(id: string) {
+    for (const other of this.quotas.keys()) if (!this.keyFor({ keyId: other })) this.quotas.delete(other);
+    const quota = this.quotas.get(id) ?? { guests: 0, refusals: new FailureBudget(MAX_REFUSALS_PER_MINUTE, 60_000) };
+    this.quotas.set(id, quota);
+    return quota;
   }
 
-  private async take(guest: Guest & ProtocolVersion, from: string): Promise<Answer> {
-    const version = versionRefusal(guest);
-    if (version !== undefined) return { kind: "refused", code: "invalid", message: version };
-    const admission = admit(this.host.layout(), guest, from);
-    if (admission.kind === "refused") return admission;
-    if (admission.kind === "new") {
-      const change = { edits: admission.edits, force: false, comment: "crm cluster join" };
-      const said = await this.host.request(guest.node, { kind: "change-layout", ...change });
-      if (said.kind === "refused") return said;
-    }
-    const { cluster, clusterKey: key, tokenMs, port, linkMode } = this.settings;
-    return { kind: "welcome", cluster, key, tokenMs, port, linkMode, layout: this.host.layout() };
+  private async redeem(id: string, guest: Guest & ProtocolVersion, from: string): Promise<Answer> {
+    const invalid = versionRefusal(guest) ?? checkGuest(guest, from);
+    if (invalid !== undefined) return { kind: "refused", code: "invalid", message: invalid };
+    const { node, addresses } = guest;
+    const response = await this.host.request(`${node}@${from}`, {
+      kind: "change-credentials",
+      change: { kind: "redeem-token", id, node, addresses },
+      comment: `crm cluster join (token ${id})`,
+    });
+    if (response.kind === "refused") return response;
+    if (response.kind !== "done") throw new Error(`unexpected ${response.kind} response`);
+    this.logger.info({ node, from }, `sent the cluster key to ${node} at ${from} (join token ${id})`);
+    const { cluster, tokenMs, port, linkMode } = this.settings;
+    const key = Buffer.from(this.host.keyring().current, "hex");
+    const knownKeyIds = knownKeys(this.host.credentials().keys).map((known) => keyId(Buffer.from(known, "hex")));
+    return { kind: "welcome", cluster, key, knownKeyIds, tokenMs, port, linkMode, layout: this.host.layout() };
   }
+}
+
+function checkGuest({ node, addresses }: Guest, from: string): string | undefined {
+  if (!isNodeName(node)) return `${JSON.stringify(node)} is not a valid node name: change the host name`;
+  if (addresses.includes(from)) return undefined;
+  return `${node} claims the address ${addresses.join(", ")} but connects from ${from}: nodes must reach each other directly`;
 }

@@ -9,7 +9,9 @@
  * A backlog is worked off in time slices (time-slice.ts). Heartbeats and the timer do not queue behind it.
  */
 
+import { randomBytes } from "node:crypto";
 import type { AlertRun } from "../core/alerts/alert-runs.js";
+import { type Credentials, credentialsOf, type Keyring, withoutCredentials } from "../core/cib/credentials.js";
 import type { Layout, WitnessOptions } from "../core/cib/layout.js";
 import type { Revision } from "../core/cib/revision.js";
 import type { JournalEntry } from "../core/journal/entry.js";
@@ -28,12 +30,14 @@ import type {
   OperationResult,
   OperationRun,
   WatchdogAct,
+  WitnessKeyUpdate,
 } from "../core/node/io.js";
 import type { Heartbeat, PeerMessage } from "../core/node/messages.js";
 import { clusterState, createNode, type NodeState, nextDeadline, stepNode } from "../core/node/node.js";
 import type { ClusterState, Response } from "../core/node/requests.js";
 import type { Answer, Question } from "../core/node/thinking.js";
 import type { TraceEvent } from "../core/node/trace.js";
+import { newestRevision } from "../core/node/turn.js";
 import type { WitnessQuestion } from "../core/witness/question.js";
 import { SteadyClock } from "./steady-clock.js";
 import { isSliceUsedUp, startSlice } from "./time-slice.js";
@@ -54,6 +58,9 @@ export interface World {
   readonly think: (question: Question) => Promise<Answer>;
   readonly reply: (id: number, response: Response) => void;
   readonly askWitness: (witness: WitnessOptions, question: WitnessQuestion) => Promise<AskOutcome>;
+  /** Resolves with whether the witness has stored the update. */
+  readonly updateWitnessKey: (update: WitnessKeyUpdate) => Promise<boolean>;
+  readonly keyring: (keyring: Keyring) => void;
   readonly layout: (layout: Layout) => void;
   readonly route: (peer: NodeName, links: readonly number[]) => void;
   readonly announce: () => void;
@@ -108,11 +115,19 @@ export class Loop {
   }
 
   history(): readonly Revision[] {
-    return this.node.revisions;
+    return this.node.revisions.map(withoutCredentials);
   }
 
   journal(): readonly JournalEntry[] {
     return this.node.journal.entries;
+  }
+
+  keyring(): Keyring {
+    return this.node.keys.ring;
+  }
+
+  credentials(): Credentials {
+    return credentialsOf(newestRevision(this.node));
   }
 
   stop(): void {
@@ -201,6 +216,17 @@ export class Loop {
         this.answer(world.askWitness(effect.witness, effect.question), (outcome) => {
           return { kind: "witness", number: effect.question.number, outcome };
         });
+        break;
+      case "update-witness-key":
+        this.answer(world.updateWitnessKey(effect.update), (stored) => {
+          return { kind: "witness-key-updated", ticket: effect.ticket, stored };
+        });
+        break;
+      case "generate-key":
+        this.input({ kind: "key-generated", key: randomBytes(32).toString("hex") });
+        break;
+      case "keyring":
+        world.keyring(effect.keyring);
         break;
       case "reply":
         world.reply(effect.id, effect.response);

@@ -41,6 +41,11 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
     const [set, remove] = isUnset ? [{}, options] : [Object.fromEntries(options.map(assignment)), []];
     return changeLayout([{ kind: "quorum", set, remove }], `quorum ${isUnset ? "without " : ""}${options.join(" ")}`);
   },
+  "cluster rotate-key": (option) => ({
+    kind: "change-credentials",
+    change: { kind: "rotate-key", excludeOffline: option === "--exclude-offline" },
+    comment: "rotate the cluster key",
+  }),
   "cluster cancel-wait": () => ({ kind: "cancel-wait-for-all" }),
   "configure property": (_first, _second, rest) => ({
     kind: "edit",

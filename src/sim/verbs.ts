@@ -238,7 +238,7 @@ function crm<State>(story: Story<State>, words: readonly string[]): readonly str
 function join<State>(story: Story<State>, node: NodeName, address: string): readonly string[] {
   const [dc] = coordinators(story.world);
   if (!dc) return ["no DC"];
-  const admission = admit(dc.layout, { node, addresses: [address] }, address);
+  const admission = admit(dc.layout, { node, addresses: [address] });
   if (admission.kind === "known") return [`${node} is known`];
   if (admission.kind === "refused") return [admission.message];
   const request = { kind: "change-layout", edits: admission.edits, force: false, comment: `join ${node}` } as const;

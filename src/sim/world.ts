@@ -88,6 +88,7 @@ export class World<State> {
   #pending = 0;
   #lastStir: Millis = 0;
   #eventsAtOnce = 0;
+  #keysGenerated = 0;
 
   constructor(
     private readonly core: NodeCore<State>,
@@ -536,6 +537,17 @@ export class World<State> {
           this.#hand(daemon, { kind: "witness", number: effect.question.number, outcome });
         });
         return;
+      // Simulated links are not encrypted, so the keys only have to differ.
+      case "generate-key": {
+        const key = String(++this.#keysGenerated).padStart(64, "0");
+        this.queue.after(0, () => this.#hand(daemon, { kind: "key-generated", key }));
+        return;
+      }
+      case "update-witness-key":
+        this.queue.after(1, () =>
+          this.#hand(daemon, { kind: "witness-key-updated", ticket: effect.ticket, stored: true }),
+        );
+        return;
       case "reply":
         this.#reply(daemon, effect.id, effect.response);
         return;
@@ -553,6 +565,7 @@ export class World<State> {
         this.#shoot(daemon.node, "reboot", "itself");
         return;
       case "alert":
+      case "keyring":
       case "changed":
       case "network-healed":
       case "bequest":
@@ -773,6 +786,8 @@ function inWords(response: Response): string {
       return `refused (${response.code}): ${response.message}`;
     case "ran":
       return `ran: ${response.timedOut ? "timed out" : `exit code ${response.rc}`}`;
+    case "join-tokens":
+      return `${response.tokens.length} join tokens`;
     case "state":
     case "history":
     case "journal":

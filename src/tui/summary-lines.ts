@@ -5,6 +5,7 @@ import { instanceViews } from "../core/scheduler/current.js";
 import { formatDate } from "./date.js";
 import type { DisplayOptions, Section } from "./display-options.js";
 import { ADD_DEVICE, fencingTrust } from "./fencing-trust.js";
+import { keyRotationWarnings } from "./key-rotation.js";
 import { heading, item, type Line, line, type Span, styled } from "./lines.js";
 import { stallLines } from "./stall-lines.js";
 import type { StatusPicture } from "./status-picture.js";
@@ -96,6 +97,7 @@ function warningLines(picture: StatusPicture): Line[] {
     ...(schedulerError === undefined ? [] : [item(1, styled(schedulerText(schedulerError), "bad"))]),
     ...(fencing === undefined ? [] : [item(1, "Fencing: ", styled(fencing.text, fencing.style))]),
     ...stallLines(picture),
+    ...keyRotationWarnings(picture.state).map((warning) => item(1, styled(warning, "warning"))),
     ...(picture.state.faults ?? []).map(({ message }) => item(1, styled(message, "bad"))),
   ];
 }

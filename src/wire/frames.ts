@@ -50,7 +50,7 @@ export type ClientFrame =
   | ({ readonly kind: "hello"; readonly user: string; readonly proof: string } & ProtocolVersion)
   | { readonly kind: "request"; readonly id: number; readonly request: Request }
   | { readonly kind: "watch"; readonly id: number }
-  /** Answered with a token for who shall join. */
+  /** Answered with a random join token, which is valid only after a `create-token` request has recorded it. */
   | { readonly kind: "invite"; readonly id: number };
 
 export type ServerFrame =

@@ -1,14 +1,14 @@
 /** What a machine that joins and a member say to each other, as it travels: proto/join.proto. */
 import type { Layout } from "../core/cib/layout.js";
 import type { Guest } from "../core/joining/admission.js";
-import type { Invitation } from "../core/joining/invitation.js";
 import type { Millis } from "../core/model/duration.js";
 import type { RefusalCode } from "../core/node/requests.js";
 import type { ProtocolVersion } from "./frames.js";
 import { layout, refusalCode } from "./model-shapes.js";
 import { bytes, choice, count, list, name, number, record, text, union } from "./shape.js";
 
-export interface JoinToken extends Invitation {
+export interface JoinToken {
+  readonly cluster: string;
   readonly secret: Uint8Array;
   /** Of the member that made it, one a link. */
   readonly addresses: readonly string[];
@@ -25,6 +25,8 @@ export interface Welcome {
   readonly cluster: string;
   /** Of the cluster: from here on the machine is a node. */
   readonly key: Uint8Array;
+  /** Identifies earlier keys of this cluster, so that an outdated key file can be replaced safely. */
+  readonly knownKeyIds: readonly string[];
   readonly tokenMs: Millis;
   readonly port: number;
   readonly linkMode: "passive" | "active";
@@ -33,7 +35,6 @@ export interface Welcome {
 
 export const joinToken = record<JoinToken>({
   cluster: name,
-  until: count,
   secret: bytes,
   addresses: list(name),
   port: count,
@@ -44,6 +45,7 @@ export const joinFrame = union<JoinFrame>({
   welcome: {
     cluster: name,
     key: bytes,
+    knownKeyIds: list(text),
     tokenMs: number,
     port: count,
     linkMode: choice({ passive: 1, active: 2 }),

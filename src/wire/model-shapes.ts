@@ -56,6 +56,7 @@ import type { Member, View, ViewId } from "../core/membership/view.js";
 import type { Role } from "../core/model/role.js";
 import type { FenceAgentResult, FenceAgentSpec, OperationSpec } from "../core/node/io.js";
 import type { RefusalCode } from "../core/node/requests.js";
+import { credentials } from "./credential-shapes.js";
 import {
   choice,
   count,
@@ -380,6 +381,7 @@ export const revision = strict(
     layout: optional(layout),
     layoutBefore: optional(layout),
     secrets: optionally(table(values)),
+    credentials: optional(credentials),
   }),
 );
 

@@ -28,3 +28,23 @@ export function pskClient(identity: string, psk: Uint8Array): ConnectionOptions 
 export function keyId(key: Uint8Array): string {
   return createHash("sha256").update("quorate key id").update(key).digest("hex").slice(0, 12);
 }
+
+/** The name that a joining machine uses in its PSK identity. It is not a valid node name. */
+export const GUEST = "+join";
+
+export interface PskIdentity {
+  readonly cluster: string;
+  /** A node name, or `GUEST`. */
+  readonly name: string;
+  readonly keyId: string;
+}
+
+/** Options for `tls.connect` with the identity `CLUSTER/NAME/KEY-ID`. */
+export function pskClientAs(cluster: string, name: string, psk: Uint8Array): ConnectionOptions {
+  return pskClient(`${cluster}/${name}/${keyId(psk)}`, psk);
+}
+
+export function parseIdentity(text: string): PskIdentity | undefined {
+  const [cluster, name, id, ...rest] = text.split("/");
+  return cluster && name && id && rest.length === 0 ? { cluster, name, keyId: id } : undefined;
+}

@@ -13,6 +13,7 @@ import type {
   StallReport,
   WitnessStatus,
 } from "../core/node/requests.js";
+import { credentialChange, joinTokenInfo } from "./credential-shapes.js";
 import { journalEntry } from "./journal-shapes.js";
 import {
   clusterStatus,
@@ -88,6 +89,8 @@ const requestBody = union<RequestBody>({
   "set-status-attributes": { node: text, set: values, remove: list(text), delayMs: optional(number) },
   "change-layout": { edits: list(layoutEdit), force: flag, comment: text },
   "cancel-wait-for-all": {},
+  "get-join-tokens": {},
+  "change-credentials": { change: credentialChange, comment: text },
   "ask-device": {
     device: text,
     question: choice({ monitor: 1, list: 2, status: 3 }),
@@ -122,6 +125,7 @@ export const clusterState = record<ClusterState>({
   revision,
   status: clusterStatus,
   activity: text,
+  keyRotation: optional(record({ waitingFor: list(text) })),
   links: list(record<LinkStatus>({ peer: text, link: count, address: text, up: flag, since: number })),
   machines: list(record<MachineReport>({ node: text, version: text, clockAheadMs: number })),
   faults: optionally(list(record<FaultReport>({ node: text, message: text }))),
@@ -148,5 +152,6 @@ export const response = union<Response>({
   history: { revisions: list(revision) },
   journal: { entries: list(journalEntry) },
   refused: { code: refusalCode, message: text },
+  "join-tokens": { tokens: list(joinTokenInfo) },
   ran: { timedOut: flag, rc: number, reason: text },
 });

@@ -2,12 +2,15 @@
 import type { WitnessAnswer, WitnessQuestion } from "../core/witness/question.js";
 import type { ProtocolVersion } from "./frames.js";
 import { revisionVersion, tieBreaker, view } from "./model-shapes.js";
-import { choice, count, flag, number, optional, table, text, union } from "./shape.js";
+import { bytes, choice, count, flag, number, optional, table, text, union } from "./shape.js";
 
 export type WitnessFrame =
   | ({ readonly kind: "hello" } & ProtocolVersion)
   | ({ readonly kind: "question" } & WitnessQuestion)
   | ({ readonly kind: "answer" } & WitnessAnswer)
+  | { readonly kind: "stage-key"; readonly number: number; readonly key: Uint8Array }
+  | { readonly kind: "commit-key"; readonly number: number; readonly key: Uint8Array }
+  | { readonly kind: "key-stored"; readonly number: number }
   | { readonly kind: "goodbye"; readonly reason: string };
 
 export const witnessFrame = union<WitnessFrame>({
@@ -32,5 +35,8 @@ export const witnessFrame = union<WitnessFrame>({
     retryMs: number,
     why: text,
   },
+  "stage-key": { number: count, key: bytes },
+  "commit-key": { number: count, key: bytes },
+  "key-stored": { number: count },
   goodbye: { reason: text },
 });

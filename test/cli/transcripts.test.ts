@@ -9,20 +9,10 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import type { Request, Response } from "../../src/core/node/requests.js";
 import { readCib } from "../../src/formats/cib-xml/cib-reader.js";
-import { printJoinToken } from "../../src/wire/join-token.js";
 import { clusterState } from "../unit/tui/cluster-states.js";
 import { type CannedDaemon, cannedDaemon, done } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
 import { playOn } from "./support/transcript.js";
-
-/** Of a cluster that is not there, either. */
-const ENDED = printJoinToken({
-  cluster: "web",
-  until: Math.floor(Date.now() / 1000) - 24 * 3600,
-  secret: new Uint8Array(16),
-  addresses: ["127.0.0.1"],
-  port: 9,
-});
 
 let daemon: CannedDaemon;
 
@@ -389,17 +379,21 @@ exit 64
 
 test("setting up a cluster: what is no token, and what is done elsewhere", async () => {
   await play(`
-$ crm cluster token
-crm cluster join a-token
+$ crm cluster rotate-key
+! INFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid
+> {"kind":"change-credentials","change":{"kind":"rotate-key","excludeOffline":false},"comment":"crm cluster rotate-key"}
+$ crm cluster token revoke
+! ERROR: cluster.token: specify either an id from \`crm cluster token list\`, or --all
+exit 64
+$ crm cluster token revoke --all
+! INFO: revoked all join tokens
+> {"kind":"change-credentials","change":{"kind":"revoke-token"},"comment":"revoke all join tokens"}
 $ crm cluster join
-! ERROR: cluster.join: which cluster? a token says it; print one on a member with: crm cluster token
+! ERROR: cluster.join: specify a join token, - for standard input, or --token-file; create a new token on a member with: crm cluster token
 exit 64
 $ crm cluster join a-token
-! ERROR: cluster.join: this is no token, or not all of it: copy it whole; or print one on a member with: crm cluster token
+! ERROR: cluster.join: the join token is invalid or incomplete: copy all of it, or create a new token on a member with: crm cluster token
 exit 64
-$ crm cluster join ${ENDED}
-! ERROR: cluster.join: this token ended 24 h ago, by the clock of this machine: print another one on a member with: crm cluster token
-exit 1
 $ crm cluster init -n web/1
 ! ERROR: cluster.init: 'web/1' is no name for a cluster: use letters, digits, ".", "_" and "-"
 exit 64
@@ -500,7 +494,7 @@ $ crm cluster quorum cancel-wait -F
 > {"kind":"cancel-wait-for-all"}
 exit 108
 $ crm cluster add lb4 198.18.0.4,198.18.1.4 7 2
-! INFO: lb4 is a node of this cluster: start quorated on it, with a quorate.yaml that lists all nodes
+! INFO: lb4 is a node of this cluster: start quorated on it, with the current key file and a quorate.yaml that lists all nodes
 > {"kind":"change-layout","edits":[{"kind":"add-node","node":"lb4","id":7,"addresses":["198.18.0.4","198.18.1.4"],"votes":2}],"force":false,"comment":"crm cluster add lb4 198.18.0.4,198.18.1.4 7 2"}
 $ crm cluster add lb4 198.18.0.4 seven
 ! ERROR: cluster.add: the id must be a whole number, not 'seven'
@@ -519,6 +513,7 @@ $ crm node delete lb3 --yes
 exit 107
 $ crm node delete lb3 -F
 ! INFO: lb3 is no longer a node of this cluster
+! INFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid
 > {"kind":"change-layout","edits":[{"kind":"remove-node","node":"lb3"}],"force":true,"comment":"crm node delete lb3 -F"}
 $ crm cluster remove lb9 -F
 ! ERROR: cluster.remove: Node "lb9" is not a cluster node, nearest: lb1

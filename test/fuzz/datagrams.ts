@@ -215,7 +215,7 @@ export class DatagramFuzz {
   }
 
   private headed(bytes: Buffer): Buffer {
-    return Buffer.concat([bytes.subarray(0, 24), noise(this.random, this.random.integer(300))]);
+    return Buffer.concat([bytes.subarray(0, 40), noise(this.random, this.random.integer(300))]);
   }
 
   private oversized(): Buffer {

@@ -72,6 +72,13 @@ await inLab(import.meta.url, () => {
       assert.equal(statSync(join(disk, "etc/quorate/key")).mode & 0o777, 0o600);
       assert.match(readFileSync(join(disk, "etc/quorate/quorate.yaml"), "utf8"), /lb1.*\n.*lb2.*\n.*lb3/);
     }
+
+    const keys = () => nodes.map(({ disk }) => readFileSync(join(disk, "etc/quorate/key"), "utf8"));
+    const [oldKey] = keys();
+    await crm(lb2, "cluster", "rotate-key");
+    await eventually("every key file has the new key", async () => keys().every((key) => key !== oldKey), 60_000);
+    assert.equal(new Set(keys()).size, 1);
+    assert.match(await crm(lb3, "status"), /Online: \[ lb1 lb2 lb3 \]/);
   });
 
   test("the nodes of a corosync.conf", async () => {

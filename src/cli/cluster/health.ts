@@ -10,6 +10,7 @@ import { sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/node/requests.js";
 import type { QuorateConfig } from "../../formats/quorate-config.js";
 import { ADD_DEVICE, fencingTrust } from "../../tui/fencing-trust.js";
+import { keyRotationWarnings } from "../../tui/key-rotation.js";
 import { stallSentence } from "../../tui/stall-lines.js";
 import { takePicture } from "../../tui/status-picture.js";
 
@@ -49,7 +50,11 @@ export function healthFindings(state: ClusterState, facts: MachineFacts): readon
       troubles: state.stalls.map((stall) => stallSentence(stall)),
       fine: "every node is run in time",
     },
-    { subject: "key", troubles: facts.keyTrouble ? [facts.keyTrouble] : [], fine: "readable by root only" },
+    {
+      subject: "key",
+      troubles: [...(facts.keyTrouble ? [facts.keyTrouble] : []), ...keyRotationWarnings(state)],
+      fine: "readable by root only",
+    },
     { subject: "disk", troubles: diskTroubles(facts), fine: `${Math.round(facts.freeBytes / 1e6)} MB free` },
     { subject: "quorate.yaml", troubles: fileTroubles(state, facts), fine: "names the nodes as they are" },
   ];

@@ -28,8 +28,11 @@ import { answers } from "./service.js";
 import { startStep, untilMember } from "./starting.js";
 import { type Say, type Step, takeSteps } from "./steps.js";
 import { chooseAddresses, machineName } from "./this-machine.js";
+import { createToken } from "./token.js";
 import { addWitness } from "./witness.js";
 
+/** Enough for a cluster of three. */
+const TOKEN_USES = 2;
 const DEFAULT_NAME = "hacluster";
 export const ALL_STAGES = "`crm cluster init` goes through all that is needed, and on where it was interrupted";
 const WITNESS_LATER = "crm cluster init qdevice --qnetd-hostname HOST";
@@ -103,8 +106,9 @@ async function init(call: Call): Promise<number> {
   const say: Say = options.quiet === true ? () => undefined : (text) => session.info(text);
   await takeSteps(say, steps, dryRun);
   if (dryRun) return ExitCode.ok;
-  say(`on each other machine type this, within an hour (a later token: crm cluster token)`);
-  session.print([`crm cluster join ${await session.invite()}`]);
+  say(`this token lets ${TOKEN_USES} machines join within an hour (for more: crm cluster token)`);
+  say("to keep it out of the process list, run `crm cluster join` without arguments there and paste the line");
+  await createToken(session, TOKEN_USES);
   return ExitCode.ok;
 }
 

@@ -1,7 +1,7 @@
 /**
  * `crm cluster join TOKEN`: this machine becomes a node of the cluster that the token is of.
  *
- * A member is asked before anything is written here (client/joining.ts); it answers the same as often as it is asked, so an interrupted join
+ * A member is asked before anything is written here (client/joining.ts); it answers again until the node has been a member, so an interrupted join
  * is typed again. What two nodes alone need of the quorum is set when the second one has joined (core/joining/admission.ts).
  */
 import {
@@ -13,13 +13,16 @@ import {
   type Welcome,
 } from "../../client/joining.js";
 import { type Guest, quorumForSize } from "../../core/joining/admission.js";
-import { invitationTrouble } from "../../core/joining/invitation.js";
+import { NEW_TOKEN_HINT } from "../../core/joining/tokens.js";
 import type { Millis } from "../../core/model/duration.js";
+import type { RefusalCode } from "../../core/node/requests.js";
 import { printQuorateYaml } from "../../formats/quorate-yaml-printer.js";
 import { CommandError, notSupported, usageError } from "../command-error.js";
 import type { Call, Command } from "../crm/command.js";
+import { readText } from "../crm/configuration-text.js";
 import { changeLayout } from "../crm/layout-requests.js";
 import { ExitCode, refusalExitCode } from "../exit-code.js";
+import type { Session } from "../session.js";
 import { overSsh } from "./elsewhere.js";
 import { ALL_STAGES } from "./init.js";
 import {
@@ -27,20 +30,23 @@ import {
   keyStep,
   readNodeConfig,
   refuseOtherCluster,
-  refuseOtherKey,
   refuseOtherWatchdog,
+  removeOutdatedKey,
 } from "./node-files.js";
+import { answers } from "./service.js";
 import { startStep, untilMember } from "./starting.js";
 import { type Say, takeSteps } from "./steps.js";
 import { chooseAddresses, machineName } from "./this-machine.js";
 
 const BUSY_MS: Millis = 30_000;
+/** Repeating a join is harmless, even if its outcome is unknown. */
+const RETRIED: readonly RefusalCode[] = ["try-again", "not-connected", "outcome-unknown"];
 const AGAIN_MS: Millis = 500;
 
 export const JOIN: Command = {
   arguments: "[token]",
   summary:
-    "make this machine a node, with the token that `crm cluster init` or `crm cluster token` has printed on a member",
+    "make this machine a node, with the token that `crm cluster init` or `crm cluster token` has printed on a member; prompts for it by default, and - reads it from standard input",
   options: [
     {
       flags: "-i, --interface <if...>",
@@ -48,6 +54,7 @@ export const JOIN: Command = {
     },
     { flags: "-w, --watchdog <device>", summary: "resets this node when the others do without it: /dev/watchdog" },
     { flags: "-q, --quiet", summary: "say nothing while all goes well" },
+    { flags: "--token-file <file>", summary: "read the token from this file" },
     { flags: "--dry-run", summary: "say what would be done" },
     { flags: "-c, --cluster-node <host>", summary: "instead of a token: ask that member for one, over SSH" },
   ],
@@ -57,9 +64,9 @@ export const JOIN: Command = {
 /** Without the token, which opens the cluster for an hour: many may read the history. */
 const COMMENT = "crm cluster join";
 
-async function join({ words: [text], options, session }: Call): Promise<number> {
-  if (options.clusterNode !== undefined && text !== undefined) throw notSupported(`the stage ${text}`, ALL_STAGES);
-  const token = readToken(options.clusterNode === undefined ? text : await tokenOf(String(options.clusterNode)));
+async function join(call: Call): Promise<number> {
+  const { options, session } = call;
+  const token = parseToken(await tokenText(call));
   const found = readNodeConfig();
   refuseOtherCluster(found, token.cluster);
   refuseOtherWatchdog(found, options.watchdog);
@@ -74,11 +81,11 @@ async function join({ words: [text], options, session }: Call): Promise<number> 
   const watchdog = options.watchdog === undefined ? {} : { watchdog: { device: String(options.watchdog) } };
   const ask = async () => {
     welcome = await untilWelcome(token, guest);
-    refuseOtherKey(welcome.key);
+    await removeOutdatedKey(welcome);
   };
   const what = `ask ${token.addresses[0]} to take ${guest.node} (${addresses.join(", ")}) into the cluster ${token.cluster}`;
   const steps = [
-    { what, isDone: () => false, run: ask },
+    { what, isDone: () => hasJoined(session), run: ask },
     keyStep(() => welcomed().key),
     configStep(() => printQuorateYaml({ ...welcomed(), ...watchdog })),
     startStep(),
@@ -103,14 +110,32 @@ async function tokenOf(host: string): Promise<string> {
   throw new CommandError(ExitCode.error, `${host} gives no token: ${stderr.trim() || `exit code ${code}`}`);
 }
 
-function readToken(text: string | undefined): JoinToken {
-  const where = "print one on a member with: crm cluster token";
-  if (text === undefined) throw usageError(`which cluster? a token says it; ${where}`);
-  const token = readJoinToken(text);
-  if (!token) throw usageError(`this is no token, or not all of it: copy it whole; or ${where}`);
-  const trouble = invitationTrouble(token, Date.now(), "the clock of this machine");
-  if (trouble !== undefined) throw new CommandError(ExitCode.error, trouble);
+async function tokenText({ words: [word], options: { clusterNode, tokenFile }, session }: Call): Promise<string> {
+  if (clusterNode !== undefined && word !== undefined) throw notSupported(`the stage ${word}`, ALL_STAGES);
+  if (tokenFile !== undefined) {
+    if ((word ?? clusterNode) !== undefined)
+      throw usageError("--token-file cannot be combined with a token or with -c");
+    return readText(String(tokenFile));
+  }
+  if (clusterNode !== undefined) return tokenOf(String(clusterNode));
+  if (word !== undefined && word !== "-") return word;
+  if (session.terminal.isTty) return (await session.terminal.ask("Join token: ")) ?? "";
+  if (word === "-") return readText(word);
+  throw usageError(`specify a join token, - for standard input, or --token-file; ${NEW_TOKEN_HINT}`);
+}
+
+/** Accepts the token alone, or the whole line that `crm cluster token` prints. */
+function parseToken(text: string): JoinToken {
+  const word = text.trim().replace(/^crm cluster join\s+/, "");
+  if (word === "") throw usageError(`no join token was given: ${NEW_TOKEN_HINT}`);
+  const token = readJoinToken(word);
+  if (!token) throw usageError(`the join token is invalid or incomplete: copy all of it, or ${NEW_TOKEN_HINT}`);
   return token;
+}
+
+/** A member is never sent the key again, so a join that was interrupted after the daemon's start skips the request. */
+async function hasJoined(session: Session): Promise<boolean> {
+  return (await answers()) && ((await session.liveState()).view?.members.length ?? 0) > 1;
 }
 
 /** While another machine joins, the cluster says: try again. */
@@ -118,7 +143,7 @@ async function untilWelcome(token: JoinToken, guest: Guest): Promise<Welcome> {
   for (const end = performance.now() + BUSY_MS; ; ) {
     const answer = await askToJoin(token, guest).catch(asError);
     if (answer.kind === "welcome") return answer;
-    if (answer.code !== "try-again" || performance.now() > end) {
+    if (!RETRIED.includes(answer.code) || performance.now() > end) {
       throw new CommandError(refusalExitCode(answer.code), answer.message);
     }
     await new Promise((resolve) => setTimeout(resolve, AGAIN_MS));

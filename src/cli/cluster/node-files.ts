@@ -1,17 +1,19 @@
 /**
  * The two files that make a machine a node: quorate.yaml and the cluster key.
  *
- * Never: a file that exists is overwritten, or is seen half written. One that is there must fit what is wanted, or the command
+ * Never: a file that exists is overwritten (except for an outdated key), or is seen half written. One that is there must fit what is wanted, or the command
  * ends before anything has changed.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { keyId, type Welcome } from "../../client/joining.js";
 import { formatProblem } from "../../formats/problem.js";
 import { type QuorateConfig, STANDARD_PLACES } from "../../formats/quorate-config.js";
 import { parseQuorateYaml } from "../../formats/quorate-yaml.js";
 import { CommandError } from "../command-error.js";
 import { ExitCode } from "../exit-code.js";
+import { answers } from "./service.js";
 import type { Step } from "./steps.js";
 
 const { configFile, keyFile, stateDir } = STANDARD_PLACES;
@@ -77,13 +79,24 @@ export function newKey(): Uint8Array {
   return randomBytes(32);
 }
 
-/** One that was left here by an earlier cluster of the same name would keep the node out. */
-export function refuseOtherKey(key: Uint8Array): void {
-  if (!existsSync(keyFile) || readFileSync(keyFile, "latin1").trim() === Buffer.from(key).toString("hex")) return;
-  throw new CommandError(
-    ExitCode.alreadySo,
-    `${keyFile} is there already, and is the key of another cluster: move it away first`,
-  );
+/** Removes a key file that holds an earlier key of this cluster. Throws CommandError if it holds an unrelated key. */
+export async function removeOutdatedKey({ key, knownKeyIds }: Welcome): Promise<void> {
+  if (!existsSync(keyFile)) return;
+  const found = Buffer.from(readFileSync(keyFile, "latin1").trim(), "hex");
+  if (found.equals(key)) return;
+  if (!knownKeyIds.includes(keyId(found))) {
+    throw new CommandError(
+      ExitCode.alreadySo,
+      `${keyFile} is there already, and is the key of another cluster: move it away first`,
+    );
+  }
+  if (await answers()) {
+    throw new CommandError(
+      ExitCode.error,
+      "quorated is running with an outdated key: run `crm cluster stop`, then join again",
+    );
+  }
+  rmSync(keyFile);
 }
 
 /** Complete under another name first. */

@@ -7,7 +7,9 @@ import { EVERYWHERE } from "../cluster/everywhere.js";
 import { INIT } from "../cluster/init.js";
 import { JOIN } from "../cluster/join.js";
 import { RENAME } from "../cluster/name.js";
+import { ROTATE_KEY } from "../cluster/rotate-key.js";
 import { RUNNING } from "../cluster/running.js";
+import { TOKEN } from "../cluster/token.js";
 import { removeWitness } from "../cluster/witness.js";
 import { usageError } from "../command-error.js";
 import { ExitCode } from "../exit-code.js";
@@ -18,14 +20,8 @@ import { removeNode } from "./node-removal.js";
 export const CLUSTER: Commands = {
   init: INIT,
   join: JOIN,
-  token: {
-    arguments: "",
-    summary: "print what to type on a machine that shall join, within an hour",
-    run: async ({ session }) => {
-      session.print([`crm cluster join ${await session.invite()}`]);
-      return ExitCode.ok;
-    },
-  },
+  token: TOKEN,
+  "rotate-key": ROTATE_KEY,
   ...RUNNING,
   ...EVERYWHERE,
   drill: DRILL,
@@ -43,7 +39,7 @@ export const CLUSTER: Commands = {
   },
   remove: {
     arguments: "[nodes...]",
-    summary: "take stopped nodes out of the cluster, after asking",
+    summary: "take stopped nodes out of the cluster, after asking, and rotate the cluster key",
     options: [{ flags: "--qdevice", summary: "ask the witness for votes no longer" }],
     run: async (call) => {
       const exitCode = call.options.qdevice === true ? await removeWitness(call) : await removeNodes(call);
@@ -102,6 +98,8 @@ async function quorum({ words, session, line }: Call): Promise<number> {
 async function add({ words, session, line }: Call): Promise<number> {
   const said = await session.request(changeLayout(addNodeEdit(words), line, session.options.force));
   if (said) session.info(said);
-  session.info(`${words[0]} is a node of this cluster: start quorated on it, with a quorate.yaml that lists all nodes`);
+  session.info(
+    `${words[0]} is a node of this cluster: start quorated on it, with the current key file and a quorate.yaml that lists all nodes`,
+  );
   return ExitCode.ok;
 }

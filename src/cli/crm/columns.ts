@@ -14,3 +14,9 @@ export function inColumns(names: readonly string[]): string[] {
       .trimEnd(),
   );
 }
+
+/** Aligns the cells of each column. The last column is not padded. */
+export function formatTable(rows: readonly (readonly string[])[]): string[] {
+  const width = (column: number) => Math.max(...rows.map((row) => (row[column] ?? "").length));
+  return rows.map((row) => row.map((cell, at) => (at < row.length - 1 ? cell.padEnd(width(at)) : cell)).join("  "));
+}

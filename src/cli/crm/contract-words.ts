@@ -46,7 +46,7 @@ export const LEVELS: Readonly<Record<string, Words>> = {
   },
   cluster: {
     ...plain("init join start stop restart enable disable status health wait_for_startup run copy diff rename"),
-    ...plain("add drill quorum token"),
+    ...plain("add drill quorum token rotate-key"),
     remove: ["delete"],
     ...plain("crash_test geo_init geo_join geo_init_arbitrator"),
   },

@@ -1,4 +1,6 @@
 /** A stopped node is taken out of the cluster, after asking: `crm node delete`, `crm cluster remove`. */
+
+import { waitForRotation } from "../cluster/rotate-key.js";
 import { ExitCode } from "../exit-code.js";
 import type { Call } from "./command.js";
 import { changeLayout } from "./layout-requests.js";
@@ -14,5 +16,6 @@ export async function removeNode({ session, line }: Pick<Call, "session" | "line
   const said = await session.request(changeLayout({ kind: "remove-node", node }, line, session.options.force));
   if (said) session.info(said);
   session.info(`${node} is no longer a node of this cluster`);
+  await waitForRotation(session);
   return ExitCode.ok;
 }

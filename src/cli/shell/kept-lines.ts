@@ -1,7 +1,7 @@
 /**
  * The lines that were typed in the shell, for the next time: in ~/.local/state/quorate/crm_history, which nobody else may read.
  *
- * A line that speaks of a password is not kept. A history that cannot be read or written is no reason not to work.
+ * A line that speaks of a password, or contains a join token, is not kept. A history that cannot be read or written is no reason not to work.
  */
 import { appendFileSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
@@ -17,7 +17,7 @@ export function keptLines(file = join(stateDirectory(), "quorate", "crm_history"
   return {
     lines: lines.slice(-MOST_LINES).reverse(),
     add: (line) => {
-      if (line.length > LONGEST_LINE || /passw|secret/i.test(line)) return;
+      if (line.length > LONGEST_LINE || /passw|secret|\bjoin\b.*[\w-]{30}/i.test(line)) return;
       attempt(() => {
         mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
         appendFileSync(file, `${line}\n`, { mode: 0o600 });

@@ -42,6 +42,8 @@ export function neededFor(request: Judged): Needed {
     case "run-by-hand":
     case "confirm-off":
     case "change-layout":
+    case "change-credentials":
+    case "get-join-tokens":
     case "cancel-wait-for-all":
       return "whole";
   }

@@ -44,6 +44,8 @@ export function project(response: Response, projection: Projection): Response {
       return { kind: "history", revisions: response.revisions.map((each) => projectRevision(each, projection)) };
     case "journal":
       return { kind: "journal", entries: projectJournal(response.entries, projection) };
+    case "join-tokens":
+      return { kind: "join-tokens", tokens: [] };
     case "done":
     case "ran":
     case "refused":
@@ -61,7 +63,7 @@ export function projectJournal(entries: readonly JournalEntry[], projection: Pro
 function projectState(state: ClusterState, projection: Projection): ClusterState {
   return {
     ...pick(state, "cluster", "self", "version", "view", "dc", "quorate", "quorumNote"),
-    ...pick(state, "links", "witness", "stalls", "machines", "faults"),
+    ...pick(state, "links", "witness", "stalls", "machines", "faults", "keyRotation"),
     activity: projection.output(state.activity),
     layout: projectLayout(state.layout),
     revision: projectRevision(state.revision, projection),

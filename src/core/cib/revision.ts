@@ -5,6 +5,7 @@
  * sides of a split the one that could still agree on a view after the other wins, whatever the clocks say.
  */
 import type { Configuration } from "./configuration.js";
+import type { Credentials } from "./credentials.js";
 import type { Layout } from "./layout.js";
 import type { SecretValues } from "./secret-values.js";
 
@@ -25,6 +26,8 @@ export interface Revision {
   readonly configuration: Configuration;
   /** Values that are kept out of the configuration (secret-values.ts). */
   readonly secrets?: SecretValues;
+  /** Cluster keys and join tokens. Never sent to a client. */
+  readonly credentials?: Credentials;
   /** What it changed: the version in force when it was written. Absent for the first one of a chain. */
   readonly parent?: RevisionVersion;
   /** The id of the client request that this revision applies. */

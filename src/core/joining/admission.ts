@@ -1,10 +1,6 @@
 /**
- * A machine with a valid invitation asks to become a node: what the layout makes of it.
- *
- * In: the layout in force, the name and addresses that the machine says it has, the address that it calls from.
- * Out: the edits by which the DC takes it in; or that it is a node already; or why not.
- * Never: a machine becomes one that is there already under another address. But one that is told again what it did not
- * hear the first time is the same: so a join that was interrupted anywhere is repeated, and nothing is done twice.
+ * How the layout changes when a machine with a valid join token asks to become a node. A node that is already in the
+ * layout with the same addresses needs no change. The same name with other addresses is refused.
  */
 
 import type { Values } from "../cib/configuration.js";
@@ -23,11 +19,7 @@ export type Admission =
   | { readonly kind: "new"; readonly edits: readonly LayoutEdit[] }
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
-export function admit(layout: Layout, { node, addresses }: Guest, callsFrom: string): Admission {
-  if (!addresses.includes(callsFrom)) {
-    const message = `${node} says that it is at ${addresses.join(", ")}, but calls from ${callsFrom}: nodes must reach each other directly`;
-    return { kind: "refused", code: "invalid", message };
-  }
+export function admit(layout: Layout, { node, addresses }: Guest): Admission {
   const known = Object.hasOwn(layout.nodes, node) ? layout.nodes[node] : undefined;
   if (!known) return { kind: "new", edits: [...endOfTwo(layout), { kind: "add-node", node, addresses }] };
   if (known.addresses.join() === addresses.join()) return { kind: "known" };

@@ -24,6 +24,7 @@ import { failCountAttributes } from "../transition/forgetting.js";
 import { answer, type Refusal } from "./answers.js";
 import { NO_BACKOFF } from "./backoff.js";
 import { featureObstacle } from "./compatibility.js";
+import { changeCredentials } from "./credential-changes.js";
 import { attributeChangeError, holdBack, overtakeHeld } from "./dampening.js";
 import { findEarlierAttempt, isValidRead, recordRequest } from "./deduplication.js";
 import { driveFencer, markFenced } from "./fencing.js";
@@ -133,6 +134,7 @@ function carryOut(
     case "get-state":
     case "get-history":
     case "get-journal":
+    case "get-join-tokens":
     case "ask-device":
     case "run-by-hand":
       return { code: "invalid", message: `${request.kind} is answered by each node itself` };
@@ -159,6 +161,8 @@ function carryOut(
       return setAttributes(turn, client, request);
     case "change-layout":
       return changeLayout(turn, queued, request);
+    case "change-credentials":
+      return changeCredentials(turn, queued, request);
     case "cancel-wait-for-all":
       return cancelWaitForAll(turn, client);
     default:

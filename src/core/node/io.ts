@@ -9,6 +9,7 @@
 
 import type { AlertRun } from "../alerts/alert-runs.js";
 import type { AgentName, Values } from "../cib/configuration.js";
+import type { ClusterKey, Keyring } from "../cib/credentials.js";
 import type { Feature } from "../cib/feature-level.js";
 import type { Layout, WitnessOptions } from "../cib/layout.js";
 import type { Revision } from "../cib/revision.js";
@@ -61,8 +62,9 @@ export type NodeInput =
   | { readonly kind: "request"; readonly id: number; readonly author: string; readonly request: Request }
   /** A client asked for what it may not do, and was told so. */
   | { readonly kind: "refused"; readonly author: string; readonly request: Request; readonly message: string }
-  /** A client was given a token with which machines can join. */
-  | { readonly kind: "invited"; readonly author: string }
+  /** The answer to `generate-key`. */
+  | { readonly kind: "key-generated"; readonly key: ClusterKey }
+  | { readonly kind: "witness-key-updated"; readonly ticket: number; readonly stored: boolean }
   /** Stop cleanly: move everything away, take leave, then `exit`. */
   | { readonly kind: "shutdown" };
 
@@ -78,6 +80,12 @@ export type NodeEffect =
   | { readonly kind: "reply"; readonly id: number; readonly response: Response }
   /** Answered once, by an input `witness` with the question's number; questions may overtake each other. */
   | { readonly kind: "ask-witness"; readonly witness: WitnessOptions; readonly question: WitnessQuestion }
+  /** The links use these keys from now on, and the key file holds the current one. */
+  | { readonly kind: "keyring"; readonly keyring: Keyring }
+  /** Requests a random cluster key. Answered once, by `key-generated`. */
+  | { readonly kind: "generate-key" }
+  /** Answered once, by `witness-key-updated`. */
+  | { readonly kind: "update-witness-key"; readonly ticket: number; readonly update: WitnessKeyUpdate }
   /** From now on these are the nodes and their addresses: the links follow. */
   | { readonly kind: "layout"; readonly layout: Layout }
   /** The links over which messages to that peer may go, best first: until told otherwise, and while none works, all. */
@@ -117,6 +125,14 @@ export interface ConnectionSample {
   readonly receivedBytes: number;
   /** The likely cause if it stops growing. Continues the sentence "heartbeats arrive but ...". */
   readonly diagnosis: string;
+}
+
+export interface WitnessKeyUpdate {
+  readonly witness: WitnessOptions;
+  /** `stage`: accept this key too. `commit`: accept only this key. */
+  readonly action: "stage" | "commit";
+  /** The host sends the witness only a key derived from it. */
+  readonly key: ClusterKey;
 }
 
 export type AskOutcome =
@@ -222,6 +238,8 @@ export interface NodeSettings {
   readonly version: string;
   /** Replaces the features of this build, so that simulations can mix versions. */
   readonly features?: readonly Feature[];
+  /** The content of the key file. Absent in hosts without encryption. */
+  readonly clusterKey?: ClusterKey;
   /** That of quorate.yaml, in force until a revision has one. This node is in it. */
   readonly layout: Layout;
   /** Greater than that of any daemon that ran on this node before. */

@@ -150,6 +150,8 @@ function describeRequest(request: Request): AskedCommand {
     }
     case "replace-configuration":
       return { ...nothing, comment: request.comment };
+    case "change-credentials":
+      return { ...nothing, request: request.change.kind, comment: request.comment };
     case "change-layout":
       return { ...nothing, names: request.edits.map((edit) => edit.kind), comment: request.comment };
     case "fence":

@@ -23,6 +23,7 @@
  * not hear each other. A DC that hears it from outside of its view tells it its newest revision.
  */
 import type { Configuration } from "../cib/configuration.js";
+import { type Credentials, credentialsOf, withRotationRequested } from "../cib/credentials.js";
 import type { Layout } from "../cib/layout.js";
 import { devicesNaming, mentionsOf, withoutNode } from "../cib/node-mentions.js";
 import { compareVersions, type Revision } from "../cib/revision.js";
@@ -56,10 +57,12 @@ const PREPARES = "prepares: ";
 
 // --- asked for ------------------------------------------------------------------------------------------------------
 
+/** `credentials` are written in the same revision. A removal requests a key rotation, to revoke the node's access. */
 export function changeLayout(
   turn: Turn,
   queued: QueuedRequest,
   request: Extract<Request, { kind: "change-layout" }>,
+  credentials?: Credentials,
 ): Refusal | undefined {
   const before = layoutInForce(turn.state);
   const unfinished =
@@ -85,6 +88,7 @@ export function changeLayout(
     comment: request.comment,
     configuration: removed.reduce(withoutNode, configuration),
     layout,
+    credentials: removed.length > 0 ? withRotationRequested(credentialsOf(turn.dc.revision)) : credentials,
     message: [...edited.notes, ...leftNotes(configuration, removed)].join("; "),
     to,
     atOnce: !isQuorate(turn.state),
@@ -183,6 +187,7 @@ interface Change {
   readonly comment: string;
   readonly configuration: Configuration;
   readonly layout: Layout;
+  readonly credentials?: Credentials | undefined;
   /** For the client that waits for it; a DC that adapts the layout has none. */
   readonly message: string;
   readonly to?: Client;
@@ -190,15 +195,26 @@ interface Change {
   readonly atOnce: boolean;
 }
 
-function begin(turn: Turn, { requestId, author, comment, configuration, layout, message, to, atOnce }: Change): void {
+function begin(
+  turn: Turn,
+  { requestId, author, comment, configuration, layout, credentials, message, to, atOnce }: Change,
+): void {
   const before = layoutInForce(turn.state);
   const waiting = { ...(to ? { to } : {}), message };
   if (atOnce || judgeAlike(before, layout)) {
-    const draft = { requestId, author, comment, configuration, layout };
+    const draft = { requestId, author, comment, configuration, layout, credentials };
     propose(turn, draft, (revision) => ({ kind: "completed", ...waiting, revision }));
     return;
   }
-  const draft = { requestId, author, comment: PREPARES + comment, configuration, layout, layoutBefore: before };
+  const draft = {
+    requestId,
+    author,
+    comment: PREPARES + comment,
+    configuration,
+    layout,
+    layoutBefore: before,
+    credentials,
+  };
   propose(turn, draft, (revision) => ({ kind: "prepared", ...waiting, revision }));
 }
 

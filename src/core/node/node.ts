@@ -7,6 +7,7 @@
  */
 
 import { maskExitReason } from "../access/secret-text.js";
+import { withoutCredentials } from "../cib/credentials.js";
 import { nodeIdsOf } from "../cib/layout.js";
 import { schedulerText } from "../cib/status.js";
 import { retire } from "../fencing/fencer.js";
@@ -36,6 +37,7 @@ import { inherit, leave, leaveAnew } from "./bequests.js";
 import { ranByHand, runByHand } from "./by-hand.js";
 import { moveJudged, takeQueued, takeRequest } from "./commands.js";
 import { checkRequiredLevel, rejectRequest, rejectRevision } from "./compatibility.js";
+import { listJoinTokens, maintainCredentials } from "./credential-changes.js";
 import { dampeningDeadline, dampeningTime } from "./dampening.js";
 import { becomeDc, gather, synchronised, takeReport, takeRevision, takeTable } from "./dc.js";
 import {
@@ -71,8 +73,9 @@ import {
   writeJournal,
   writeJournalIfDue,
 } from "./journal.js";
-import { closeJournal, noteCommand, noteRefusal } from "./journal-events.js";
+import { closeJournal, noteRefusal } from "./journal-events.js";
 import { noteChanges } from "./journal-notes.js";
+import { followKeys, keyGenerated, rotationStatus, witnessKeyUpdated } from "./key-rotation.js";
 import {
   completed,
   isRemoved,
@@ -163,6 +166,7 @@ export function createNode(settings: NodeSettings, disk: DiskState, now: Now): S
     dc: undefined,
     clients: [],
     alertsTold: 0,
+    keys: { ring: { current: settings.clusterKey ?? "0".repeat(64) } },
     stopping: false,
     outdated: undefined,
     fenced: false,
@@ -265,7 +269,8 @@ export function clusterState(state: NodeState): ClusterState {
     ...(view ? { view, dc: view.id.node } : {}),
     quorate: word?.quorate ?? false,
     quorumNote: word?.note ?? "not judged yet",
-    revision: newestRevision(state),
+    revision: withoutCredentials(newestRevision(state)),
+    ...rotationStatus(state),
     status: withoutExpiredLeases(state.table, state.progress.faults),
     activity: dc ? activityOf(state) : "",
     links: state.links.shown,
@@ -381,8 +386,11 @@ function take(turn: Turn, input: NodeInput): void {
     case "refused":
       noteRefusal(turn, input);
       return;
-    case "invited":
-      noteCommand(turn, input.author, { request: "crm cluster token", names: [], comment: "" });
+    case "key-generated":
+      keyGenerated(turn, input.key);
+      return;
+    case "witness-key-updated":
+      witnessKeyUpdated(turn, input.ticket, input.stored);
       return;
     case "shutdown":
       beginShutdown(turn);
@@ -428,6 +436,8 @@ function takeTime(turn: Turn): void {
 
 /** The next writer's turn; and whoever lacks what was written is given it. */
 function written(turn: Turn): void {
+  // Before the queue, so that a stream of writes cannot starve a key rotation.
+  maintainCredentials(turn);
   takeQueued(turn);
   exchange(turn);
 }
@@ -459,6 +469,7 @@ function settle(turn: Turn): void {
     }
     turn.hasChanged = false;
     followLayout(turn);
+    followKeys(turn);
     followWitness(turn);
     if (turn.state.dc?.phase === "gathering") gather(turn);
     if (turn.state.dc?.phase === "ready") {
@@ -466,6 +477,7 @@ function settle(turn: Turn): void {
       if (isQuorate(turn.state)) giveBackMemory(turn);
       if (adoptRemembered(turn)) written(turn);
       tendLayout(turn);
+      maintainCredentials(turn);
       tendForgettable(turn);
       tendGrace(turn);
       tendLeaseEnd(turn);
@@ -536,11 +548,15 @@ function takeClientRequest(turn: Turn, input: Extract<NodeInput, { kind: "reques
     return;
   }
   if (request.kind === "get-history") {
-    turn.reply(id, { kind: "history", revisions: turn.state.revisions });
+    turn.reply(id, { kind: "history", revisions: turn.state.revisions.map(withoutCredentials) });
     return;
   }
   if (request.kind === "get-journal") {
     turn.reply(id, { kind: "journal", entries: newestEntries(turn.state.journal, request) });
+    return;
+  }
+  if (request.kind === "get-join-tokens") {
+    turn.reply(id, { kind: "join-tokens", tokens: listJoinTokens(turn) });
     return;
   }
   if (request.kind === "ask-device") {

@@ -4,6 +4,7 @@
  */
 
 import type { Configuration, Values } from "../cib/configuration.js";
+import type { JoinTokenInfo } from "../cib/credentials.js";
 import type { Layout } from "../cib/layout.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
 import type { SecretChange } from "../cib/secret-values.js";
@@ -40,12 +41,14 @@ export const REQUEST_CLASSES: Readonly<
   "get-state": "read",
   "get-history": "read",
   "get-journal": "read",
+  "get-join-tokens": "read",
   "ask-device": "read",
   "confirm-configuration": "read",
   "replace-configuration": "revision",
   edit: "revision",
   "change-secret": "revision",
   "change-layout": "revision",
+  "change-credentials": "revision",
   move: "status",
   "set-status-attributes": "status",
   cleanup: "idempotent",
@@ -144,8 +147,30 @@ export type RequestBody =
       readonly force: boolean;
       readonly comment: string;
     }
+  | { readonly kind: "get-join-tokens" }
+  | { readonly kind: "change-credentials"; readonly change: CredentialChange; readonly comment: string }
   /** An administrator knows that the nodes that were not seen yet are off. */
   | { readonly kind: "cancel-wait-for-all" };
+
+export type CredentialChange =
+  | {
+      readonly kind: "create-token";
+      readonly id: string;
+      readonly secret: string;
+      readonly ttlMs: Millis;
+      readonly maxUses: number;
+    }
+  /** Without an id, revokes all tokens. */
+  | { readonly kind: "revoke-token"; readonly id?: string }
+  /** Sent by a daemon on behalf of a machine that has proved the token's secret. */
+  | {
+      readonly kind: "redeem-token";
+      readonly id: string;
+      readonly node: NodeName;
+      readonly addresses: readonly string[];
+    }
+  /** Answered when the request is stored. `ClusterState.keyRotation` shows the progress. */
+  | { readonly kind: "rotate-key"; readonly excludeOffline: boolean };
 
 export type LayoutEdit =
   /** By default the next free id, and one vote. */
@@ -225,6 +250,7 @@ export type Response =
   | { readonly kind: "state"; readonly state: ClusterState }
   | { readonly kind: "history"; readonly revisions: readonly Revision[] }
   | { readonly kind: "journal"; readonly entries: readonly JournalEntry[] }
+  | { readonly kind: "join-tokens"; readonly tokens: readonly JoinTokenInfo[] }
   | { readonly kind: "ran"; readonly timedOut: boolean; readonly rc: ExitCode; readonly reason: string }
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
@@ -262,6 +288,8 @@ export interface ClusterState {
   readonly links: readonly LinkStatus[];
   /** Absent: the cluster has none. */
   readonly witness?: WitnessStatus;
+  /** Present until the old cluster key is retired. `waitingFor` lists the offline nodes, or "the witness". */
+  readonly keyRotation?: { readonly waitingFor: readonly string[] };
   /** Nodes that were not run in time in the last minutes, each with the worst of it, by name. */
   readonly stalls: readonly StallReport[];
   /** Partial failures that this node knows of. Absent if there are none. */

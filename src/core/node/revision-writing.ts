@@ -7,6 +7,7 @@
  */
 
 import type { Configuration } from "../cib/configuration.js";
+import type { Credentials } from "../cib/credentials.js";
 import { newestFeatureUsed } from "../cib/feature-level.js";
 import { isEmpty } from "../cib/history.js";
 import type { Layout } from "../cib/layout.js";
@@ -34,6 +35,8 @@ export interface Draft {
   readonly configuration: Configuration;
   /** By default those in force. */
   readonly secrets?: SecretValues;
+  /** Defaults to the current credentials. */
+  readonly credentials?: Credentials | undefined;
   readonly layout?: Layout | undefined;
   readonly layoutBefore?: Layout | undefined;
 }
@@ -53,7 +56,14 @@ export function writeObstacle(turn: Turn): string | undefined {
 
 /** Until it is written, or taken back, no other one is begun: `dc.writing`. */
 export function propose(turn: Turn, draft: Draft, then: (revision: Revision) => Continuation): void {
-  const { layout, layoutBefore, requestId, secrets: _given, ...rest } = draft;
+  const {
+    layout,
+    layoutBefore,
+    requestId,
+    secrets: _given,
+    credentials = turn.dc.revision.credentials,
+    ...rest
+  } = draft;
   const secrets = secretsOf(turn, draft);
   const { version: parent } = turn.dc.revision;
   const number = Math.max(parent.number, turn.dc.lastProposed) + 1;
@@ -66,6 +76,7 @@ export function propose(turn: Turn, draft: Draft, then: (revision: Revision) => 
     ...(requestId ? { requestId } : {}),
     ...rest,
     ...(secrets ? { secrets } : {}),
+    ...(credentials ? { credentials } : {}),
     ...(feature ? { featureLevel: feature.level } : {}),
     time: turn.now.wall,
   };

@@ -21,6 +21,7 @@ import type { Backoff } from "./backoff.js";
 import type { Bequests } from "./bequests.js";
 import type { Dampened } from "./dampening.js";
 import type { FenceAgentResult, FenceAgentSpec, Memory, NodeSettings, OperationSpec } from "./io.js";
+import type { KeyState } from "./key-rotation.js";
 import type { LeaseState } from "./leases.js";
 import type { LeftBehind } from "./left-behind.js";
 import type { Machine } from "./machines.js";
@@ -98,6 +99,7 @@ export interface NodeState {
   readonly clients: readonly number[];
   /** How many alerts this node has issued. */
   readonly alertsTold: number;
+  readonly keys: KeyState;
   readonly stopping: boolean;
   /** Why this node is too old for the cluster's configuration, if that is the reason for stopping. */
   readonly outdated: string | undefined;
@@ -157,6 +159,7 @@ export function draftOfNode(state: NodeState): Draft<NodeState> {
     dc: state.dc,
     clients: state.clients,
     alertsTold: state.alertsTold,
+    keys: state.keys,
     stopping: state.stopping,
     outdated: state.outdated,
     fenced: state.fenced,

@@ -11,9 +11,14 @@ import { createSocket, type Socket } from "node:dgram";
 import { isIPv6 } from "node:net";
 import type { NodeName } from "../../core/model/names.js";
 import type { Heartbeat } from "../../core/node/messages.js";
+import type { LinkKeys } from "../cluster-key.js";
+import { FailureBudget } from "../failure-budget.js";
 import { type Logger, RateLimitedLog } from "../log.js";
 import type { HeartbeatReader } from "./heartbeat-reader.js";
 import { HeartbeatOpener, HeartbeatSealer, type SealSettings } from "./heartbeat-seal.js";
+
+/** After this many bad datagrams, only those from a peer's address and port are examined for the rest of the second. */
+const MAX_DROPS_PER_SECOND = 500;
 
 export interface Destination {
   readonly peer: NodeName;
@@ -28,9 +33,12 @@ export interface Source {
 export class HeartbeatLink {
   /** Dropped datagrams since the start, by reason. */
   readonly dropped = new Map<string, number>();
+  /** Where each peer was last heard from. Address translation can make this differ from the layout. */
+  private readonly sources = new Map<NodeName, Source>();
   private readonly sealer: HeartbeatSealer;
   private readonly opener: HeartbeatOpener;
   private readonly rare: RateLimitedLog;
+  private readonly budget = new FailureBudget(MAX_DROPS_PER_SECOND, 1000);
 
   constructor(
     readonly link: number,
@@ -45,14 +53,26 @@ export class HeartbeatLink {
   }
 
   /** Rejects when the address cannot be bound: another daemon has it, or it is not on this machine. */
-  async bind(address: string, port: number): Promise<Socket> {
+  async bind(address: string, port: number, isPeerAddress: (address: string) => boolean): Promise<Socket> {
     const family = isIPv6(address) ? 6 : 4;
     // A layout has addresses, never names: no datagram need wait for the resolver to say so.
     const socket = createSocket({ type: `udp${family}`, lookup: (ip, _, found) => found(null, ip, family) });
     await bound(socket, port, address);
-    socket.on("message", (datagram, source) => this.receive(datagram, source));
+    socket.on("message", (datagram, source) => {
+      if (
+        !this.budget.isExhausted ||
+        this.isKnownSource(source) ||
+        (source.port === port && isPeerAddress(source.address))
+      )
+        this.receive(datagram, source);
+    });
     socket.on("error", (error) => this.rare.warn("socket", { error: error.message }, "the heartbeat socket failed"));
     return socket;
+  }
+
+  setKeys(keys: LinkKeys): void {
+    this.sealer.setKeys(keys);
+    this.opener.setKeys(keys);
   }
 
   follow(nodeIds: SealSettings["nodeIds"]): void {
@@ -78,6 +98,7 @@ export class HeartbeatLink {
       return;
     }
     const { from, incarnation, payload } = opened;
+    this.sources.set(from, source);
     const heartbeat = this.reader.read(from, payload);
     if (!heartbeat.ok) this.drop(source, `unreadable, though sealed by ${from}`, heartbeat.reason);
     else if (heartbeat.value.incarnation !== incarnation)
@@ -85,7 +106,13 @@ export class HeartbeatLink {
     else this.deliver(from, heartbeat.value);
   }
 
+  private isKnownSource({ address, port }: Source): boolean {
+    for (const known of this.sources.values()) if (known.port === port && known.address === address) return true;
+    return false;
+  }
+
   private drop(source: Source, why: string, detail?: string): void {
+    this.budget.recordFailure();
     const dropped = (this.dropped.get(why) ?? 0) + 1;
     this.dropped.set(why, dropped);
     const facts = { link: this.link, address: source.address, port: source.port, dropped, detail };

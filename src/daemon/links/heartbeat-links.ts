@@ -3,15 +3,15 @@ import type { Socket } from "node:dgram";
 import type { NodeName } from "../../core/model/names.js";
 import type { Heartbeat } from "../../core/node/messages.js";
 import { heartbeatCodec } from "../../wire/codec.js";
+import type { LinkKeys } from "../cluster-key.js";
 import type { Logger } from "../log.js";
 import { Bindings } from "./binding.js";
 import { HeartbeatLink } from "./heartbeat-link.js";
 import { HeartbeatReader } from "./heartbeat-reader.js";
 import { nodeIdsIn, type Places } from "./places.js";
 
-export interface HeartbeatLinksSettings {
+export interface HeartbeatLinksSettings extends LinkKeys {
   readonly cluster: string;
-  readonly clusterKey: Buffer;
   readonly self: NodeName;
   readonly incarnation: number;
   readonly port: number;
@@ -28,7 +28,7 @@ export class HeartbeatLinks {
   private bindings: Bindings<Socket> | undefined;
 
   private constructor(
-    private readonly settings: HeartbeatLinksSettings,
+    private settings: HeartbeatLinksSettings,
     private readonly logger: Logger,
     private readonly deliver: DeliverHeartbeat,
   ) {
@@ -44,7 +44,8 @@ export class HeartbeatLinks {
     const all = new HeartbeatLinks(settings, logger, deliver);
     const own = settings.places[settings.self]?.addresses ?? [];
     all.bindings = await Bindings.open(own, "heartbeats", logger, (address, link) => {
-      return all.linkAt(link).bind(address, settings.port);
+      const isPeer = (source: string) => Object.values(all.places).some(({ addresses }) => addresses[link] === source);
+      return all.linkAt(link).bind(address, settings.port, isPeer);
     });
     return all;
   }
@@ -68,6 +69,11 @@ export class HeartbeatLinks {
     for (const link of this.links) link.follow(nodeIdsIn(places));
     const own = places[this.settings.self]?.addresses;
     if (own) this.bindings?.follow(own);
+  }
+
+  setKeys({ clusterKey, alternateKey }: LinkKeys): void {
+    this.settings = { ...this.settings, clusterKey, alternateKey };
+    for (const link of this.links) link.setKeys(this.settings);
   }
 
   /** Dropped datagrams on that link since the start, by reason. */

@@ -1,13 +1,13 @@
 /**
  * Sealing heartbeats: who may be heard. A datagram is opened only if a node of this cluster sealed it, once.
  *
- *     "QH"  version  cluster tag  node id  incarnation  counter | sealed heartbeat | tag
- *      2       2          4          4          6           6   |                  | 16      bytes, big-endian
+ *     "QH"  version  cluster tag  node id  counter  salt  incarnation | sealed heartbeat | tag
+ *      2       2          4          4        6      16        6      |                  | 16      bytes, big-endian
  *
- * AES-256-GCM; each sender has a key of its own for each of its links, derived (HKDF-SHA256) from the cluster key, the
- * cluster's name, the sender's name and the link's number, so that neither the header's node id nor the link can be
- * exchanged: what was recorded on one link is nothing on another. The nonce is incarnation and counter: both only grow (the
- * incarnation is on disk before it is used), so no nonce is used twice under a key. The header is authenticated.
+ * AES-256-GCM, with the header as associated data. The key is derived from the cluster key, the cluster's name, the
+ * sender's name, the link's number and the salt. The salt is random at every start, and the nonce begins with the
+ * counter, so no nonce is used twice with a key, whatever the disk and the clock do. A receiver accepts one salt per
+ * incarnation, so a recording of another start cannot reset its replay window.
  *
  * A receiver keeps, per sender, the newest incarnation and which of its last 64 counters it has seen: an older
  * incarnation, an old counter or a second copy is refused. A receiver that has just started has nothing to compare with,
@@ -15,15 +15,26 @@
  * That does no harm: a node becomes a member only by naming, in its heartbeats, the incarnation of the daemon that hears it,
  * and no recording names a daemon that started later (test/unit/core/node/recorded-heartbeats.test.ts).
  */
-import { createCipheriv, createDecipheriv, createHash, createSecretKey, hkdfSync, type KeyObject } from "node:crypto";
+import {
+  createCipheriv,
+  createDecipheriv,
+  createHash,
+  createHmac,
+  createSecretKey,
+  type KeyObject,
+  randomBytes,
+} from "node:crypto";
 import type { NodeName } from "../../core/model/names.js";
 import { PROTOCOL } from "../../wire/frames.js";
+import { acceptedKeys, deriveKey, type LinkKeys } from "../cluster-key.js";
 
 const MAGIC = 0x5148;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
-const HEADER_BYTES = 24;
-const NONCE_AT = 12;
+const COUNTER_AT = 12;
+const SALT_AT = 18;
+const INCARNATION_AT = 34;
+const HEADER_BYTES = 40;
 const WINDOW = 64n;
 
 export type SealRefusal =
@@ -39,9 +50,8 @@ export type Opened =
   | { readonly ok: true; readonly from: NodeName; readonly incarnation: number; readonly payload: Buffer }
   | { readonly ok: false; readonly why: SealRefusal };
 
-export interface SealSettings {
+export interface SealSettings extends LinkKeys {
   readonly cluster: string;
-  readonly clusterKey: Buffer;
   readonly self: NodeName;
   readonly incarnation: number;
   readonly nodeIds: Readonly<Record<NodeName, number>>;
@@ -49,25 +59,38 @@ export interface SealSettings {
 
 /** Seals what this node says on one link. One for the whole life of a daemon: it holds the counter of the nonces. */
 export class HeartbeatSealer {
-  private readonly key: KeyObject;
+  private readonly salt = randomBytes(INCARNATION_AT - SALT_AT);
+  private key: KeyObject;
   private readonly header: Buffer;
   private counter = 0;
 
-  constructor(settings: SealSettings, link: number) {
-    this.key = senderKey(settings, settings.self, link);
+  constructor(
+    private readonly settings: SealSettings,
+    private readonly link: number,
+  ) {
+    this.key = this.keyFrom(settings);
     this.header = Buffer.alloc(HEADER_BYTES);
     this.header.writeUInt16BE(MAGIC, 0);
     this.header.writeUInt8(PROTOCOL.major, 2);
     this.header.writeUInt8(PROTOCOL.minor, 3);
     this.header.writeUInt32BE(clusterTag(settings.cluster), 4);
     this.header.writeUInt32BE(settings.nodeIds[settings.self] ?? 0, 8);
-    this.header.writeUIntBE(settings.incarnation, NONCE_AT, 6);
+    this.salt.copy(this.header, SALT_AT);
+    this.header.writeUIntBE(settings.incarnation, INCARNATION_AT, 6);
+  }
+
+  setKeys(keys: LinkKeys): void {
+    this.key = this.keyFrom(keys);
+  }
+
+  private keyFrom({ clusterKey }: LinkKeys): KeyObject {
+    return saltedKey(senderKey(clusterKey, this.settings.cluster, this.settings.self, this.link), this.salt);
   }
 
   seal(payload: Uint8Array): Buffer {
     this.counter += 1;
-    this.header.writeUIntBE(this.counter, NONCE_AT + 6, 6);
-    const nonce = this.header.subarray(NONCE_AT, NONCE_AT + NONCE_BYTES);
+    this.header.writeUIntBE(this.counter, COUNTER_AT, 6);
+    const nonce = this.header.subarray(COUNTER_AT, COUNTER_AT + NONCE_BYTES);
     const cipher = createCipheriv("aes-256-gcm", this.key, nonce).setAAD(this.header);
     const sealed = [cipher.update(payload), cipher.final()];
     return Buffer.concat([this.header, ...sealed, cipher.getAuthTag()]);
@@ -76,7 +99,11 @@ export class HeartbeatSealer {
 
 interface Sender {
   readonly name: NodeName;
-  readonly key: KeyObject;
+  /** One for each accepted cluster key. */
+  keys: readonly Buffer[];
+  salt: Buffer;
+  /** Caches `keys` combined with `salt`. */
+  salted: readonly KeyObject[] | undefined;
   incarnation: number;
   highest: bigint;
   /** Bit n: the counter `highest - n` was seen. */
@@ -89,7 +116,7 @@ export class HeartbeatOpener {
   private readonly tag: number;
 
   constructor(
-    private readonly settings: SealSettings,
+    private settings: SealSettings,
     private readonly link: number,
   ) {
     this.tag = clusterTag(settings.cluster);
@@ -103,8 +130,22 @@ export class HeartbeatOpener {
     this.senders = new Map(peers.map(([name, id]) => [id, known.get(name) ?? this.newSender(name)]));
   }
 
+  /** The replay windows are kept, because a sender's counter continues across a key rotation. */
+  setKeys({ clusterKey, alternateKey }: LinkKeys): void {
+    this.settings = { ...this.settings, clusterKey, alternateKey };
+    for (const sender of this.senders.values()) {
+      sender.keys = this.keysOf(sender.name);
+      sender.salted = undefined;
+    }
+  }
+
+  private keysOf(name: NodeName): readonly Buffer[] {
+    return acceptedKeys(this.settings).map((key) => senderKey(key, this.settings.cluster, name, this.link));
+  }
+
   private newSender(name: NodeName): Sender {
-    return { name, key: senderKey(this.settings, name, this.link), incarnation: 0, highest: 0n, seen: 0n };
+    const keys = this.keysOf(name);
+    return { name, keys, salt: Buffer.alloc(0), salted: undefined, incarnation: 0, highest: 0n, seen: 0n };
   }
 
   open(datagram: Buffer): Opened {
@@ -112,11 +153,19 @@ export class HeartbeatOpener {
     if (strange) return { ok: false, why: strange };
     const sender = this.senders.get(datagram.readUInt32BE(8));
     if (!sender) return { ok: false, why: "an unknown node" };
-    const payload = decrypt(sender.key, datagram);
+    const salt = datagram.subarray(SALT_AT, INCARNATION_AT);
+    const isKnownSalt = salt.equals(sender.salt);
+    const keys = (isKnownSalt && sender.salted) || sender.keys.map((key) => saltedKey(key, salt));
+    let payload: Buffer | undefined;
+    for (const key of keys) payload ??= decrypt(key, datagram);
     if (!payload) return { ok: false, why: "a wrong key" };
-    const incarnation = datagram.readUIntBE(NONCE_AT, 6);
-    const stale = accept(sender, incarnation, BigInt(datagram.readUIntBE(NONCE_AT + 6, 6)));
-    return stale ? { ok: false, why: stale } : { ok: true, from: sender.name, incarnation, payload };
+    const incarnation = datagram.readUIntBE(INCARNATION_AT, 6);
+    if (incarnation === sender.incarnation && !isKnownSalt) return { ok: false, why: "an old incarnation" };
+    const stale = accept(sender, incarnation, BigInt(datagram.readUIntBE(COUNTER_AT, 6)));
+    if (stale) return { ok: false, why: stale };
+    if (!isKnownSalt) sender.salt = Buffer.from(salt);
+    sender.salted = keys;
+    return { ok: true, from: sender.name, incarnation, payload };
   }
 
   private strangeHeader(datagram: Buffer): SealRefusal | undefined {
@@ -128,7 +177,7 @@ export class HeartbeatOpener {
 }
 
 function decrypt(key: KeyObject, datagram: Buffer): Buffer | undefined {
-  const nonce = datagram.subarray(NONCE_AT, NONCE_AT + NONCE_BYTES);
+  const nonce = datagram.subarray(COUNTER_AT, COUNTER_AT + NONCE_BYTES);
   const decipher = createDecipheriv("aes-256-gcm", key, nonce, { authTagLength: TAG_BYTES });
   decipher.setAAD(datagram.subarray(0, HEADER_BYTES));
   decipher.setAuthTag(datagram.subarray(-TAG_BYTES));
@@ -155,8 +204,10 @@ function accept(sender: Sender, incarnation: number, counter: bigint): SealRefus
     Object.assign(sender, { highest: counter, seen: shifted | 1n });
     return undefined;
   }
+  // Checked before the shift, which for an old recording would allocate megabytes or throw.
+  if (sender.highest - counter >= WINDOW) return "a replay";
   const bit = 1n << (sender.highest - counter);
-  if (sender.highest - counter >= WINDOW || (sender.seen & bit) !== 0n) return "a replay";
+  if ((sender.seen & bit) !== 0n) return "a replay";
   sender.seen |= bit;
   return undefined;
 }
@@ -165,9 +216,12 @@ function min(a: bigint, b: bigint): bigint {
   return a < b ? a : b;
 }
 
-function senderKey(settings: SealSettings, sender: NodeName, link: number): KeyObject {
-  const purpose = JSON.stringify(["quorate heartbeat", settings.cluster, sender, link]);
-  return createSecretKey(Buffer.from(hkdfSync("sha256", settings.clusterKey, "", purpose, 32)));
+function senderKey(clusterKey: Buffer, cluster: string, sender: NodeName, link: number): Buffer {
+  return deriveKey(clusterKey, "quorate heartbeat", cluster, sender, link);
+}
+
+function saltedKey(key: Buffer, salt: Buffer): KeyObject {
+  return createSecretKey(createHmac("sha256", key).update(salt).digest());
 }
 
 /** Not a secret: only tells a neighbour's datagram from a wrong key in the log. */

@@ -17,13 +17,15 @@ import type { ConnectionSample } from "../../core/node/io.js";
 import type { PeerMessage } from "../../core/node/messages.js";
 import { peerMessageCodec } from "../../wire/codec.js";
 import { type PeerHello, PROTOCOL, versionRefusal } from "../../wire/frames.js";
+import { GUEST, type PskIdentity } from "../../wire/psk.js";
+import type { LinkKeys } from "../cluster-key.js";
 import { type Logger, RateLimitedLog } from "../log.js";
 import { Bindings } from "./binding.js";
 import { type ConnectionEvents, PeerConnection } from "./peer-connection.js";
-import { type ListenerHost, PeerListener } from "./peer-listener.js";
 import { PeerSession } from "./peer-session.js";
 import type { Places } from "./places.js";
-import { clientOptions, type PskSettings } from "./tls-psk.js";
+import { type ListenerHost, PskListener } from "./psk-listener.js";
+import { acceptedMessageKeys, clientKeyId, clientOptions, type PskSettings } from "./tls-psk.js";
 
 const CONNECT_TIMEOUT_MS = 1000;
 /** Of a connection that stands, over the only link: both sides may be short of processor time. */
@@ -45,8 +47,8 @@ export interface PeerLinksSettings extends PskSettings {
   readonly port: number;
   readonly mode: LinkMode;
   readonly places: Places;
-  /** Machines that were invited to join: they are no peers yet. */
-  readonly receiveGuest: ListenerHost["receive"];
+  /** Handles machines that connect with a join token. If absent, they are rejected. */
+  readonly guests?: ListenerHost;
   /** Bound of what waits for one peer; for tests that fill it. */
   readonly sessionBytes?: number;
 }
@@ -57,6 +59,7 @@ export type DeliverMessage = (from: NodeName, incarnation: number, message: Peer
 export type PeerEnded = (peer: NodeName, incarnation: number) => void;
 
 interface Dial {
+  readonly keyId: string;
   readonly link: number;
   readonly socket: TLSSocket;
   readonly sinceMs: number;
@@ -79,6 +82,8 @@ interface Peer {
 
 /** What a connection is about; `peer` once it has said who it is. */
 interface Line {
+  /** The key that its handshake proved. */
+  readonly keyId: string;
   readonly link: number;
   /** Of a dialled one: the stream that our hello told of, before it was known which daemon answers. */
   readonly announced?: number;
@@ -91,20 +96,22 @@ export class PeerLinks {
   /** Also of nodes that have gone: one that comes back while its daemon lives goes on with the numbers that it knows. */
   private readonly sessions = new Map<NodeName, PeerSession>();
   private places: Places;
-  private listeners: Bindings<PeerListener> | undefined;
+  private listeners: Bindings<PskListener> | undefined;
+  private accepted: ReadonlyMap<string, Buffer>;
   private readonly rare: RateLimitedLog;
   private readonly lines = new Map<PeerConnection, Line>();
   private readonly ticker: NodeJS.Timeout;
   private closed = false;
 
   private constructor(
-    private readonly settings: PeerLinksSettings,
+    private settings: PeerLinksSettings,
     private readonly logger: Logger,
     private readonly deliver: DeliverMessage,
     private readonly peerEnded: PeerEnded,
   ) {
     this.rare = new RateLimitedLog(logger);
     this.places = settings.places;
+    this.accepted = acceptedMessageKeys(settings);
     this.ticker = setInterval(() => this.tick(), settings.tokenMs);
   }
 
@@ -179,6 +186,23 @@ export class PeerLinks {
       else this.followAddresses(peer, before);
     }
     this.meetPeers();
+  }
+
+  /** Closes the connections whose key is no longer accepted. Their sessions continue on new connections. */
+  setKeys({ clusterKey, alternateKey }: LinkKeys): void {
+    this.settings = { ...this.settings, clusterKey, alternateKey };
+    this.accepted = acceptedMessageKeys(this.settings);
+    for (const [connection, { keyId }] of this.lines) {
+      if (!this.accepted.has(keyId)) connection.refuse("the cluster key was rotated");
+    }
+    for (const peer of this.peers.values()) {
+      for (const dial of peer.dials.values()) {
+        if (this.accepted.has(dial.keyId)) continue;
+        if (dial.connection) peer.dials.delete(dial.link);
+        else this.abandon(peer, [dial]);
+      }
+      this.steer(peer);
+    }
   }
 
   /** Last messages are given a moment to leave. */
@@ -265,25 +289,31 @@ export class PeerLinks {
 
   private async listen(): Promise<void> {
     const { places, port, self } = this.settings;
-    const psk = {
-      ...this.settings,
-      isNode: (name: NodeName) => Object.hasOwn(this.places, name),
-      isNodeAddress: (address: string) => Object.values(this.places).some((node) => node.addresses.includes(address)),
-    };
     const own = places[self]?.addresses ?? [];
     this.listeners = await Bindings.open(own, "messages", this.logger, (address, link) => {
-      const accept = (socket: TLSSocket) => this.accept(socket, link);
-      const host = { ...psk, accept, receive: this.settings.receiveGuest };
-      return PeerListener.open({ address, port }, host, this.logger, this.rare);
+      const host: ListenerHost = {
+        keyFor: (identity) => this.keyFor(identity),
+        accept: (socket, identity) => {
+          if (identity.name === GUEST) this.settings.guests?.accept(socket, identity);
+          else this.accept(socket, link, identity.keyId);
+        },
+      };
+      return PskListener.open(address, port, host, this.logger);
     });
   }
 
-  private accept(socket: TLSSocket, link: number): void {
+  private keyFor(identity: PskIdentity): Buffer | undefined {
+    if (identity.cluster !== this.settings.cluster) return undefined;
+    if (identity.name === GUEST) return this.settings.guests?.keyFor(identity);
+    return Object.hasOwn(this.places, identity.name) ? this.accepted.get(identity.keyId) : undefined;
+  }
+
+  private accept(socket: TLSSocket, link: number, keyId: string): void {
     const connection = new PeerConnection(socket, {
       ...this.events(),
       onHello: (self, hello) => this.greet(self, hello),
     });
-    this.lines.set(connection, { link });
+    this.lines.set(connection, { link, keyId });
   }
 
   private greet(connection: PeerConnection, hello: PeerHello): PeerSession | { readonly refused: string } {
@@ -332,7 +362,7 @@ export class PeerLinks {
     const route = { host, port, localAddress };
     const socket = connect({ ...clientOptions(this.settings), ...route });
     socket.setNoDelay(true);
-    const dial: Dial = { link, socket, sinceMs: performance.now() };
+    const dial: Dial = { link, socket, keyId: clientKeyId(this.settings), sinceMs: performance.now() };
     peer.dials.set(link, dial);
     let timeout = setTimeout(() => socket.destroy(new Error("no answer")), this.patience(peer));
     socket.once("connect", () => {
@@ -367,7 +397,7 @@ export class PeerLinks {
     return Math.min(CONNECT_TIMEOUT_MS, first * 2 ** Math.floor(peer.failures / length));
   }
 
-  private introduce(peer: Peer, { link, socket }: Dial): PeerConnection {
+  private introduce(peer: Peer, { link, socket, keyId }: Dial): PeerConnection {
     const connection = new PeerConnection(socket, {
       ...this.events(),
       onHello: (self, hello) => {
@@ -376,7 +406,7 @@ export class PeerLinks {
         return refused === undefined ? peer.session : { refused };
       },
     });
-    this.lines.set(connection, { link, announced: peer.session.outgoing.stream });
+    this.lines.set(connection, { link, keyId, announced: peer.session.outgoing.stream });
     connection.sendHello(this.hello(peer));
     return connection;
   }

@@ -7,16 +7,17 @@
  */
 import { connect } from "node:tls";
 import type { WitnessOptions } from "../../core/cib/layout.js";
-import type { AskOutcome } from "../../core/node/io.js";
+import type { AskOutcome, WitnessKeyUpdate } from "../../core/node/io.js";
 import type { WitnessQuestion } from "../../core/witness/question.js";
 import { PROTOCOL, versionRefusal } from "../../wire/frames.js";
 import type { WitnessFrame } from "../../wire/witness-shapes.js";
 import type { Logger } from "../log.js";
-import { type Asker, clientOptions } from "./tls.js";
+import { type Asker, clientOptions, witnessKey } from "./tls.js";
 import { WitnessStream } from "./witness-stream.js";
 
 const FIRST_PAUSE_MS = 50;
 const LONGEST_PAUSE_MS = 1000;
+const KEY_UPDATE_TIMEOUT_MS = 10_000;
 
 interface Waiting {
   readonly settle: (outcome: AskOutcome) => void;
@@ -32,13 +33,16 @@ interface Connection {
 export class WitnessClient {
   private connection: Connection | undefined;
   private readonly waiting = new Map<number, Waiting>();
+  /** Unanswered key updates, by number. */
+  private readonly keyUpdates = new Map<number, (stored: boolean) => void>();
+  private lastKeyUpdate = 0;
   private pauseMs = 0;
   private pausedUntil = 0;
   private lastTrouble = "";
 
   constructor(
     private readonly asker: Asker,
-    private readonly key: Buffer,
+    private key: Buffer,
     private readonly logger: Logger,
   ) {}
 
@@ -57,6 +61,29 @@ export class WitnessClient {
     });
   }
 
+  /** Reconnects with this witness key for the next question, unless it is already in use. */
+  setKey(key: Buffer): void {
+    if (key.equals(this.key)) return;
+    this.key = key;
+    this.connection?.stream.end("the key was rotated");
+    this.pausedUntil = 0;
+  }
+
+  /** Resolves with whether the witness has stored the update. Never rejects. */
+  async updateKey({ witness, action, key }: WitnessKeyUpdate): Promise<boolean> {
+    const stream = this.streamTo(witness);
+    if (!stream) return false;
+    const number = ++this.lastKeyUpdate;
+    const timeout = setTimeout(() => stream.end("the key update timed out"), KEY_UPDATE_TIMEOUT_MS);
+    const stored = await new Promise<boolean>((settle) => {
+      this.keyUpdates.set(number, settle);
+      stream.send({ kind: `${action}-key`, number, key: witnessKey(this.asker.cluster, Buffer.from(key, "hex")) });
+    });
+    clearTimeout(timeout);
+    this.keyUpdates.delete(number);
+    return stored;
+  }
+
   close(): void {
     this.connection?.stream.end("this daemon ends");
   }
@@ -72,6 +99,9 @@ export class WitnessClient {
     if (performance.now() < this.pausedUntil) return undefined;
     const socket = connect({ ...clientOptions(this.asker, this.key), host: address, port });
     socket.setNoDelay(true);
+    // Nothing may be sent before the server has proved the key.
+    socket.cork();
+    socket.once("secureConnect", () => socket.uncork());
     const stream: WitnessStream = new WitnessStream(socket, {
       onFrame: (frame) => this.take(stream, frame),
       onEnd: (why) => this.lost(stream, why),
@@ -82,6 +112,10 @@ export class WitnessClient {
   }
 
   private take(stream: WitnessStream, frame: WitnessFrame): void {
+    if (frame.kind === "key-stored") {
+      this.keyUpdates.get(frame.number)?.(true);
+      return;
+    }
     if (frame.kind === "answer") {
       const waiting = this.waiting.get(frame.number);
       if (!waiting) return;
@@ -109,5 +143,6 @@ export class WitnessClient {
       settle({ kind: "failed", why });
     }
     this.waiting.clear();
+    for (const settle of this.keyUpdates.values()) settle(false);
   }
 }

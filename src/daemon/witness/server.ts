@@ -1,12 +1,4 @@
-/**
- * A witness: the arbiter behind a port.
- *
- * Each connection speaks for one node of one cluster, which its key and identity say; a second one of the same node takes
- * the place of the first. A stranger gets as far as the handshake and is counted against a bound, as are all connections; a
- * node that asks nothing for a minute is hung up on. Leases are kept in memory only: after a start the arbiter waits.
- */
-import type { Socket } from "node:net";
-import { createServer, type Server, type TLSSocket } from "node:tls";
+import type { TLSSocket } from "node:tls";
 import type { Millis } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import {
@@ -17,14 +9,16 @@ import {
   stepArbiter,
 } from "../../core/witness/arbiter.js";
 import { PROTOCOL, versionRefusal } from "../../wire/frames.js";
+import type { PskIdentity } from "../../wire/psk.js";
 import type { WitnessFrame } from "../../wire/witness-shapes.js";
+import { type ListenerHost, PskListener } from "../links/psk-listener.js";
 import { type Logger, RateLimitedLog } from "../log.js";
+import { WitnessKeyStore } from "./key-store.js";
 import { OldestFile } from "./oldest-file.js";
-import { type Asker, serverOptions } from "./tls.js";
+import type { Asker } from "./tls.js";
 import { WitnessStream } from "./witness-stream.js";
 
 const MAX_CONNECTIONS = 2048;
-const MAX_STRANGERS = 128;
 const IDLE_MS = 60_000;
 
 export interface WitnessSettings {
@@ -39,97 +33,81 @@ export interface WitnessSettings {
 
 export class WitnessServer {
   private arbiter: ArbiterState;
-  private readonly server: Server;
+  private listener: PskListener | undefined;
   private readonly rare: RateLimitedLog;
-  private readonly askers = new WeakMap<TLSSocket, Asker>();
-  private readonly strangers = new Set<Socket>();
+  private readonly identities = new WeakMap<WitnessStream, PskIdentity>();
   /** By cluster and node. */
   private readonly streams = new Map<string, WitnessStream>();
 
   private constructor(
-    private readonly settings: WitnessSettings,
+    settings: WitnessSettings,
     private readonly oldest: OldestFile,
+    private readonly keys: WitnessKeyStore,
     private readonly logger: Logger,
   ) {
     this.rare = new RateLimitedLog(logger);
     this.arbiter = createArbiter(settings.longestLeaseMs, oldest.oldest, performance.now());
-    const options = serverOptions(settings.keys, (socket, asker) => this.askers.set(socket, asker));
-    this.server = createServer(options, (socket) => this.accept(socket));
-    this.server.maxConnections = MAX_CONNECTIONS;
   }
 
   /** Rejects when the address cannot be bound, or the state directory is of no use. */
   static async open(settings: WitnessSettings, logger: Logger): Promise<WitnessServer> {
     const oldest = await OldestFile.open(settings.stateDir);
-    const witness = new WitnessServer(settings, oldest, logger);
-    await witness.bind();
+    const keys = await WitnessKeyStore.open(settings.stateDir, settings.keys);
+    const witness = new WitnessServer(settings, oldest, keys, logger);
+    const host: ListenerHost = {
+      keyFor: ({ cluster, keyId }) => keys.find(cluster, keyId),
+      accept: (socket, identity) => witness.accept(socket, identity),
+    };
+    witness.listener = await PskListener.open(settings.listen, settings.port, host, logger);
     return witness;
   }
 
   async close(): Promise<void> {
-    for (const socket of this.strangers) socket.destroy();
+    this.listener?.close();
     for (const stream of [...this.streams.values()]) stream.refuse("this witness ends");
-    await new Promise<void>((resolve) => this.server.close(() => resolve()));
   }
 
-  private bind(): Promise<void> {
-    const { port, listen } = this.settings;
-    this.server.on("connection", (socket: Socket) => this.admit(socket));
-    this.server.on("tlsClientError", (error, socket) => this.turnedAway(error, socket));
-    return new Promise((resolve, reject) => {
-      this.server.once("error", reject);
-      this.server.listen({ port, ...(listen === undefined ? {} : { host: listen }) }, () => {
-        this.server.removeListener("error", reject);
-        this.server.on("error", (error) => this.rare.warn("server", { error: error.message }, "accepting failed"));
-        resolve();
-      });
-    });
-  }
-
-  private admit(socket: Socket): void {
-    const address = socket.remoteAddress ?? "an unknown address";
-    if (this.strangers.size >= MAX_STRANGERS) {
-      this.rare.warn("strangers", { address }, "too many unfinished connections: dropped one");
-      socket.destroy();
-      return;
-    }
-    this.strangers.add(socket);
-    socket.once("close", () => this.strangers.delete(socket));
-  }
-
-  private turnedAway(error: Error, socket: TLSSocket): void {
-    const address = socket.remoteAddress ?? "an unknown address";
-    const text = `refused a connection of ${address}: no node of a cluster that is served here, or with another key`;
-    this.rare.warn(`tls ${address}`, { address, error: error.message }, text);
-    // one whose handshake has taken too long is left open by Node.js
-    socket.destroy();
-  }
-
-  private accept(socket: TLSSocket): void {
-    this.settleStranger(socket);
-    const asker = this.askers.get(socket);
-    if (!asker) {
-      socket.destroy();
-      return;
-    }
+  private accept(socket: TLSSocket, identity: PskIdentity): void {
+    const asker = { cluster: identity.cluster, node: identity.name };
     const name = nameOf(asker);
     const known = this.streams.get(name);
+    if (!known && this.streams.size >= MAX_CONNECTIONS) {
+      socket.destroy();
+      return;
+    }
     const stream: WitnessStream = new WitnessStream(socket, {
-      onFrame: (frame) => this.take(asker, stream, frame),
+      onFrame: (frame) => {
+        if ("key" in frame) void this.updateKey(identity, stream, frame);
+        else this.take(asker, stream, frame);
+      },
       onEnd: (why) => this.lost(asker, stream, why),
     });
     this.streams.set(name, stream);
+    this.identities.set(stream, identity);
     known?.refuse("replaced by a newer connection");
     socket.setTimeout(IDLE_MS, () => stream.refuse("silent for a minute"));
     if (!known) this.logger.info({ ...asker, address: socket.remoteAddress }, `${name} is here`);
     stream.send({ kind: "hello", ...PROTOCOL });
   }
 
-  /** The handshake is done: it counts as a stranger no more. */
-  private settleStranger(socket: TLSSocket): void {
-    for (const stranger of this.strangers) {
-      const same = stranger.remotePort === socket.remotePort && stranger.remoteAddress === socket.remoteAddress;
-      if (same) this.strangers.delete(stranger);
+  /** Never rejects. */
+  private async updateKey(
+    { cluster, keyId }: PskIdentity,
+    stream: WitnessStream,
+    { kind, key, number }: Extract<WitnessFrame, { key: Uint8Array }>,
+  ): Promise<void> {
+    try {
+      await this.keys.update(cluster, keyId, kind, key);
+    } catch (error) {
+      stream.refuse(`the witness cannot store the new key: ${(error as Error).message}`);
+      return;
+    }
+    this.logger.info({ cluster }, `${cluster}: ${kind === "stage-key" ? "new key staged" : "old key retired"}`);
+    stream.send({ kind: "key-stored", number });
+    for (const other of [...this.streams.values()]) {
+      const identity = this.identities.get(other);
+      if (identity?.cluster === cluster && !this.keys.find(cluster, identity.keyId))
+        other.refuse("the key was rotated");
     }
   }
 

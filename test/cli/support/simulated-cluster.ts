@@ -11,6 +11,7 @@ import type { NodeState } from "../../../src/core/node/node.js";
 import type { ClusterState, Request, Response } from "../../../src/core/node/requests.js";
 import { think } from "../../../src/core/node/thinking.js";
 import { DecisionFiles } from "../../../src/daemon/decision-files.js";
+import { newToken } from "../../../src/daemon/guest-desk.js";
 import { IpcServer } from "../../../src/daemon/ipc/ipc-server.js";
 import { readConfiguration } from "../../../src/sim/configuration-text.js";
 import { type NodeCore, productionCore } from "../../../src/sim/host.js";
@@ -70,7 +71,7 @@ export class SimulatedCluster {
         cluster.ask(request, { author, answer: (reply) => cluster.ipc?.reply(id, reply) }),
       refused: () => undefined,
       state: () => cluster.state,
-      invite: () => "TOKEN",
+      invite: () => newToken({ cluster: "sim", self: HERE, port: 5405 }, cluster.state.layout),
     });
     return cluster;
   }

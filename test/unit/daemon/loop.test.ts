@@ -35,6 +35,8 @@ function play(change: Partial<World> = {}) {
     runFenceAgent: () => Promise.reject(new Error("no fence agent is asked for")),
     think: (question) => Promise.resolve(think(question)),
     reply: nothing,
+    keyring: () => undefined,
+    updateWitnessKey: async () => false,
     askWitness: () => Promise.reject(new Error("no witness is asked")),
     layout: () => undefined,
     route: nothing,

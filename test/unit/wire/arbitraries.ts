@@ -11,6 +11,7 @@ import type {
   Rule,
   Template,
 } from "../../../src/core/cib/configuration.js";
+import type { Credentials } from "../../../src/core/cib/credentials.js";
 import type { Layout, TieBreaker } from "../../../src/core/cib/layout.js";
 import type { Revision } from "../../../src/core/cib/revision.js";
 import type {
@@ -26,7 +27,14 @@ import type { JournalEntry, JournalNote } from "../../../src/core/journal/entry.
 import type { JournalEvent } from "../../../src/core/journal/event.js";
 import type { FenceAgentResult, FenceAgentSpec, OperationSpec } from "../../../src/core/node/io.js";
 import type { Heartbeat, StatusChange } from "../../../src/core/node/messages.js";
-import type { ClusterState, Edit, LayoutEdit, Request, Response } from "../../../src/core/node/requests.js";
+import type {
+  ClusterState,
+  CredentialChange,
+  Edit,
+  LayoutEdit,
+  Request,
+  Response,
+} from "../../../src/core/node/requests.js";
 import type { Reason } from "../../../src/core/scheduler/reason.js";
 import type { ClientFrame, PeerFrame, ServerFrame } from "../../../src/wire/frames.js";
 import type { JoinFrame } from "../../../src/wire/join-shapes.js";
@@ -261,6 +269,23 @@ const layout: fc.Arbitrary<Layout> = some(
   { standing: some({}, { voters: fc.array(text, few), tieBreaker: text }) },
 );
 
+const texts = fc.array(text, few);
+const tokenInfo = { id: text, author: text, expires: number, maxUses: count, usedBy: texts };
+const credentials: fc.Arbitrary<Credentials> = some(
+  {
+    tokens: fc.array(fc.record({ ...tokenInfo, secret: text, created: number, pending: texts }), few),
+    rotationRequested: fc.boolean(),
+    excluded: texts,
+  },
+  { keys: some({ current: text, retired: texts }, { next: text, previous: text }) },
+);
+const credentialChange = oneOf<CredentialChange>({
+  "create-token": fc.record({ id: text, secret: text, ttlMs: number, maxUses: count }),
+  "revoke-token": some({}, { id: text }),
+  "redeem-token": fc.record({ id: text, node: text, addresses: texts }),
+  "rotate-key": fc.record({ excludeOffline: fc.boolean() }),
+});
+
 const revision: fc.Arbitrary<Revision> = some(
   { version, author: text, time: number, comment: text, configuration },
   {
@@ -269,6 +294,7 @@ const revision: fc.Arbitrary<Revision> = some(
     revertsParent: fc.boolean(),
     layout,
     layoutBefore: layout,
+    credentials,
     secrets: fc.constant({ db: { password: "x" } }),
   },
 );
@@ -379,6 +405,8 @@ const requestBody = oneOf<Request>({
   "confirm-off": fc.record({ node: text }),
   "set-status-attributes": some({ node: text, ...changes }, { delayMs: number }),
   "change-layout": fc.record({ edits: fc.array(layoutEdit, few), force: fc.boolean(), comment: text }),
+  "get-join-tokens": fc.record({}),
+  "change-credentials": fc.record({ change: credentialChange, comment: text }),
   "cancel-wait-for-all": fc.record({}),
   "ask-device": some({ device: text, question: fc.constantFrom("monitor", "list", "status") }, { node: text }),
   "run-by-hand": some({ resource: text, operation: text }, { timeoutMs: number, level: text }),
@@ -572,6 +600,7 @@ export const response = oneOf<Response>({
   history: fc.record({ revisions: fc.array(revision, few) }),
   journal: fc.record({ entries: fc.array(journalEntry, few) }),
   refused: fc.record(refusal),
+  "join-tokens": fc.record({ tokens: fc.array(fc.record(tokenInfo), few) }),
   ran: fc.record({ timedOut: fc.boolean(), rc: number, reason: text }),
 });
 
@@ -717,7 +746,15 @@ export const serverFrame = oneOf<ServerFrame>({
   goodbye: fc.record({ reason: text }),
 });
 
+const witnessKey = fc.record({
+  number: count,
+  key: fc.uint8Array({ minLength: 1 }).map((bytes) => Buffer.from(bytes)),
+});
+
 export const witnessFrame = oneOf<WitnessFrame>({
+  "stage-key": witnessKey,
+  "commit-key": witnessKey,
+  "key-stored": fc.record({ number: count }),
   hello: fc.record({ major: fc.nat(), minor: fc.nat() }),
   question: some(
     {
@@ -747,6 +784,7 @@ export const witnessFrame = oneOf<WitnessFrame>({
 export const joinFrame = oneOf<JoinFrame>({
   question: fc.record({ major: fc.nat(), minor: fc.nat(), node: name, addresses: fc.array(name, few) }),
   welcome: fc.record({
+    knownKeyIds: texts,
     cluster: name,
     key: fc.uint8Array(),
     tokenMs: number,

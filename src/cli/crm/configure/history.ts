@@ -4,6 +4,7 @@ import { formatVersion, type Revision } from "../../../core/cib/revision.js";
 import { formatDate } from "../../../tui/date.js";
 import { usageError } from "../../command-error.js";
 import { ExitCode } from "../../exit-code.js";
+import { formatTable } from "../columns.js";
 import type { Call } from "../command.js";
 
 export async function history({ words, session, options }: Call): Promise<number> {
@@ -27,9 +28,7 @@ function historyLines(revisions: readonly Revision[]): readonly string[] {
     const { version, time, author, comment } = revision;
     return [formatVersion(version), formatDate(time), author, `${comment}${flag(revision, revisions, orphans)}`];
   });
-  const table = [["VERSION", "TIME", "AUTHOR", "COMMENT"], ...rows];
-  const width = (column: number) => Math.max(...table.map((row) => (row[column] ?? "").length));
-  return table.map((row) => row.map((cell, column) => (column < 3 ? cell.padEnd(width(column)) : cell)).join("  "));
+  return formatTable([["VERSION", "TIME", "AUTHOR", "COMMENT"], ...rows]);
 }
 
 function flag(revision: Revision, revisions: readonly Revision[], orphans: readonly Orphan[]): string {

@@ -14,13 +14,13 @@ function layoutOf(size: number, quorum: Partial<QuorumOptions> = {}): Layout {
 const lb3 = { node: "lb3", addresses: ["198.18.0.3"] };
 
 test("a machine that is new is added", () => {
-  const admission = admit(layoutOf(1), lb3, "198.18.0.3");
+  const admission = admit(layoutOf(1), lb3);
   assert.deepEqual(admission, { kind: "new", edits: [{ kind: "add-node", ...lb3 }] });
 });
 
 test("the third node ends what two nodes needed", () => {
   const two = layoutOf(2, { twoNode: true, waitForAll: true });
-  const admission = admit(two, lb3, "198.18.0.3");
+  const admission = admit(two, lb3);
   assert.ok(admission.kind === "new");
   const edited = editLayout(two, admission.edits);
   assert.ok(edited.kind === "edited");
@@ -29,16 +29,10 @@ test("the third node ends what two nodes needed", () => {
 });
 
 test("who asks again is known; who has the name of another is refused", () => {
-  assert.deepEqual(admit(layoutOf(3), lb3, "198.18.0.3"), { kind: "known" });
-  const other = admit(layoutOf(3), { node: "lb3", addresses: ["198.18.0.9"] }, "198.18.0.9");
+  assert.deepEqual(admit(layoutOf(3), lb3), { kind: "known" });
+  const other = admit(layoutOf(3), { node: "lb3", addresses: ["198.18.0.9"] });
   assert.ok(other.kind === "refused" && other.code === "already-so");
   assert.match(other.message, /lb3 is a node of this cluster already, at 198.18.0.3: .*crm cluster remove lb3$/);
-});
-
-test("who calls from an address that it does not name is refused", () => {
-  const admission = admit(layoutOf(1), lb3, "203.0.113.7");
-  assert.ok(admission.kind === "refused");
-  assert.match(admission.message, /calls from 203.0.113.7/);
 });
 
 test("two nodes alone get two_node, others what they have", () => {

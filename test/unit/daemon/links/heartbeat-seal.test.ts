@@ -33,11 +33,11 @@ test("what is refused, and why", () => {
   const asLb3 = Buffer.from(genuine);
   asLb3.writeUInt32BE(3, 8);
   const later = Buffer.from(genuine);
-  later.writeUIntBE(1001, 12, 6);
+  later.writeUIntBE(1001, 34, 6);
   const cases: readonly [string, Buffer, string][] = [
     ["noise", randomBytes(80), "not a heartbeat"],
     ["nothing", Buffer.alloc(0), "not a heartbeat"],
-    ["a header alone", genuine.subarray(0, 24), "not a heartbeat"],
+    ["a header alone", genuine.subarray(0, 40), "not a heartbeat"],
     ["a wrong key", seal({ clusterKey: randomBytes(32) }), "a wrong key"],
     ["another cluster with the same key", seal({ cluster: "mail" }), "another cluster"],
     ["a node that is not in the list", seal({ nodeIds: { lb9: 9 } }, "lb9"), "an unknown node"],
@@ -100,7 +100,7 @@ test("a refused datagram does not move the window", () => {
   const sealer = new HeartbeatSealer(settings("lb1"), 0);
   const [first, second] = [sealer.seal(payload), sealer.seal(payload)];
   const forged = Buffer.from(second);
-  forged.writeUIntBE(1_000_000, 18, 6);
+  forged.writeUIntBE(1_000_000, 12, 6);
   assert.equal(verdict(receiver, first), "lb1 1000: alive");
   assert.equal(verdict(receiver, forged), "a wrong key");
   assert.equal(verdict(receiver, second), "lb1 1000: alive");
@@ -115,4 +115,35 @@ test("nodes come and go: a new one is heard, one that is gone is not, and of one
   assert.equal(verdict(receiver, lb4.seal(payload)), "lb4 1000: alive");
   assert.equal(verdict(receiver, new HeartbeatSealer(settings("lb3"), 0).seal(payload)), "an unknown node");
   assert.equal(verdict(receiver, said), "a replay");
+});
+
+test("two starts with the same incarnation share no key stream, and cannot reset each other's replay window", () => {
+  const [one, other] = [new HeartbeatSealer(settings("lb1"), 0), new HeartbeatSealer(settings("lb1"), 0)];
+  const first = one.seal(payload);
+  assert.notDeepEqual(first.subarray(40, -16), other.seal(payload).subarray(40, -16));
+  const receiver = opener();
+  assert.equal(verdict(receiver, first), "lb1 1000: alive");
+  assert.equal(verdict(receiver, other.seal(payload)), "an old incarnation");
+  assert.equal(verdict(receiver, first), "a replay");
+});
+
+test("a very old recording is refused like any other replay", () => {
+  const [sealer, receiver] = [new HeartbeatSealer(settings("lb1"), 0), opener()];
+  const recorded = sealer.seal(payload);
+  Object.assign(sealer, { counter: 2 ** 31 });
+  assert.equal(verdict(receiver, sealer.seal(payload)), "lb1 1000: alive");
+  assert.equal(verdict(receiver, recorded), "a replay");
+});
+
+test("both keys are accepted during a rotation, and only the new one afterwards", () => {
+  const [sealer, receiver] = [new HeartbeatSealer(settings("lb1"), 0), opener()];
+  const next = randomBytes(32);
+  const [heard, delayed, tooLate] = [sealer.seal(payload), sealer.seal(payload), sealer.seal(payload)];
+  assert.equal(verdict(receiver, heard), "lb1 1000: alive");
+  receiver.setKeys({ clusterKey, alternateKey: next });
+  sealer.setKeys({ clusterKey: next });
+  assert.equal(verdict(receiver, heard), "a replay");
+  for (const datagram of [sealer.seal(payload), delayed]) assert.equal(verdict(receiver, datagram), "lb1 1000: alive");
+  receiver.setKeys({ clusterKey: next });
+  assert.equal(verdict(receiver, tooLate), "a wrong key");
 });

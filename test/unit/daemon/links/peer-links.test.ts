@@ -32,8 +32,7 @@ function on(addresses: Readonly<Record<string, string | readonly string[]>>): Pl
 }
 
 function settings(self: string, port: number, change: Partial<PeerLinksSettings> = {}): PeerLinksSettings {
-  const receiveGuest: PeerLinksSettings["receiveGuest"] = (socket) => socket.destroy();
-  const common = { cluster: "web", clusterKey, incarnation: 1, tokenMs: 1000, mode: "passive", receiveGuest } as const;
+  const common = { cluster: "web", clusterKey, incarnation: 1, tokenMs: 1000, mode: "passive" } as const;
   return { ...common, self, port, places: on(direct), ...change };
 }
 
@@ -187,7 +186,7 @@ test("a wrong key is refused, and the log names the address", async () => {
   const lb2 = await node(settings("lb2", port));
   const wrong = await node(settings("lb1", port, { clusterKey: randomBytes(32) }));
   const line = await lb2.lines.take();
-  assert.match(line.msg, /refused a connection of 127.0.0.1: no node with this cluster's key/);
+  assert.match(line.msg, /refused a connection from 127.0.0.1: unknown node, or wrong or outdated key/);
   assert.match((await wrong.lines.take()).msg, /^no connection to lb2/);
   await Promise.all([wrong.links.close(), lb2.links.close()]);
 });
@@ -477,4 +476,29 @@ test("a path that drops large packets shows no progress at either end until it i
 
   relay.mtu = Number.POSITIVE_INFINITY;
   while (!received().every(Boolean)) await sleep(10);
+});
+
+test("a key rotation loses no message, and closes the connections that used the old key", async (context) => {
+  const port = await freePort();
+  const lb2 = await node(settings("lb2", port));
+  const lb1 = await node(settings("lb1", port));
+  context.after(() => Promise.all([lb1.links.close(), lb2.links.close()]));
+  const intruder = await dial(port);
+  const next = randomBytes(32);
+  let sent = 0;
+  for (const keys of [
+    { clusterKey, alternateKey: next },
+    { clusterKey: next, alternateKey: clusterKey },
+    { clusterKey: next },
+  ]) {
+    for (const { links } of [lb2, lb1]) {
+      lb1.links.send(["lb2"], numbered(++sent));
+      links.setKeys(keys);
+      assert.equal(await lb2.inbox.take(), `lb1#1 ${sent}`);
+    }
+  }
+  assert.equal(await intruder.hear.take(), "the cluster key was rotated");
+  assert.deepEqual([lb1.ended.size, lb2.ended.size], [0, 0]);
+  const stale = tlsConnect({ ...clientOptions({ cluster: "web", clusterKey, self: "lb1" }), host: direct.lb2, port });
+  await assert.rejects(once(stale, "secureConnect"));
 });

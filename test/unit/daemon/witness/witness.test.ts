@@ -24,18 +24,17 @@ import { temporaryDirectory } from "../temporary-directory.js";
 const KEY = witnessKey("web", randomBytes(32));
 let number = 0;
 
-async function witness(context: TestContext, port?: number) {
+async function witness(context: TestContext, port?: number, directory = temporaryDirectory(context), key = KEY) {
   // A client gives up after a third of the lease, which a busy machine may need for the handshake.
   if (port === undefined) holdTimeout(context, 1000 / 3);
   const { logger, lines } = logLines();
-  const directory = temporaryDirectory(context);
   const settings = {
     listen: "127.0.0.1",
     port: port ?? (await freePort()),
     longestLeaseMs: 1000,
     stateDir: join(directory, "state"),
   };
-  const keys = new Map([["web", KEY]]);
+  const keys = new Map([["web", key]]);
   const server = await WitnessServer.open({ ...settings, keys }, logger);
   context.after(() => server.close());
   const options: WitnessOptions = {
@@ -107,7 +106,7 @@ test("a wrong key, a cluster that is not served and a witness that is not there:
   const stranger = await client(context, "a", KEY, "other").ask(options, question("a"));
   assert.equal(stranger.kind, "failed");
   const line = await lines.take();
-  assert.match(line.msg, /refused a connection of 127.0.0.1/);
+  assert.match(line.msg, /refused a connection from 127.0.0.1/);
   const nobody = await client(context, "a").ask({ ...options, port: await freePort() }, question("a"));
   assert.match(inWords(nobody), /ECONNREFUSED/);
 });
@@ -242,4 +241,34 @@ test("frames at random from a node with the key: the witness stays, and what it 
     await new Promise((resolve) => socket.once("close", resolve).resume());
   }
   await askUntil(client(context, "a"), options, 2 ** 50, /^(granted|refused|wait)/, "a");
+});
+
+test("a rotated key survives restarts of the witness, until another key file is installed", async (context) => {
+  const directory = temporaryDirectory(context);
+  let { server, options } = await witness(context, undefined, directory);
+  const restart = async (configured = KEY) => {
+    await server.close();
+    ({ server, options } = await witness(context, options.port, directory, configured));
+  };
+  const works = async (asker: WitnessClient) => (await asker.ask(options, question("b"))).kind === "answered";
+  const clusterKey = randomBytes(32);
+  const next = witnessKey("web", clusterKey);
+  const accepted = async () => [await works(client(context, "x")), await works(client(context, "y", next))];
+  const update = (action: "stage" | "commit", key: Buffer) =>
+    client(context, "a", key).updateKey({ witness: options, action, key: clusterKey.toString("hex") });
+
+  assert.equal(await update("commit", KEY), false, "not staged yet");
+  assert.equal(await update("stage", KEY), true);
+  await restart();
+  assert.deepEqual(await accepted(), [true, true]);
+  const connected = client(context, "b");
+  assert.equal(await works(connected), true);
+  assert.equal(await update("commit", next), true);
+  assert.equal(await works(connected), false);
+  await restart();
+  assert.deepEqual(await accepted(), [false, true]);
+  const installed = randomBytes(32);
+  await restart(installed);
+  assert.deepEqual(await accepted(), [false, false]);
+  assert.equal(await works(client(context, "b", installed)), true);
 });

@@ -25,9 +25,30 @@
     deb: /var/cache/quorate.deb
   notify: Wait until the cluster is well
 
+# The cluster rotates its own key, so quorate_key may be outdated. It is used only if no node has a key yet.
+- name: Look for the key
+  ansible.builtin.stat:
+    path: /etc/quorate/key
+    get_checksum: false
+  register: quorate_key_file
+
+- name: Read the current key from the other nodes
+  ansible.builtin.slurp:
+    src: /etc/quorate/key
+  delegate_to: "{{ item }}"
+  loop: "{{ groups[quorate_group] | reject('eq', inventory_hostname) | list }}"
+  register: quorate_peer_keys
+  when: not quorate_key_file.stat.exists
+  failed_when: false
+  ignore_unreachable: true
+  no_log: true
+
 - name: Write the key
+  vars:
+    quorate_found: "{{ quorate_peer_keys.results | selectattr('content', 'defined') | map(attribute='content') | list }}"
   ansible.builtin.copy:
-    content: "{{ quorate_key }}\n"
+    content: "{{ (quorate_found[0] | b64decode | trim) if quorate_found else quorate_key }}\n"
+    force: false
     dest: /etc/quorate/key
     owner: root
     group: root

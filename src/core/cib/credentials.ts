@@ -1,0 +1,98 @@
+/**
+ * Cluster keys and join tokens. They are stored in every revision, beside the configuration, so they are as durable as
+ * the configuration is. A rollback restores only the configuration, and clients never receive credentials.
+ */
+import type { NodeName } from "../model/names.js";
+import type { Revision } from "./revision.js";
+
+/** 64 lower-case hexadecimal digits. */
+export type ClusterKey = string;
+
+export interface Credentials {
+  readonly tokens: readonly JoinTokenRecord[];
+  /** Absent until the first rotation. Until then each node uses its key file. */
+  readonly keys?: ClusterKeys;
+  /** A rotation has yet to start. It follows any rotation that is in progress. */
+  readonly rotationRequested: boolean;
+  /** Offline nodes, or `WITNESS`, that the rotation does not wait for. */
+  readonly excluded: readonly string[];
+}
+
+/** At most one of `next` and `previous` is present. See core/node/key-rotation.ts. */
+export interface ClusterKeys {
+  readonly current: ClusterKey;
+  readonly next?: ClusterKey;
+  readonly previous?: ClusterKey;
+  /** Never accepted. Kept, oldest first, in order to recognise an outdated key file. */
+  readonly retired: readonly ClusterKey[];
+}
+
+/** What `crm cluster token list` shows. */
+export interface JoinTokenInfo {
+  readonly id: string;
+  readonly author: string;
+  /** Milliseconds since 1970, by the DC's clock. */
+  readonly expires: number;
+  readonly maxUses: number;
+  readonly usedBy: readonly NodeName[];
+}
+
+export interface JoinTokenRecord extends JoinTokenInfo {
+  /** 32 hexadecimal digits. */
+  readonly secret: string;
+  readonly created: number;
+  /** The nodes in `usedBy` that have not been members yet. They may repeat their join. */
+  readonly pending: readonly NodeName[];
+}
+
+/** A node sends with `current`, and accepts `current` and `alternate`. */
+export interface Keyring {
+  readonly current: ClusterKey;
+  readonly alternate?: ClusterKey;
+}
+
+/** Stands for the witness in a list of node names. It is not a valid node name. */
+export const WITNESS = "the witness";
+
+const NO_CREDENTIALS: Credentials = { tokens: [], rotationRequested: false, excluded: [] };
+
+export function credentialsOf(revision: Revision): Credentials {
+  return revision.credentials ?? NO_CREDENTIALS;
+}
+
+/** Also revokes all join tokens: anyone who had the old key may know them, and could use one to get the new key. */
+export function withRotationRequested(credentials: Credentials): Credentials {
+  return { ...credentials, tokens: [], rotationRequested: true };
+}
+
+export function isRotating({ keys, rotationRequested }: Credentials): boolean {
+  return rotationRequested || (keys?.next ?? keys?.previous) !== undefined;
+}
+
+/** Every key on record, oldest first. */
+export function knownKeys(keys: ClusterKeys | undefined): readonly ClusterKey[] {
+  return keys ? [...keys.retired, keys.previous, keys.current, keys.next].filter((key) => key !== undefined) : [];
+}
+
+/**
+ * The keyring of a node that has been using `own`, which at startup comes from the key file. The revision overrides an
+ * outdated key. A key that the revision does not know was installed by an administrator, and overrides the revision.
+ */
+export function resolveKeyring(keys: ClusterKeys | undefined, own: ClusterKey): Keyring {
+  if (!keys || !knownKeys(keys).includes(own)) return { current: own };
+  // Some node has already activated the next key, so every node accepts it.
+  if (own === keys.next) return { current: own, alternate: keys.current };
+  const alternate = keys.next ?? keys.previous;
+  return { current: keys.current, ...(alternate && { alternate }) };
+}
+
+/** Callers detect changes by object identity, so each revision is copied only once. */
+const redacted = new WeakMap<Revision, Revision>();
+
+export function withoutCredentials(revision: Revision): Revision {
+  if (!revision.credentials) return revision;
+  const { credentials: _, ...rest } = revision;
+  const copy = redacted.get(revision) ?? rest;
+  redacted.set(revision, copy);
+  return copy;
+}

@@ -1,0 +1,84 @@
+/**
+ * The keys that a witness accepts. A cluster starts with the key in its configured key file. Keys from later rotations
+ * are stored in STATE/keys.json, because the witness cannot write to /etc. Installing a different key file overrides
+ * the stored keys.
+ */
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { keyId } from "../../wire/psk.js";
+import { list, name, optional, record } from "../../wire/shape.js";
+import { replaceFile } from "../store/durable-file.js";
+
+interface Entry {
+  readonly cluster: string;
+  /** The id of the configured key that this entry supersedes. */
+  readonly configured: string;
+  /** Hexadecimal, like `next`. */
+  readonly current: string;
+  readonly next?: string;
+}
+
+const ENTRIES = list(record<Entry>({ cluster: name, configured: name, current: name, next: optional(name) }));
+const KEY_BYTES = 32;
+
+export class WitnessKeyStore {
+  private writing: Promise<unknown> = Promise.resolve();
+
+  private constructor(
+    private readonly path: string,
+    private readonly configured: ReadonlyMap<string, Buffer>,
+    private entries: readonly Entry[],
+  ) {}
+
+  /** `configured`: keys by cluster. Rejects if the file is damaged, because falling back would revive revoked keys. */
+  static async open(directory: string, configured: ReadonlyMap<string, Buffer>): Promise<WitnessKeyStore> {
+    const path = join(directory, "keys.json");
+    try {
+      return new WitnessKeyStore(path, configured, ENTRIES.fromWire(JSON.parse(await readFile(path, "utf8"))));
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      if (code === "ENOENT") return new WitnessKeyStore(path, configured, []);
+      if (code !== undefined) throw error;
+      throw new Error(
+        `${path} is damaged: install each cluster's current key (quorated --witness-key), then remove it`,
+      );
+    }
+  }
+
+  find(cluster: string, id: string): Buffer | undefined {
+    const entry = this.entryOf(cluster);
+    const keys = [entry?.current, entry?.next].flatMap((key) => (key ? [Buffer.from(key, "hex")] : []));
+    return keys.find((key) => keyId(key) === id);
+  }
+
+  /**
+   * Resolves when the change is on disk. `provedId` identifies the key of the connection that asks. Repeating an update
+   * is harmless, even during the next rotation.
+   */
+  update(cluster: string, provedId: string, action: "stage-key" | "commit-key", key: Uint8Array): Promise<void> {
+    const done = this.writing.then(async () => {
+      const entry = this.entryOf(cluster);
+      const hex = Buffer.from(key).toString("hex");
+      if (!entry || !this.find(cluster, provedId)) throw new Error("the connection's key has been retired");
+      if (key.length !== KEY_BYTES) throw new Error(`a key must have ${KEY_BYTES} bytes`);
+      if (hex === entry.current) return;
+      const { next, ...rest } = entry;
+      if (action === "commit-key" && hex !== next) throw new Error("the key was not staged");
+      const updated = action === "stage-key" ? { ...rest, next: hex } : { ...rest, current: hex };
+      const entries = [...this.entries.filter((other) => other.cluster !== cluster), updated];
+      await replaceFile(this.path, `${JSON.stringify(entries)}\n`);
+      this.entries = entries;
+    });
+    this.writing = done.catch(() => undefined);
+    return done;
+  }
+
+  private entryOf(cluster: string): Entry | undefined {
+    const key = this.configured.get(cluster);
+    if (!key) return undefined;
+    const [configured, current] = [keyId(key), key.toString("hex")];
+    const stored = this.entries.find((entry) => entry.cluster === cluster);
+    const isValid = stored?.configured === configured || stored?.current === current;
+    return stored && isValid ? { ...stored, configured } : { cluster, configured, current };
+  }
+}

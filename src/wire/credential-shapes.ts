@@ -1,0 +1,24 @@
+/** Wire shapes of cluster keys and join tokens (proto/cluster.proto). */
+import type { ClusterKeys, Credentials, JoinTokenInfo, JoinTokenRecord } from "../core/cib/credentials.js";
+import type { CredentialChange } from "../core/node/requests.js";
+import { count, flag, list, number, optional, record, text, union } from "./shape.js";
+
+const publicFields = { id: text, author: text, expires: number, maxUses: count, usedBy: list(text) };
+
+export const joinTokenInfo = record<JoinTokenInfo>(publicFields);
+
+export const credentials = record<Credentials>({
+  tokens: list(record<JoinTokenRecord>({ ...publicFields, secret: text, created: number, pending: list(text) })),
+  keys: optional(
+    record<ClusterKeys>({ current: text, next: optional(text), previous: optional(text), retired: list(text) }),
+  ),
+  rotationRequested: flag,
+  excluded: list(text),
+});
+
+export const credentialChange = union<CredentialChange>({
+  "create-token": { id: text, secret: text, ttlMs: number, maxUses: count },
+  "revoke-token": { id: optional(text) },
+  "redeem-token": { id: text, node: text, addresses: list(text) },
+  "rotate-key": { excludeOffline: flag },
+});

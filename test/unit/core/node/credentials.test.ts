@@ -1,0 +1,160 @@
+/** Join tokens and key rotation in a simulated cluster. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
+import { type Keyring, resolveKeyring } from "../../../../src/core/cib/credentials.js";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
+import { type NodeState, stepNode } from "../../../../src/core/node/node.js";
+import type { CredentialChange, Request } from "../../../../src/core/node/requests.js";
+import { commandRequest } from "../../../../src/sim/commands.js";
+import { type NodeCore, productionCore } from "../../../../src/sim/host.js";
+import { World } from "../../../../src/sim/world.js";
+
+const OLD = "a".repeat(64);
+const [ID, SECRET] = ["1".repeat(12), "5ec2e7".repeat(6).slice(0, 32)];
+const FOUNDERS = ["a", "b", "c"];
+const ROTATE = commandRequest(["cluster", "rotate-key"]);
+
+/** `rings` has each node's last keyring, also while the node is down. The key files are never updated. */
+function cluster(onKeyring: (rings: ReadonlyMap<string, Keyring>) => void = () => undefined) {
+  const rings = new Map<string, Keyring>();
+  const core: NodeCore<NodeState> = {
+    ...productionCore,
+    create: (settings, disk, now) => productionCore.create({ ...settings, clusterKey: OLD }, disk, now),
+    step: (state, input, now) => {
+      const step = productionCore.step(state, input, now);
+      const { keys, settings } = step.state;
+      if (rings.get(settings.self) !== keys.ring) onKeyring(rings.set(settings.self, keys.ring));
+      return step;
+    },
+  };
+  const nodes = [...FOUNDERS, "d", "e"];
+  const world = new World(core, {
+    seed: 1,
+    nodes,
+    founders: FOUNDERS,
+    tokenMs: 1000,
+    quorum: DEFAULT_QUORUM,
+    bootMs: 5000,
+  });
+  const run = (action: () => void) => {
+    action();
+    world.runFor(5000);
+  };
+  const ask = (request: Request) => {
+    const label = `request ${world.now}`;
+    run(() => world.request("b", label, request));
+    return world.trace.find(({ text }) => text.startsWith(label))?.text.slice(label.length + 2) ?? "no answer";
+  };
+  const change = (what: CredentialChange) => ask({ kind: "change-credentials", change: what, comment: "" });
+  const createToken = (maxUses: number, ttlMs = 600_000) =>
+    change({ kind: "create-token", id: ID, secret: SECRET, maxUses, ttlMs });
+  const join = (node: string) => change({ kind: "redeem-token", id: ID, node, addresses: world.addressesOf(node) });
+  const assertRotated = (...names: string[]) => {
+    const current = rings.get("b")?.current;
+    assert.notEqual(current, OLD);
+    for (const name of names) assert.deepEqual(rings.get(name), { current }, name);
+    assert.equal(world.stateOf("b")?.keyRotation, undefined);
+  };
+  run(() => FOUNDERS.map((node) => world.boot(node)));
+  return { world, rings, run, ask, change, createToken, join, assertRotated };
+}
+
+test("a token admits a limited number of nodes, each until it has been a member", () => {
+  const { world, run, createToken, join } = cluster();
+  assert.equal(createToken(1), "done");
+  assert.match(join("c"), /already a running member/);
+  assert.match(join("d"), /^done/);
+  run(() => world.shutdown("a"));
+  assert.match(join("d"), /^done/, "an interrupted join can be repeated, also with another DC");
+  assert.match(join("e"), /already been used by d/);
+  run(() => [world.startDaemon("a"), world.boot("d")]);
+  run(() => world.shutdown("d"));
+  assert.match(join("d"), /already been used by d/);
+});
+
+test("a token ends by expiry, revocation or rotation, and restoring a configuration does not revive it", () => {
+  const { ask, change, createToken, join } = cluster();
+  createToken(1, 1000);
+  assert.match(join("d"), /expired or was revoked/);
+  for (const end of [() => change({ kind: "revoke-token", id: ID }), () => ask(ROTATE)]) {
+    assert.deepEqual([createToken(1), end()], ["done", "done"]);
+    assert.equal(ask({ kind: "replace-configuration", configuration: EMPTY_CONFIGURATION, comment: "" }), "done");
+    assert.match(join("d"), /expired or was revoked/);
+  }
+});
+
+test("a rotation keeps the view, and no response or log contains a key or a token's secret", () => {
+  const { world, ask, createToken, assertRotated } = cluster();
+  const view = world.stateOf("a")?.view;
+  assert.deepEqual([ask(ROTATE), createToken(1)], ["done", "done"]);
+  assertRotated(...FOUNDERS);
+  assert.deepEqual(world.stateOf("a")?.view, view);
+  const machine = world.machine("a");
+  const state = machine.daemon?.state as NodeState;
+  const replies = (["get-state", "get-history", "get-journal", "get-join-tokens"] as const).map(
+    (kind) => stepNode(state, { kind: "request", id: 1, author: "root", request: { kind } }, machine.clocks()).effects,
+  );
+  const shown = JSON.stringify([replies, world.trace]);
+  assert.ok(shown.includes(ID));
+  for (const secret of [SECRET, OLD, state.keys.ring.current]) assert.ok(!shown.includes(secret), secret);
+});
+
+for (const [fault, victims] of [
+  ["crash", ["a"]],
+  ["crash", ["c"]],
+  ["crash", FOUNDERS],
+  ["full disk", ["c"]],
+] as const) {
+  test(`all nodes accept each other's key through a ${fault} of ${victims.join(" ")} at any step of a rotation`, () => {
+    // Each of three nodes changes its keyring three times.
+    for (let step = 1; step <= 9; step++) {
+      let countdown = Number.POSITIVE_INFINITY;
+      const setFault = (active: boolean) => {
+        for (const node of victims) {
+          if (fault === "full disk") world.machine(node).disk.full = active;
+          else if (active) world.crash(node);
+          else world.boot(node);
+        }
+      };
+      const { world, ask, assertRotated } = cluster((rings) => {
+        for (const sender of rings.values()) {
+          for (const { current, alternate } of rings.values()) assert.ok([current, alternate].includes(sender.current));
+        }
+        if (--countdown === 0) world.queue.after(0, () => setFault(true));
+      });
+      countdown = step;
+      ask(ROTATE);
+      setFault(false);
+      world.runFor(15_000);
+      assertRotated(...FOUNDERS);
+    }
+  });
+}
+
+test("an offline node is left behind only on request", () => {
+  const { world, run, ask, change, assertRotated } = cluster();
+  run(() => world.shutdown("c"));
+  assert.match(ask(ROTATE), /^refused \(unsafe\).* c \(offline\)/);
+  assert.equal(change({ kind: "rotate-key", excludeOffline: true }), "done");
+  assertRotated("a", "b");
+});
+
+test("a removal revokes the tokens at once, and rotates the key when all remaining nodes are online", () => {
+  const { world, rings, run, ask, createToken, join, assertRotated } = cluster();
+  createToken(2);
+  join("d");
+  run(() => world.shutdown("c"));
+  assert.match(ask(commandRequest(["node", "delete", "d"])), /^done/);
+  assert.match(join("d"), /expired or was revoked/);
+  assert.deepEqual([world.stateOf("b")?.keyRotation, rings.get("b")], [{ waitingFor: ["c"] }, { current: OLD }]);
+  run(() => world.startDaemon("c"));
+  assertRotated(...FOUNDERS);
+});
+
+test("the stored keys override an outdated key file, but not a newer one", () => {
+  const keys = { retired: ["1"], current: "2", next: "3" };
+  assert.deepEqual(resolveKeyring(keys, "1"), { current: "2", alternate: "3" });
+  assert.deepEqual(resolveKeyring(keys, "3"), { current: "3", alternate: "2" });
+  assert.deepEqual(resolveKeyring(keys, "4"), { current: "4" });
+});
