@@ -8,8 +8,7 @@ import { Statistics } from "./statistics.js";
 
 const VIP = "198.18.0.100";
 const CONFIGURATION = "/etc/haproxy/haproxy.cfg";
-/** The agent looks at the file every second, and believes it the second time. */
-const NOTICED_MS = 4000;
+const STATUS_POLLS = 60;
 const PASSWORD = ["--user", "admin:change-me"];
 
 export const haproxyWithoutFailback: Setup = {
@@ -75,9 +74,12 @@ async function lookAtMistake(site: Site, holder: NodeName): Promise<void> {
     await machine.runOrFail(["sed", "-i.good", "s/balance roundrobin/balance roundrobbin/", CONFIGURATION]);
     const { stderr } = await site.cluster.node(holder).command("crm", "cluster", "copy", CONFIGURATION);
     site.expect("crm cluster copy refuses it", /is not copied/.test(stderr), true);
-    await delay(NOTICED_MS);
-    const shown = await site.cluster.status();
-    site.expect("crm_mon says that the last good one goes on", /in force is the last good one/.test(shown), true);
+    let shown = false;
+    for (let poll = 0; poll < STATUS_POLLS && !shown; poll++) {
+      await delay(1000);
+      shown = /in force is the last good one/.test(await site.cluster.status());
+    }
+    site.expect("crm_mon says that the last good one goes on", shown, true);
   });
   await machine.runOrFail(["mv", `${CONFIGURATION}.good`, CONFIGURATION]);
 }

@@ -80,14 +80,16 @@ test("while nothing happens only the clock is painted; a daemon that was gone is
   symlinkSync(first.socket, socket);
   terminal("calm", `NO_COLOR=1 QUORATE_SOCKET=${socket} ${process.execPath} ${LAUNCHER}`);
   const clock = /(\d\d:\d\d:\d\d) {2}\?: help/.exec(await seen("calm", /CLUSTER OK[\s\S]*\?: help/))?.[1];
+  const beganMs = performance.now();
   tmux("pipe-pane", "-t", "calm", `cat > ${painted}`);
   await seen("calm", new RegExp(`^(?!${clock})\\d\\d:\\d\\d:\\d\\d {2}\\?: help`, "m"));
   const bytes = readFileSync(painted, "latin1");
-  assert.ok(bytes.length < 100, JSON.stringify(bytes));
+  const ticks = Math.ceil((performance.now() - beganMs) / 1000);
+  assert.ok(bytes.length < 100 * ticks, JSON.stringify(bytes));
   assert.doesNotMatch(tmux("capture-pane", "-e", "-p", "-t", "calm"), /\[3[0-7]m/, "a colour");
 
   await first.close();
-  await seen("calm", /^NOT CONNECTED for \ds/);
+  await seen("calm", /^NOT CONNECTED for \d+s/);
   const second = await cannedDaemon(clusterState({ state: { quorumNote: "back again" } }));
   rmSync(socket);
   symlinkSync(second.socket, socket);

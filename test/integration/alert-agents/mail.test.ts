@@ -9,6 +9,7 @@ import { alertVariables } from "../../../src/core/alerts/alert-runs.js";
 import type { Values } from "../../../src/core/cib/configuration.js";
 import { runAgent } from "../../../src/daemon/executor/agent-process.js";
 import { type Mail, receiveMail } from "../../../src/lab/mail-server.js";
+import { missing } from "../../unit/resource-agents/agent-under-test.js";
 
 const AGENT = join(fileURLToPath(new URL("../../../../", import.meta.url)), "alert-agents", "mail");
 
@@ -35,13 +36,15 @@ async function sent(event: Values, attributes: Values = {}): Promise<readonly st
 
 const START = { kind: "resource", node: "lb1", rsc: "vip", task: "start", rc: "0", target_rc: "0", desc: "ok" };
 
-test("each event is a mail, to each address", async () => {
+test("each event is a mail, to each address", { skip: missing("curl") }, async () => {
   assert.deepEqual(await sent(START), ["<ops@example.com>: start of vip on lb1: ok"]);
   const lost = { kind: "node", node: "lb1", desc: "lost", recipient: "a@example.com b@example.com" };
   assert.deepEqual(await sent(lost), ["<a@example.com> <b@example.com>: node lb1 is now lost"]);
 });
 
-test("what a service does makes its node MASTER, BACKUP or FAULT; others are not spoken of", async () => {
+test("what a service does makes its node MASTER, BACKUP or FAULT; others are not spoken of", {
+  skip: missing("curl"),
+}, async () => {
   const service = { service: "vip" };
   const subject = async (event: Values, more: Values = {}) => {
     const [mail] = await sent({ ...START, ...event }, { ...service, ...more });
@@ -57,7 +60,7 @@ test("what a service does makes its node MASTER, BACKUP or FAULT; others are not
   assert.equal(await subject({ rsc: "web" }), undefined);
 });
 
-test("nothing is sent without a recipient, or where another node sends it", async () => {
+test("nothing is sent without a recipient, or where another node sends it", { skip: missing("curl") }, async () => {
   assert.deepEqual(await sent({ ...START, recipient: "" }), []);
   assert.deepEqual(await sent(START, { QUORATE_ALERT_ONCE: "no" }), []);
 });
