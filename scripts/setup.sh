@@ -34,6 +34,7 @@ test_packages=(
   "procps ps"
   "kmod modprobe"
   "curl curl"
+  "openssl openssl"
   "iputils-ping ping"
   "iptables iptables"
   "conntrackd conntrackd"
