@@ -3,11 +3,11 @@
  * meaning are put into one list, in the order of the text. A mistake of the text often leads to one of the meaning at
  * the same place; only the first is shown.
  */
-import type { Configuration } from "../core/cib/configuration.js";
+import { type Configuration, EMPTY_CONFIGURATION } from "../core/cib/configuration.js";
 import { withoutErrors } from "../core/cib/leave-out.js";
 import { restoreIds } from "../core/cib/restored-ids.js";
 import { restoreSecrets } from "../core/cib/secrets.js";
-import { type Issue, validateConfiguration } from "../core/cib/validation.js";
+import { type Issue, validateChange } from "../core/cib/validation.js";
 import type { NodeName } from "../core/model/names.js";
 import type { Places } from "./places.js";
 import { type Position, type Problem, problemList, type Report, sortedProblems } from "./problem.js";
@@ -59,7 +59,7 @@ export function judged(
     ? withoutErrors(given, { nodes })
     : { configuration: given, leftOut: [] };
   for (const { path, part, message } of leftOut) warnings.report(text.places.find(path, part), `left out: ${message}`);
-  const issues = validateConfiguration(configuration, { nodes });
+  const issues = validateChange(context.base ?? EMPTY_CONFIGURATION, configuration, { nodes });
   const known = new Set(text.problems.map(placeKey));
   for (const { severity, path, part, message, hint, unsupported } of issues) {
     if (unsupported && context.decideOnly) continue;

@@ -1,10 +1,25 @@
 /**
  * Where a configuration names a node: what an administrator has to think of before that node is taken out of the cluster.
  *
- * Its attributes, constraints and topology levels can be dropped with it. Parameters of fence devices are left alone: they
- * may say more than one node's name, and a device that knows one node too many harms nobody.
+ * Its attributes, constraints and topology levels are dropped with it, and so are fence devices that fence no other node.
+ * Other fence devices lose its entry in their host lists and maps.
  */
-import { allResources, type Configuration, type Constraint } from "./configuration.js";
+import { parseHostMap, parseHosts } from "../fencing/host-map.js";
+import {
+  allResources,
+  type Configuration,
+  type Constraint,
+  type Primitive,
+  type Template,
+  type Values,
+} from "./configuration.js";
+import { withEachResource } from "./each-resource.js";
+import { withoutObjects } from "./removal.js";
+
+type Device = Primitive | Template;
+
+const TARGET_PARAMS = ["pcmk_host_list", "pcmk_host_map"];
+const HOST_PARAMS = [...TARGET_PARAMS, "pcmk_delay_base"];
 
 /** One line each, as in `location l-web prefers lb3`. */
 export function mentionsOf(configuration: Configuration, node: string): readonly string[] {
@@ -15,18 +30,26 @@ export function mentionsOf(configuration: Configuration, node: string): readonly
     ...(attributes.length > 0 ? [`attributes of ${node} (${attributes.join(", ")})`] : []),
     ...constraints.flatMap((constraint) => (namesNode(constraint, node) ? [`location ${constraint.id}`] : [])),
     ...(topology.length > 0 ? [`fencing_topology of ${node}`] : []),
+    ...dedicatedDevices(configuration, node).map((id) => `fence device ${id}`),
   ];
 }
 
 /** The same one when nothing names it. */
 export function withoutNode(configuration: Configuration, node: string): Configuration {
-  if (mentionsOf(configuration, node).length === 0) return configuration;
+  const isNamed = mentionsOf(configuration, node).length + devicesNaming(configuration, node).length > 0;
+  if (!isNamed && !Object.hasOwn(configuration.nodes, node)) return configuration;
   const { [node]: _gone, ...nodes } = configuration.nodes;
-  return {
+  const rest = {
     ...configuration,
     nodes,
     constraints: configuration.constraints.filter((constraint) => !namesNode(constraint, node)),
     fencingTopology: configuration.fencingTopology.filter((level) => level.target !== node),
+  };
+  const dedicated = dedicatedDevices(configuration, node);
+  const kept = dedicated.length > 0 ? withoutObjects(rest, dedicated).configuration : rest;
+  return {
+    ...withEachResource(kept, (resource) => (resource.kind === "primitive" ? withoutHost(resource, node) : resource)),
+    ...(kept.templates && { templates: kept.templates.map((template) => withoutHost(template, node)) }),
   };
 }
 
@@ -34,13 +57,53 @@ function namesNode(constraint: Constraint, node: string): boolean {
   return (constraint.kind === "location" || constraint.kind === "location-rule") && constraint.node === node;
 }
 
-/** Fence devices whose parameters name it, as in `fence-all (pcmk_host_list)`. */
+/** Fence devices that name it and stay, as in `fence-all (pcmk_host_list)`. */
 export function devicesNaming(configuration: Configuration, node: string): readonly string[] {
-  return allResources(configuration).flatMap((resource) => {
-    if (resource.kind !== "primitive" || resource.agent.class !== "stonith") return [];
-    const named = ["pcmk_host_list", "pcmk_host_map"].filter((name) =>
-      (resource.params[name] ?? "").split(/[\s,;:]+/).includes(node),
-    );
-    return named.length > 0 ? [`${resource.id} (${named.join(", ")})`] : [];
+  return devicesOf(configuration).flatMap((device) => {
+    const named = HOST_PARAMS.filter((name) => hostsOf(device, name).includes(node));
+    return named.length > 0 && !isDedicated(device, node) ? [`${device.id} (${named.join(", ")})`] : [];
   });
+}
+
+function dedicatedDevices(configuration: Configuration, node: string): readonly string[] {
+  return devicesOf(configuration).flatMap((device) => (isDedicated(device, node) ? [device.id] : []));
+}
+
+/** Such a device cannot just lose its host list: without one it would be asked to fence other nodes. */
+function isDedicated(device: Device, node: string): boolean {
+  const targets = TARGET_PARAMS.flatMap((name) => hostsOf(device, name));
+  return targets.length > 0 && targets.every((target) => target === node);
+}
+
+function devicesOf(configuration: Configuration): readonly Device[] {
+  const primitives = allResources(configuration).filter((resource) => resource.kind === "primitive");
+  return [...primitives, ...(configuration.templates ?? [])].filter(({ agent }) => agent.class === "stonith");
+}
+
+function hostsOf({ params, paramSets = [] }: Device, name: string): readonly string[] {
+  const all = [params, ...paramSets.map(({ values }) => values)];
+  return all.flatMap((values) => entriesOf(name, values[name] ?? "").map(({ host }) => host));
+}
+
+function entriesOf(name: string, value: string): readonly { readonly host: string; readonly text: string }[] {
+  if (name === "pcmk_host_list") return parseHosts(value).map((host) => ({ host, text: host }));
+  return [...parseHostMap(value)].map(([host, mapped]) => ({ host, text: `${host}:${mapped}` }));
+}
+
+function withoutHost<D extends Device>(device: D, node: string): D {
+  if (device.agent.class !== "stonith") return device;
+  const paramSets = device.paramSets?.map((set) => ({ ...set, values: paramsWithoutHost(set.values, node) }));
+  return { ...device, params: paramsWithoutHost(device.params, node), ...(paramSets && { paramSets }) };
+}
+
+function paramsWithoutHost(params: Values, node: string): Values {
+  const result = { ...params };
+  for (const name of HOST_PARAMS) {
+    const entries = entriesOf(name, params[name] ?? "");
+    const kept = entries.filter(({ host }) => host !== node).map(({ text }) => text);
+    if (kept.length === entries.length) continue;
+    if (kept.length === 0) delete result[name];
+    else result[name] = kept.join(name === "pcmk_host_list" ? " " : ";");
+  }
+  return result;
 }

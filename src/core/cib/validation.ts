@@ -3,7 +3,7 @@
  * options that do not exist or have a value of the wrong kind, ids that are used twice, constraints that nothing could
  * obey. All findings at once, each with the path of what is wrong; a reader turns paths into lines.
  *
- * A configuration with an error never comes into force, so the scheduler can rely on what is checked here. What an
+ * No change may introduce an error, but a configuration stored by an older version can have some. What an
  * agent's parameters are is for src/agents, which can ask the agent.
  */
 import { countsOnWatchdogs } from "../fencing/watchdog.js";
@@ -61,6 +61,38 @@ export function validateConfiguration(configuration: Configuration, context: Val
   checkAccess(issues, configuration);
   warnOfMissingFencing(issues, configuration);
   return issues.list;
+}
+
+/**
+ * Validates a change. Errors that `before` already had are returned as warnings, so that a stored configuration that an
+ * older version accepted does not block unrelated changes. `beforeContext` differs if the change removes nodes.
+ */
+export function validateChange(
+  before: Configuration,
+  after: Configuration,
+  context: ValidationContext,
+  beforeContext = context,
+): readonly Issue[] {
+  const issues = validateConfiguration(after, context);
+  if (!issues.some(isError)) return issues;
+  const known = new Map<string, number>();
+  for (const key of validateConfiguration(before, beforeContext).filter(isError).map(issueKey))
+    known.set(key, (known.get(key) ?? 0) + 1);
+  return issues.map((issue) => {
+    const count = known.get(issueKey(issue));
+    if (!count) return issue;
+    known.set(issueKey(issue), count - 1);
+    return { ...issue, severity: "warning" };
+  });
+}
+
+export function isError({ severity }: Issue): boolean {
+  return severity === "error";
+}
+
+/** Leaves out list positions, which shift when a neighbour is added or removed. */
+function issueKey({ path, message }: Issue): string {
+  return JSON.stringify([path.filter((key) => !/^\d+$/.test(key)), message]);
 }
 
 function checkProperties(issues: Issues, { properties, propertySets }: Configuration): void {

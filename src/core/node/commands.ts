@@ -12,7 +12,6 @@ import { isFailedOperation } from "../cib/operation-result.js";
 import { compareVersions, formatVersion } from "../cib/revision.js";
 import { changeSecret, secretsFor, withSecretValues } from "../cib/secret-values.js";
 import { lastFailureKey, type NodeStatus, type Wish } from "../cib/status.js";
-import { type Issue, validateConfiguration } from "../cib/validation.js";
 import { forgive } from "../fencing/ending.js";
 import { shownFencing } from "../fencing/facts.js";
 import { memberNames } from "../membership/view.js";
@@ -38,7 +37,7 @@ import { changeStatus } from "./replication.js";
 import { guardRequest } from "./request-guard.js";
 import { REQUEST_CLASSES, type Request } from "./requests.js";
 import { takeResult } from "./results.js";
-import { confirmCurrent, propose, writeObstacle } from "./revision-writing.js";
+import { confirmCurrent, propose, validationRefusal, writeObstacle } from "./revision-writing.js";
 import { scheduleInput } from "./schedule-input.js";
 import { reconsider } from "./second-thought.js";
 import type { Client, QueuedRequest } from "./state.js";
@@ -204,16 +203,6 @@ function secret(
   return write(turn, queued, changed.configuration, request.comment, changed.message, changed.secrets);
 }
 
-/** Errors that an earlier release accepted do not block unrelated changes. */
-function errorsIn(turn: Turn, configuration: Configuration): readonly Issue[] {
-  const nodes = sortedKeys(turn.state.nodeIds);
-  const errors = validateConfiguration(configuration, { nodes }).filter((issue) => issue.severity === "error");
-  if (errors.length === 0) return errors;
-  const identity = ({ path, message }: Issue) => JSON.stringify([path, message]);
-  const existing = new Set(validateConfiguration(turn.dc.revision.configuration, { nodes }).map(identity));
-  return errors.filter((issue) => !existing.has(identity(issue)));
-}
-
 function write(
   turn: Turn,
   queued: QueuedRequest,
@@ -227,12 +216,8 @@ function write(
   const nodeCount = Object.keys(turn.state.nodeIds).length;
   const [exceeded] = limitIssues(withSecretValues({ configuration, ...(secrets && { secrets }) }), nodeCount);
   if (exceeded) return { code: "invalid", message: exceeded.message };
-  const [problem, ...more] = errorsIn(turn, configuration);
-  if (problem) {
-    const hint = problem.hint === undefined ? "" : ` (did you mean "${problem.hint}"?)`;
-    const others = more.length > 0 ? ` (and ${more.length} more)` : "";
-    return { code: "invalid", message: `${problem.path.join(".")}: ${problem.message}${hint}${others}` };
-  }
+  const invalid = validationRefusal(turn, configuration, sortedKeys(turn.state.nodeIds));
+  if (invalid) return invalid;
   const { missing } = secretsFor(configuration, secrets);
   if (missing !== undefined) {
     const message = `${missing} is a secret that this cluster does not have: write its value, then \`crm resource secret RSC stash\``;

@@ -41,7 +41,15 @@ import { markFenced } from "./fencing.js";
 import type { Heartbeat } from "./messages.js";
 import { changeStatus } from "./replication.js";
 import type { LayoutEdit, Request } from "./requests.js";
-import { adopt, confirmCurrent, enforce, propose, takeBack, writeObstacle } from "./revision-writing.js";
+import {
+  adopt,
+  confirmCurrent,
+  enforce,
+  propose,
+  takeBack,
+  validationRefusal,
+  writeObstacle,
+} from "./revision-writing.js";
 import { takeWritten } from "./revisions.js";
 import type { Client, DcState, QueuedRequest } from "./state.js";
 import { layoutInForce, newestRevision, nodesToRemove, type Turn } from "./turn.js";
@@ -79,14 +87,16 @@ export function changeLayout(
   const layout = adaptLayout(edited.layout, members, false)?.layout ?? edited.layout;
   const to: Client = { node: queued.from, id: queued.id };
   if (sameData(before, layout)) return confirmCurrent(turn, to, "it is so already");
-  const obstacle = changeObstacle(turn, layout, request.force);
+  const obstacle =
+    changeObstacle(turn, layout, request.force) ??
+    validationRefusal(turn, removed.reduce(withoutNode, configuration), sortedKeys(layout.nodes));
   if (obstacle) return obstacle;
   countAsOff(turn, removed);
   begin(turn, {
     requestId: request.attempt?.id,
     author: queued.author,
     comment: request.comment,
-    configuration: removed.reduce(withoutNode, configuration),
+    configuration,
     layout,
     credentials: removed.length > 0 ? withRotationRequested(credentialsOf(turn.dc.revision)) : credentials,
     message: [...edited.notes, ...leftNotes(configuration, removed)].join("; "),
@@ -136,7 +146,7 @@ function leftNotes(configuration: Configuration, removed: readonly NodeName[]): 
     const left = devicesNaming(configuration, node);
     return [
       ...(dropped.length > 0 ? [`dropped: ${dropped.join(", ")}`] : []),
-      ...(left.length > 0 ? [`fence devices still name ${node}: ${left.join(", ")}`] : []),
+      ...(left.length > 0 ? [`removed ${node} from the fence devices: ${left.join(", ")}`] : []),
     ];
   });
 }
@@ -202,7 +212,14 @@ function begin(
   const before = layoutInForce(turn.state);
   const waiting = { ...(to ? { to } : {}), message };
   if (atOnce || judgeAlike(before, layout)) {
-    const draft = { requestId, author, comment, configuration, layout, credentials };
+    const draft = {
+      requestId,
+      author,
+      comment,
+      configuration: withoutRemovedNodes(configuration, before, layout),
+      layout,
+      credentials,
+    };
     propose(turn, draft, (revision) => ({ kind: "completed", ...waiting, revision }));
     return;
   }
@@ -216,6 +233,17 @@ function begin(
     credentials,
   };
   propose(turn, draft, (revision) => ({ kind: "prepared", ...waiting, revision }));
+}
+
+/** For the last step of a change. Until then a node may come back, and then it must still be possible to fence it. */
+function withoutRemovedNodes(
+  configuration: Configuration,
+  before: Layout | undefined,
+  after: Layout | undefined,
+): Configuration {
+  return sortedKeys(before?.nodes ?? {})
+    .filter((node) => !after?.nodes[node])
+    .reduce(withoutNode, configuration);
 }
 
 /** The first step is on every disk, or one member could not write it. */
@@ -232,17 +260,17 @@ export function prepared(turn: Turn, to: Client | undefined, revision: Revision,
 
 /** In the name of who began it; unless something else was written in between. */
 function complete(turn: Turn, to: Client | undefined, message: string): void {
-  const { author, comment, configuration, layout } = turn.dc.revision;
+  const { author, comment, configuration, layout, layoutBefore } = turn.dc.revision;
   const by = comment.startsWith(PREPARES)
     ? { author, comment: comment.slice(PREPARES.length) }
     : { author: "quorated", comment: "completes a change of the nodes or votes" };
-  const draft = { ...by, configuration, layout };
+  const draft = { ...by, configuration: withoutRemovedNodes(configuration, layoutBefore, layout), layout };
   propose(turn, draft, (revision) => ({ kind: "completed", ...(to ? { to } : {}), message, revision }));
 }
 
 /**
  * Whoever was to be removed was started again, out of sight of who removed it. The way back takes two steps, too: the last one of the removal may be on the disk
- * of somebody who is not here. What was dropped by force from the configuration because it named the node stays dropped.
+ * of somebody who is not here.
  */
 function keep(turn: Turn, to: Client | undefined, nodes: readonly NodeName[], layout: Layout): void {
   const { configuration } = turn.dc.revision;

@@ -13,6 +13,7 @@ import { isEmpty } from "../cib/history.js";
 import type { Layout } from "../cib/layout.js";
 import { formatVersion, type Revision } from "../cib/revision.js";
 import { type SecretValues, secretsFor } from "../cib/secret-values.js";
+import { isError, validateChange } from "../cib/validation.js";
 import { memberNames } from "../membership/view.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import { judgeQuorum } from "../quorum/quorum.js";
@@ -52,6 +53,25 @@ export function writeObstacle(turn: Turn): string | undefined {
   const { nodes } = turn.state.table;
   const uncertain = sortedKeys(nodes).find((node) => ["lost", "unseen"].includes(nodes[node]?.state ?? ""));
   return uncertain === undefined ? undefined : `it is not known yet whether ${uncertain} is off`;
+}
+
+/** Refuses a change that introduces a validation error. `nodes`: those of the cluster after the change. */
+export function validationRefusal(
+  turn: Turn,
+  configuration: Configuration,
+  nodes: readonly NodeName[],
+): Refusal | undefined {
+  const issues = validateChange(
+    turn.dc.revision.configuration,
+    configuration,
+    { nodes },
+    { nodes: sortedKeys(turn.state.nodeIds) },
+  );
+  const [problem, ...more] = issues.filter(isError);
+  if (!problem) return undefined;
+  const hint = problem.hint === undefined ? "" : ` (did you mean "${problem.hint}"?)`;
+  const others = more.length > 0 ? ` (and ${more.length} more)` : "";
+  return { code: "invalid", message: `${problem.path.join(".")}: ${problem.message}${hint}${others}` };
 }
 
 /** Until it is written, or taken back, no other one is begun: `dc.writing`. */

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { devicesNaming, mentionsOf, withoutNode } from "../../../../src/core/cib/node-mentions.js";
+import { isError, validateChange, validateConfiguration } from "../../../../src/core/cib/validation.js";
 
 const device = (id: string, params: Record<string, string>) =>
   ({
@@ -33,11 +34,36 @@ test("attributes, constraints and topology are named, and go with the node", () 
   ]);
   const without = withoutNode(CONFIGURATION, "a");
   assert.deepEqual(mentionsOf(without, "a"), []);
-  assert.deepEqual(mentionsOf(without, "b"), ["location l-b"]);
+  assert.deepEqual(mentionsOf(without, "b"), ["location l-b", "fence device f1"]);
   assert.equal(withoutNode(without, "a"), without);
 });
 
-test("fence devices that name it stay as they are", () => {
+test("fence devices that name it are listed", () => {
   assert.deepEqual(devicesNaming(CONFIGURATION, "a"), ["f1 (pcmk_host_list)"]);
   assert.deepEqual(devicesNaming(CONFIGURATION, "b"), ["f1 (pcmk_host_list)", "f2 (pcmk_host_map)"]);
+});
+
+const FENCED: Configuration = {
+  ...EMPTY_CONFIGURATION,
+  nodes: { a: { attributes: {}, utilization: { cpu: "2" } } },
+  resources: [
+    device("all", { pcmk_host_list: "a,b", pcmk_host_map: "a:1", pcmk_delay_base: "a:1s b:2s" }),
+    device("only-a", { pcmk_host_list: "a" }),
+  ],
+  constraints: [{ kind: "location", id: "l", resource: "only-a", node: "b", score: 1 }],
+};
+
+test("removing a node leaves a valid configuration", () => {
+  const without = withoutNode(FENCED, "a");
+  assert.deepEqual(without.resources, [device("all", { pcmk_host_list: "b", pcmk_delay_base: "b:2s" })]);
+  assert.deepEqual(validateConfiguration(without, { nodes: ["b"] }), []);
+});
+
+test("errors that a configuration already has do not block a change, but the same error elsewhere does", () => {
+  const errorsOf = (change: Partial<Configuration>) =>
+    validateChange(FENCED, { ...FENCED, ...change }, { nodes: ["b"] })
+      .filter(isError)
+      .map(({ path }) => path[1]);
+  assert.deepEqual(errorsOf({ properties: { "batch-limit": "3" } }), []);
+  assert.deepEqual(errorsOf({ resources: [...FENCED.resources, device("new", { pcmk_host_list: "a" })] }), ["new"]);
 });
