@@ -20,10 +20,10 @@ const ALLOWED: Readonly<Record<string, { folders: readonly string[]; packages: r
   wire: { folders: ["core"], packages: ["#messages", "protobufjs"] },
   client: { folders: ["core", "wire"], packages: [] },
   daemon: { folders: ["core", "formats", "agents", "wire"], packages: ["pino"] },
-  sim: { folders: ["core", "formats"], packages: [] },
+  sim: { folders: ["core", "formats", "wire"], packages: [] },
   cli: { folders: ["core", "formats", "agents", "client", "tui"], packages: ["commander", "prom-client"] },
   tui: { folders: ["core", "client"], packages: ["blessed"] },
-  lab: { folders: ["core", "formats", "client", "tui", "wire"], packages: ["http-proxy-3", "yaml"] },
+  lab: { folders: ["core", "formats", "client", "sim", "tui", "wire"], packages: ["http-proxy-3", "yaml"] },
 };
 
 interface Import {
