@@ -11,6 +11,7 @@ import { FUZZ_DEVICES, FUZZ_RESOURCES } from "./fuzz-configuration.js";
 import { type FuzzOptions, fuzzWorld } from "./fuzz-world.js";
 import type { NodeCore } from "./host.js";
 import { checkLiveness } from "./liveness.js";
+import { Random } from "./random.js";
 import { coordinators, differingHistories, differingJournals, notTogether, unsettled } from "./settled.js";
 import { formatTrace } from "./trace-log.js";
 import { Violation, violationOf } from "./violation.js";
@@ -93,21 +94,38 @@ function resultOf<State>(
 
 /** `from`: the time of the plan that is now. */
 function befall<State>(
-  { queue, now }: World<State>,
+  world: World<State>,
   faults: Faults<State>,
   planned: readonly PlannedFault[],
   from: Millis,
 ): void {
-  for (const { at, lasts, fault } of planned) {
+  const { queue, now } = world;
+  for (const { number, at, lasts, fault } of planned) {
     const begins = now + at - from;
     queue.at(begins, () => faults.begin(fault));
     if (lasts > 0) queue.at(begins + lasts, () => faults.end(fault));
+    if (lasts > 0) writeAround(world, number, begins);
+  }
+}
+
+/**
+ * Writes take milliseconds, so they meet a fault only if they are aimed at it. At some faults one client writes just as the
+ * fault begins, and another one while the first may be retrying.
+ */
+function writeAround<State>(world: World<State>, faultNumber: number, begins: Millis): void {
+  const { seed, nodes, tokenMs } = world.options;
+  const random = new Random(seed, `writes around fault ${faultNumber}`);
+  if (!random.chance(0.3)) return;
+  for (const [index, offset] of [random.between(-5, 5), random.between(0.8 * tokenMs, 1.5 * tokenMs)].entries()) {
+    const node = random.pick(nodes);
+    world.queue.at(Math.max(world.now, begins + offset), () => world.overwrite(node, "db", 2 * faultNumber + index));
   }
 }
 
 function newWorld<State>(options: FuzzOptions, core: NodeCore<State>): World<State> {
   const { configuration, ...kind } = fuzzWorld(options);
   const world = new World(core, { ...kind, seed: options.seed, bootMs: BOOT_MS });
+  world.clientsRetry = true;
   preload(world, configuration);
   for (const node of kind.nodes) world.boot(node);
   return world;

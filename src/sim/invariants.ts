@@ -8,7 +8,8 @@
  *     ends by itself, and until then it has one holder also where nobody fences.
  * S2  Two revisions with one version are the same. A write is confirmed only when every member of its view has it on
  *     disk, and every later revision contains it; until disks have lost or forgotten so much that no member of that view
- *     has it any more, which is as far as the promise goes.
+ *     has it any more, which is as far as the promise goes. A write that a client was told is not applied never takes
+ *     effect, and no retry applies a write twice.
  * S3  A view id has one set of members; a node installs newer views only, across restarts; a node that promised a newer
  *     epoch says nothing more in an older one; two views without a common member are not both quorate (two_node
  *     gives this up).
@@ -32,12 +33,13 @@ import {
 } from "../core/membership/view.js";
 import { type NodeName, type ResourceId, sortedNames } from "../core/model/names.js";
 import { OcfRc } from "../core/model/ocf.js";
+import { sameData } from "../core/model/same-data.js";
 import type { OperationSpec } from "../core/node/io.js";
 import type { PeerMessage } from "../core/node/messages.js";
 import type { ClusterState } from "../core/node/requests.js";
 import { Violation } from "./violation.js";
 
-/** Node attributes of this form mark the writes whose survival is watched. */
+/** Node attributes and utilization values of this form mark the writes whose survival is watched. */
 export const MARK_PREFIX = "sim-write-";
 
 /** What the judge may look at. */
@@ -73,12 +75,13 @@ export class Invariants {
   /** Likewise those on which it is still promoted. */
   readonly #promotedGhosts = new Map<ResourceId, Set<NodeName>>();
   readonly #liedAbout = new Set<NodeName>();
-  readonly #revisions = new Map<string, string>();
+  readonly #revisions = new Map<string, Revision>();
   /** Per mark the members of the view in which it was written. */
   readonly #writtenIn = new Map<string, readonly NodeName[]>();
   /** Per mark the nodes that had it on a disk which is no longer what it was. */
   readonly #forgottenBy = new Map<string, Set<NodeName>>();
   readonly #acknowledged = new Set<string>();
+  readonly #refused = new Set<string>();
   #newest: RevisionVersion | undefined;
   #manyAtOnce: ReadonlySet<ResourceId> = new Set();
   #promotedOnce: ReadonlySet<ResourceId> = new Set();
@@ -228,16 +231,19 @@ export class Invariants {
 
   persists(node: NodeName, revision: Revision): void {
     const version = formatVersion(revision.version);
-    const text = JSON.stringify(revision);
     const known = this.#revisions.get(version);
-    if (known === text) return;
+    if (known && sameData(known, revision)) return;
     if (known !== undefined) throw new Violation("S2: one version, two revisions", { node, version });
-    this.#revisions.set(version, text);
+    this.#revisions.set(version, revision);
     this.#newRevision(node, revision);
   }
 
-  /** The cluster has confirmed the write that carries this mark. */
-  acknowledges(node: NodeName, mark: string): void {
+  /** The cluster has confirmed the write that carries this mark. A retry is confirmed by a later view than the one that wrote it. */
+  acknowledges(node: NodeName, mark: string, isRetry = false): void {
+    if (isRetry && this.#writtenIn.has(mark)) {
+      const holders = memberNames(this.#standing.get(node)?.view).filter((member) => this.#isOnDisk(member, mark));
+      if (holders.length > 0) this.#writtenIn.set(mark, holders);
+    }
     const members = this.#writtenIn.get(mark);
     if (!members) throw new Violation("S2: confirmed what nobody wrote", { node, mark });
     const forgotten = this.#forgottenBy.get(mark) ?? new Set();
@@ -246,12 +252,19 @@ export class Invariants {
     if (members.some((member) => this.#isOnDisk(member, mark))) this.#acknowledged.add(mark);
   }
 
+  /** A client was told that the write with this mark is not applied. */
+  refuses(mark: string): void {
+    this.#refused.add(mark);
+  }
+
   /** The disk of that node, on which these revisions were, holds something older now, or nothing. */
   diskForgot(node: NodeName, before: readonly Revision[]): void {
     this.#lastView.delete(node);
     this.#promised.delete(node);
     const marks = new Set(before.flatMap(({ configuration }) => [...marksIn(configuration)]));
     for (const mark of marks) {
+      // A disk restored from a backup may have a change without its revert.
+      this.#refused.delete(mark);
       if (this.#isOnDisk(node, mark)) continue;
       this.#forgottenBy.set(mark, (this.#forgottenBy.get(mark) ?? new Set()).add(node));
       const members = this.#writtenIn.get(mark) ?? [];
@@ -268,11 +281,13 @@ export class Invariants {
     const marks = marksIn(configuration);
     const lost = this.acknowledgedMarks.filter((mark) => !marks.has(mark));
     if (lost.length > 0) throw new Violation("S2: lost a confirmed write", { node, lost });
+    const applied = [...this.#refused].filter((mark) => marks.has(mark));
+    if (applied.length > 0) throw new Violation("S2: applied a refused write", { node, applied });
   }
 
   /** On every disk from the beginning. */
   given(revision: Revision): void {
-    this.#revisions.set(formatVersion(revision.version), JSON.stringify(revision));
+    this.#revisions.set(formatVersion(revision.version), revision);
     this.configured(revision.configuration);
   }
 
@@ -286,7 +301,10 @@ export class Invariants {
     this.#maintenance = clusterProperty(configuration, "maintenance-mode");
   }
 
-  #newRevision(node: NodeName, { version, configuration }: Revision): void {
+  #newRevision(node: NodeName, { version, configuration, parent, comment }: Revision): void {
+    const before = parent && this.#revisions.get(formatVersion(parent));
+    if (before && marksIn(before.configuration).has(comment))
+      throw new Violation("S2: applied a write twice", { node, mark: comment });
     this.containsAllWrites(node, configuration);
     const view = this.#standing.get(node)?.view;
     for (const mark of marksIn(configuration)) {
@@ -323,11 +341,9 @@ export class Invariants {
 }
 
 function marksIn(configuration: Configuration): ReadonlySet<string> {
-  const marks = new Set<string>();
-  for (const { attributes } of Object.values(configuration.nodes)) {
-    for (const name of Object.keys(attributes)) if (name.startsWith(MARK_PREFIX)) marks.add(name);
-  }
-  return marks;
+  const attributes = Object.values(configuration.nodes).map((node) => node.attributes);
+  const utilizations = configuration.resources.flatMap(primitivesOf).map(({ utilization }) => utilization ?? {});
+  return new Set([...attributes, ...utilizations].flatMap(Object.keys).filter((name) => name.startsWith(MARK_PREFIX)));
 }
 
 function haunt(ghosts: Map<ResourceId, Set<NodeName>>, node: NodeName, resources: Iterable<ResourceId>): void {

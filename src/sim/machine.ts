@@ -6,6 +6,7 @@
  * another, each so much later.
  */
 
+import type { AttemptResult } from "../core/client/retry.js";
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName } from "../core/model/names.js";
 import type { Now } from "../core/model/step.js";
@@ -35,8 +36,8 @@ export class Daemon<State> implements Endpoint {
   leaving = false;
   /** When its timer will ring, in world time. */
   timerAt: Millis = Number.POSITIVE_INFINITY;
-  /** Of its clients, each with the words by which the trace knows it. */
-  readonly requests = new Map<number, string>();
+  /** Of its clients, each with the callback for its result. */
+  readonly requests = new Map<number, (result: AttemptResult) => void>();
   /** Of agents that it runs, each with what happens when it is answered. */
   readonly agentRequests = new Map<number, () => void>();
   readonly gates: Readonly<Record<HangingPart, Gate>> = {

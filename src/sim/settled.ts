@@ -12,6 +12,7 @@ import { withSecretValues } from "../core/cib/secret-values.js";
 import type { JournalEntry } from "../core/journal/entry.js";
 import { memberNames } from "../core/membership/view.js";
 import { type NodeName, sortedNames } from "../core/model/names.js";
+import { sameData } from "../core/model/same-data.js";
 import type { ClusterState } from "../core/node/requests.js";
 import { currentView, instanceViews } from "../core/scheduler/current.js";
 import type { Action, Placement } from "../core/scheduler/graph.js";
@@ -136,5 +137,5 @@ export function differingJournals<State>(world: World<State>): readonly string[]
 }
 
 function isSame(a: JournalEntry, b: JournalEntry | undefined): boolean {
-  return a === b || JSON.stringify(a) === JSON.stringify(b);
+  return JSON.stringify(a) === JSON.stringify(b) || sameData(a, b);
 }

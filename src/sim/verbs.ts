@@ -32,6 +32,7 @@
  * crm ... [via=NODE]                          as an operator types it
  * join NODE ADDRESS    joined                 a machine with a token is taken in; what its command does when it is a node
  * attribute NODE NAME VALUE [delay=5s]        as an agent there says it
+ * retries                                     from now on commands retry, as the real client does
  * mark NAME [via=NODE]                        a write whose survival is watched
  * notified NODE                               what agents there were told of other copies, since it was asked last
  * status      holders RSC      history NODE    what is on its disk
@@ -46,6 +47,7 @@ import { formatVersion } from "../core/cib/revision.js";
 import { admit, quorumForSize } from "../core/joining/admission.js";
 import { memberNames } from "../core/membership/view.js";
 import { type NodeName, sortedKeys, sortedNames } from "../core/model/names.js";
+import { sameData } from "../core/model/same-data.js";
 import { QUORUM_OPTIONS, readQuorumOptions } from "../core/quorum/options.js";
 import { currentView, instanceViews } from "../core/scheduler/current.js";
 import { commandRequest } from "./commands.js";
@@ -164,6 +166,10 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
       ...request,
       ...(delayMs === undefined ? {} : { delayMs: duration(delayMs) }),
     });
+    return [];
+  },
+  retries: (story) => {
+    story.world.clientsRetry = true;
     return [];
   },
   mark: (story, { bare, named }) => silently(() => story.world.mark(typedOn(story, named.get("via")), word(bare, 0))),
@@ -417,8 +423,8 @@ function each(nodes: readonly NodeName[], act: (node: NodeName) => void): readon
 
 function journal<State>(story: Story<State>, node: NodeName): readonly string[] {
   const { world } = story;
-  const own = JSON.stringify(world.journalOf(node));
-  const same = world.machines.filter(({ daemon, name }) => daemon && JSON.stringify(world.journalOf(name)) === own);
+  const own = world.journalOf(node);
+  const same = world.machines.filter(({ daemon, name }) => daemon && sameData(world.journalOf(name), own));
   const text = same.map(({ name }) => name).join(" ") || "nobody";
   return [...story.unshown(world.journalOf(node)).map(entryText), `the same at: ${text}`];
 }

@@ -6,7 +6,10 @@
  * unless the daemon that asked is gone. All that happens comes out of the event queue and of seeded chance, so one seed
  * has one history. It knows the truth, and the invariants look at it after every event.
  */
+
+import { NO_REVISION } from "../core/cib/history.js";
 import type { Layout, QuorumOptions } from "../core/cib/layout.js";
+import { type AttemptResult, RETRY_WINDOW_MS } from "../core/client/retry.js";
 import type { JournalEntry } from "../core/journal/entry.js";
 import { memberNames, sameViewId } from "../core/membership/view.js";
 import type { Millis } from "../core/model/duration.js";
@@ -24,6 +27,8 @@ import type {
 import type { Heartbeat, PeerMessage } from "../core/node/messages.js";
 import type { ClusterState, Request, Response } from "../core/node/requests.js";
 import { think } from "../core/node/thinking.js";
+import { heartbeatCodec, peerMessageCodec } from "../wire/codec.js";
+import { runClient } from "./client.js";
 import { Disk } from "./disk.js";
 import { EventQueue } from "./event-queue.js";
 import type { Death } from "./fault.js";
@@ -37,6 +42,7 @@ import { type Misbehaviour, Resources } from "./resources.js";
 import type { TraceLine } from "./trace-log.js";
 import { Violation } from "./violation.js";
 import { Watchdog } from "./watchdog.js";
+import { transmit, transmitResponse } from "./wire.js";
 import { Witness } from "./witness.js";
 
 export interface WorldOptions {
@@ -69,6 +75,8 @@ const SUPERVISOR_MS = 1000;
 const LIVENESS_MS = 100;
 /** More events than this at one instant: the cores keep each other busy without end. */
 const EVENTS_AT_ONCE = 100_000;
+/** One in this many heartbeats passes through the codec. They are most of the traffic, and mostly alike. */
+const HEARTBEAT_SAMPLING = 16;
 
 export class World<State> {
   readonly queue = new EventQueue();
@@ -78,6 +86,8 @@ export class World<State> {
   readonly invariants: Invariants;
   readonly trace: TraceLine[] = [];
   readonly misbehaviours: Misbehaviour[] = [];
+  /** Whether commands run the production client. Otherwise each makes one attempt, so that a story can show it alone. */
+  clientsRetry = false;
   /** Of the founders' quorate.yaml, and of everybody else's. */
   readonly layout: Layout;
   readonly #wholeLayout: Layout;
@@ -328,15 +338,39 @@ export class World<State> {
 
   /** A client on that node asks; the answer appears in the trace under this label. */
   request(node: NodeName, label: string, request: Request): void {
+    const finish = (result: AttemptResult, wasInDoubt = false) => this.#finish(node, label, result, wasInDoubt);
+    if (!this.clientsRetry) {
+      this.#send(node, request, finish);
+      return;
+    }
+    const since = (this.stateOf(node)?.revision ?? NO_REVISION).version;
+    runClient(
+      { queue: this.queue, send: (attempt, onResult) => this.#send(node, attempt, onResult), finish },
+      { request, id: `request-${this.#nextRequest++}`, since, retryUntil: this.now + RETRY_WINDOW_MS },
+    );
+  }
+
+  #finish(node: NodeName, label: string, result: AttemptResult, wasInDoubt: boolean): void {
+    if (result.kind === "not-sent" || result.kind === "no-answer") {
+      this.#note(node, "command", "warn", `${label}: ${result.message}`);
+      return;
+    }
+    this.#note(node, "command", "info", `${label}: ${inWords(result)}`);
+    if (!label.startsWith(MARK_PREFIX)) return;
+    if (result.kind === "done") this.invariants.acknowledges(node, label, wasInDoubt);
+    if (result.kind === "refused" && result.code !== "outcome-unknown") this.invariants.refuses(label);
+  }
+
+  #send(node: NodeName, request: Request, onResult: (result: AttemptResult) => void): void {
     const daemon = this.machine(node).daemon;
+    this.#stir();
     if (!daemon) {
-      this.#note(node, "command", "warn", `${label}: no daemon runs here`);
+      onResult({ kind: "not-sent", message: "no daemon runs here" });
       return;
     }
     for (const off of saidToBeOff(request)) if (!this.machine(off).powered) this.invariants.knownEmpty(off);
     const id = this.#nextRequest++;
-    daemon.requests.set(id, label);
-    this.#stir();
+    daemon.requests.set(id, onResult);
     this.queue.after(0, () => this.#hand(daemon, { kind: "request", id, author: "root", request }));
   }
 
@@ -373,6 +407,21 @@ export class World<State> {
   mark(node: NodeName, mark: string): void {
     const name = `${MARK_PREFIX}${mark}`;
     const edit = { kind: "node-attribute", node, set: { [name]: "1" }, remove: [] } as const;
+    this.request(node, name, { kind: "edit", edit, comment: name });
+  }
+
+  /**
+   * Like `mark`, but stored in the utilization of a resource, where it does not prevent the removal of a node. It also
+   * overwrites a value shared by all such writes, which shows if one is applied twice. `number` must be unique.
+   */
+  overwrite(node: NodeName, resource: ResourceId, number: number): void {
+    const name = `${MARK_PREFIX}r${number}`;
+    const edit = {
+      kind: "resource-utilization",
+      resource,
+      set: { [name]: "0", "last-write": String(number) },
+      remove: [],
+    } as const;
     this.request(node, name, { kind: "edit", edit, comment: name });
   }
 
@@ -511,13 +560,18 @@ export class World<State> {
 
   #effect(machine: Machine<State>, daemon: Daemon<State>, effect: NodeEffect): void {
     switch (effect.kind) {
-      case "heartbeat":
-        for (const to of effect.to) this.#heartbeat(daemon, to, effect.heartbeat);
+      case "heartbeat": {
+        const isSampled = effect.heartbeat.number % HEARTBEAT_SAMPLING === 0;
+        const heartbeat = isSampled ? transmit(heartbeatCodec, effect.heartbeat) : effect.heartbeat;
+        for (const to of effect.to) this.#heartbeat(daemon, to, heartbeat);
         return;
-      case "send":
+      }
+      case "send": {
         this.invariants.sends(daemon.node, effect.message);
-        for (const to of effect.to) this.#message(daemon, to, effect.message);
+        const message = transmit(peerMessageCodec, effect.message);
+        for (const to of effect.to) this.#message(daemon, to, message);
         return;
+      }
       case "persist":
         daemon.gates.disk.pass(() => this.#persist(machine, daemon, effect.ticket, effect.record));
         return;
@@ -652,11 +706,10 @@ export class World<State> {
       agent();
       return;
     }
-    const label = daemon.requests.get(id);
-    if (label === undefined) throw new Violation("a request is answered once", { node: daemon.node, id });
+    const onResult = daemon.requests.get(id);
+    if (!onResult) throw new Violation("a request is answered once", { node: daemon.node, id });
     daemon.requests.delete(id);
-    if (label.startsWith(MARK_PREFIX) && response.kind === "done") this.invariants.acknowledges(daemon.node, label);
-    this.#note(daemon.node, "command", "info", `${label}: ${inWords(response)}`);
+    onResult(transmitResponse(response));
   }
 
   #exit(machine: Machine<State>, daemon: Daemon<State>, why: string, final: boolean): void {
@@ -678,7 +731,7 @@ export class World<State> {
     this.witness.hangUp(daemon, true);
     this.invariants.daemonEnded(machine.name);
     for (const answered of daemon.agentRequests.values()) this.queue.after(0, answered);
-    for (const label of daemon.requests.values()) this.#note(machine.name, "command", "warn", `${label}: no answer`);
+    for (const onResult of daemon.requests.values()) onResult({ kind: "no-answer", message: "no answer" });
     this.#stir();
   }
 

@@ -119,7 +119,9 @@ export function journalRefusal(turn: Turn, id: EntryId, refused: { code: Refusal
   const { command, ...desk } = turn.dc.journal;
   if (command === id) turn.updateDc({ journal: desk });
   const message = truncate(refused.message, PERMITTED_LIMITS.text);
-  amend(turn, id, (event) => (event.kind === "command" ? { ...event, refused: { ...refused, message } } : event));
+  amend(turn, id, (event) =>
+    event.kind === "command" ? { ...event, refused: { code: refused.code, message } } : event,
+  );
 }
 
 /** At any node: what changes something, and is not for the DC. */
@@ -166,11 +168,11 @@ function describeRequest(request: Request): AskedCommand {
     case "fail":
     case "tidy-fencing":
     case "confirm-off": {
-      const { kind: _kind, ...subject } = request;
+      const { kind: _kind, attempt: _attempt, ...subject } = request;
       return { ...nothing, ...subject };
     }
     case "cleanup": {
-      const { kind: _kind, operation, ...subject } = request;
+      const { kind: _kind, attempt: _attempt, operation, ...subject } = request;
       return { ...nothing, ...subject, names: operation === undefined ? [] : [operation] };
     }
     case "run-by-hand":

@@ -52,7 +52,11 @@ test("online takes standby away wherever it is", () => {
     withoutAttribute(state, "lb2", "standby", "x").map((request) => request.kind),
     ["edit", "set-status-attributes"],
   );
-  assert.deepEqual(withoutAttribute(state, "lb1", "standby", "x"), []);
+  // The local state may be stale, so the DC is asked even if the attribute seems absent.
+  assert.deepEqual(
+    withoutAttribute(state, "lb1", "standby", "x").map((request) => request.kind),
+    ["edit"],
+  );
 });
 
 test("resources that stay as they are when a node is ready again", () => {

@@ -1,0 +1,46 @@
+/** Exit codes of commands whose requests the cluster refuses or leaves unanswered. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { RefusalCode } from "../../src/core/node/requests.js";
+import { cannedDaemon, done } from "./support/canned-daemon.js";
+import { runTool } from "./support/run-tool.js";
+import { STATE } from "./support/web-cluster.js";
+
+const NO_CHANGE = "property batch-limit=";
+const CHANGE = "property batch-limit=7";
+
+const ROWS: readonly [
+  what: string,
+  line: string,
+  answers: (RefusalCode | "done")[],
+  exitCode: number,
+  input?: string,
+][] = [
+  ["a refusal after an unknown attempt", "node standby lb1", ["outcome-unknown", "invalid"], 112],
+  ["a conflict after an unknown commit", `configure ${CHANGE}`, ["outcome-unknown", "conflict"], 112],
+  ["the second of two writes is refused", "node standby lb1 lb2", ["done", "no-quorum"], 112],
+  ["the first of two writes is refused", "node standby lb1 lb2", ["no-quorum"], 106],
+  ["a node seems to be online already", "node online lb1", ["no-quorum"], 106],
+  ["a value seems to be deleted already", "resource meta d delete priority", ["no-quorum"], 106],
+  ["a draft seems to change nothing", `configure ${NO_CHANGE}`, ["no-quorum"], 106],
+  ["a script seems to change nothing", "-f -", ["no-quorum"], 106, `configure\n${NO_CHANGE}\n`],
+  [
+    "a forced script commits again",
+    "-F -f -",
+    ["failed", "outcome-unknown", "failed"],
+    112,
+    `configure\n${CHANGE}\ncommit\n`,
+  ],
+];
+
+for (const [what, line, answers, exitCode, input = ""] of ROWS) {
+  test(`${what}: exit code ${exitCode}`, async (context) => {
+    const daemon = await cannedDaemon(STATE, () => {
+      const code = answers.shift() ?? "done";
+      return code === "done" ? done("") : { kind: "refused", code, message: code };
+    });
+    context.after(() => daemon.close());
+    const result = await runTool("crm", line.split(" "), daemon.socket, input);
+    assert.deepEqual([result.exitCode, answers], [exitCode, []], result.stderr);
+  });
+}
