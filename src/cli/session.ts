@@ -124,6 +124,11 @@ export class Session {
     return this.changed;
   }
 
+  /** For a change that this command made through another node, not through the local daemon. */
+  noteCommitted(): void {
+    this.changed = true;
+  }
+
   /** Whatever changes the configuration changes the shadow where one is used, and never the cluster. */
   async request(request: Request): Promise<string> {
     if (this.shadow === undefined) return this.requestLive(request);

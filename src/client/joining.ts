@@ -2,8 +2,8 @@
  * How a machine asks to become a node, with nothing but a token: the other end of daemon/guest-desk.ts, where the whole
  * conversation is argued.
  *
- * The member is tried on each of its links. What it answers, refusals included, is the answer; `NoMember` says that there was
- * none. Asked again after an interruption it is told the same.
+ * The member is tried on each of its links. What it answers, refusals included, is the answer; `NoMember` says that none
+ * could be reached. Asked again after an interruption it is told the same.
  */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
@@ -87,7 +87,8 @@ async function ask(socket: TLSSocket, guest: Guest): Promise<JoinAnswer> {
     if (answer.value.kind === "question") throw new Error("it asks instead of answering");
     return answer.value;
   } catch (error) {
-    throw new NoMember(`the member at ${socket.remoteAddress} gave no answer: ${(error as Error).message}`);
+    const message = `the member at ${socket.remoteAddress} gave no answer: ${(error as Error).message}`;
+    return { kind: "refused", code: "outcome-unknown", message };
   } finally {
     socket.destroy();
   }

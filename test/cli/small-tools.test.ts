@@ -83,6 +83,7 @@ $ crm_standby -v of -N lb2
 ! crm_standby: --update: 'of' is neither on nor off
 exit 64
 $ crm_standby -D -N lb2
+> {"kind":"edit","edit":{"kind":"node-attribute","node":"lb2","set":{},"remove":["standby"]},"comment":"crm_standby of lb2"}
 `,
   );
 });

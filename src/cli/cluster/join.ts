@@ -17,11 +17,11 @@ import { NEW_TOKEN_HINT } from "../../core/joining/tokens.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { RefusalCode } from "../../core/node/requests.js";
 import { printQuorateYaml } from "../../formats/quorate-yaml-printer.js";
-import { CommandError, notSupported, usageError } from "../command-error.js";
+import { CommandError, notSupported, RequestError, usageError } from "../command-error.js";
 import type { Call, Command } from "../crm/command.js";
 import { readText } from "../crm/configuration-text.js";
 import { changeLayout } from "../crm/layout-requests.js";
-import { ExitCode, refusalExitCode } from "../exit-code.js";
+import { ExitCode } from "../exit-code.js";
 import type { Session } from "../session.js";
 import { overSsh } from "./elsewhere.js";
 import { ALL_STAGES } from "./init.js";
@@ -81,6 +81,7 @@ async function join(call: Call): Promise<number> {
   const watchdog = options.watchdog === undefined ? {} : { watchdog: { device: String(options.watchdog) } };
   const ask = async () => {
     welcome = await untilWelcome(token, guest);
+    session.noteCommitted();
     await removeOutdatedKey(welcome);
   };
   const what = `ask ${token.addresses[0]} to take ${guest.node} (${addresses.join(", ")}) into the cluster ${token.cluster}`;
@@ -140,11 +141,16 @@ async function hasJoined(session: Session): Promise<boolean> {
 
 /** While another machine joins, the cluster says: try again. */
 async function untilWelcome(token: JoinToken, guest: Guest): Promise<Welcome> {
+  let inDoubt = false;
   for (const end = performance.now() + BUSY_MS; ; ) {
-    const answer = await askToJoin(token, guest).catch(asError);
+    const answer = await askToJoin(token, guest).catch((error: Error) => {
+      if (inDoubt) throw new RequestError("outcome-unknown", error.message);
+      return asError(error);
+    });
     if (answer.kind === "welcome") return answer;
+    inDoubt ||= answer.code === "outcome-unknown";
     if (!RETRIED.includes(answer.code) || performance.now() > end) {
-      throw new CommandError(refusalExitCode(answer.code), answer.message);
+      throw new RequestError(inDoubt ? "outcome-unknown" : answer.code, answer.message);
     }
     await new Promise((resolve) => setTimeout(resolve, AGAIN_MS));
   }
