@@ -3,6 +3,7 @@
  * an answer, and nothing of it is left running. Operations of the cluster are run by the daemon.
  */
 import { type ChildProcess, spawn } from "node:child_process";
+import { trySpawn } from "./try-spawn.js";
 
 export interface AgentRun {
   readonly path: string;
@@ -20,7 +21,8 @@ export const LARGEST_OUTPUT = 1024 * 1024;
 
 export function runAgent({ path, args, env, timeLimitMs }: AgentRun): Promise<RunEnd> {
   return new Promise((resolve) => {
-    const child = spawn(path, args, { detached: true, stdio: ["ignore", "pipe", "pipe"], env });
+    const child = trySpawn(() => spawn(path, args, { detached: true, stdio: ["ignore", "pipe", "pipe"], env }));
+    if (child instanceof Error) return resolve({ kind: "failed", why: `it cannot be run: ${child.message}` });
     const [output, errors]: [Buffer[], Buffer[]] = [[], []];
     let size = 0;
     // The first cause decides; what comes later finds the promise settled.

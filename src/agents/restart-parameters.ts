@@ -45,5 +45,10 @@ export function restartNames({ actions, parameters }: AgentMetadata): readonly s
 
 function modifiedAt(agent: AgentName): number {
   const path = agentPath(agent);
-  return (path !== undefined && statSync(path, { throwIfNoEntry: false })?.mtimeMs) || 0;
+  try {
+    return path === undefined ? 0 : statSync(path).mtimeMs;
+  } catch {
+    // Missing or unreadable: running the agent reports why.
+    return 0;
+  }
 }

@@ -12,7 +12,8 @@ import type { TraceEvent } from "../core/node/trace.js";
 import type { QuorateConfig } from "../formats/quorate-config.js";
 import { KeyFile, type LinkKeys, linkKeysOf } from "./cluster-key.js";
 import { AddressLifetimes } from "./executor/address-lifetimes.js";
-import type { ExecutorEvents, ExecutorService } from "./executor/executor-worker.js";
+import { ExecutorProxy } from "./executor/executor-proxy.js";
+import type { ExecutorEvents } from "./executor/executor-worker.js";
 import { GuestDesk, newToken } from "./guest-desk.js";
 import { IpcProxy, type IpcProxyHost } from "./ipc/ipc-proxy.js";
 import { IpcServer } from "./ipc/ipc-server.js";
@@ -29,7 +30,6 @@ import { StoreProxy } from "./store/store-proxy.js";
 import { WatchdogDevice } from "./watchdog-device.js";
 import { WitnessClient } from "./witness/client.js";
 import { witnessKey } from "./witness/tls.js";
-import { WorkerProcess } from "./workers/worker-process.js";
 
 export interface DaemonSettings {
   readonly config: QuorateConfig;
@@ -53,7 +53,7 @@ interface Parts {
   readonly messages: PeerLinks;
   readonly heartbeats: HeartbeatLinks;
   readonly carriers: CarrierWatch;
-  readonly executor: WorkerProcess<ExecutorService>;
+  readonly executor: ExecutorProxy;
   readonly lifetimes: AddressLifetimes;
   readonly commands: IpcProxy;
   readonly witness: WitnessClient;
@@ -112,9 +112,8 @@ export class Daemon {
       journal: () => loop.journal(),
       invite: () => newToken({ ...config, self }, loop.state().layout),
     };
-    const socket = IpcServer.socketPath(config.runDir);
     const commands = await this.opened(IpcProxy.open(config.runDir, host, this.logger));
-    await executor.call("open", { runDirectory: config.runDir, stateDirectory: config.stateDir, socket });
+    await executor.open();
     const deskHost = {
       layout: () => loop.state().layout,
       credentials: () => loop.credentials(),
@@ -132,15 +131,17 @@ export class Daemon {
   }
 
   /** Agents run in a worker process. Lease renewals are as urgent as heartbeats and stay in this one. */
-  private startExecutor(loop: Loop, lifetimes: AddressLifetimes): WorkerProcess<ExecutorService> {
+  private startExecutor(loop: Loop, lifetimes: AddressLifetimes): ExecutorProxy {
     const events: ExecutorEvents = {
       processGone: (resource) => loop.input({ kind: "process-gone", resource }),
       addressGone: (resource, what) => loop.input({ kind: "address-gone", resource, what }),
       bequest: (resource, text) => loop.input({ kind: "bequest", resource, text }),
       addressesChanged: async (resource, addresses) => lifetimes.track(resource, addresses),
     };
-    const executor = new WorkerProcess<ExecutorService>("executor-worker", events, this.logger, this.ends.onFatal);
-    this.closers.unshift(() => executor.call("close").then(() => executor.terminate()));
+    const { runDir, stateDir } = this.settings.config;
+    const places = { runDirectory: runDir, stateDirectory: stateDir, socket: IpcServer.socketPath(runDir) };
+    const executor = new ExecutorProxy(places, events, this.logger, this.ends.onFatal);
+    this.closers.unshift(() => executor.close());
     return executor;
   }
 
@@ -205,8 +206,8 @@ export class Daemon {
       heartbeat: (to, heartbeat) => heartbeats.send(to, heartbeat),
       send: (to, message) => messages.send(to, message),
       persist: (record) => store.persist(record),
-      runOperation: (operation) => executor.call("runOperation", operation),
-      runFenceAgent: (run) => executor.call("runFenceAgent", run),
+      runOperation: (operation) => executor.runOperation(operation),
+      runFenceAgent: (run) => executor.runFenceAgent(run),
       think: (question) => store.think(question),
       reply: (id, response) => commands.reply(id, response),
       askWitness: (options, question) => witness.ask(options, question),

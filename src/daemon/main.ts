@@ -12,7 +12,7 @@ import { Daemon, type DaemonSettings } from "./daemon.js";
 import { type Log, openLog } from "./log.js";
 import { ownName, thisMachine } from "./own-name.js";
 import { goFirst } from "./priority.js";
-import { ExitCode, programVersion, Refusal, readConfigFile, runProgram } from "./program.js";
+import { ExitCode, handleUncaught, programVersion, Refusal, readConfigFile, runProgram } from "./program.js";
 import { holderOf, StateDirectoryInUse } from "./store/state-lock.js";
 import { StateRefused } from "./store/state-refused.js";
 import { witnessKey } from "./witness/tls.js";
@@ -81,8 +81,7 @@ async function readSettings(file: string): Promise<DaemonSettings> {
 async function run(settings: DaemonSettings): Promise<void> {
   const log = openLog(settings.config.logLevel, { node: settings.self });
   const onFatal = (error: unknown) => failStop(log, error);
-  process.on("uncaughtException", onFatal);
-  process.on("unhandledRejection", onFatal);
+  handleUncaught(log.logger, onFatal);
   const mayBeLate = goFirst();
   if (mayBeLate) log.logger.warn(mayBeLate);
   let stopRequested = false;

@@ -6,6 +6,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { SEARCH_PATH } from "../agents/agent-files.js";
+import { trySpawn } from "../agents/try-spawn.js";
 
 const AGAIN_MS = 1000;
 
@@ -18,10 +19,16 @@ export class NetworkMonitor {
   /** No-op while it is open. */
   open(): void {
     if (this.monitor || this.retry) return;
-    const monitor = spawn("ip", ["-oneline", "monitor", "label", "address", "link"], {
-      stdio: ["ignore", "pipe", "ignore"],
-      env: { PATH: SEARCH_PATH, LC_ALL: "C" },
-    });
+    const monitor = trySpawn(() =>
+      spawn("ip", ["-oneline", "monitor", "label", "address", "link"], {
+        stdio: ["ignore", "pipe", "ignore"],
+        env: { PATH: SEARCH_PATH, LC_ALL: "C" },
+      }),
+    );
+    if (monitor instanceof Error) {
+      this.openAgain();
+      return;
+    }
     this.monitor = monitor;
     const ended = () => {
       if (this.monitor === monitor) this.openAgain();

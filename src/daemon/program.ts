@@ -8,6 +8,7 @@
  */
 import { readFile } from "node:fs/promises";
 import { type ParseArgsConfig, parseArgs } from "node:util";
+import { type Logger, RateLimitedLog } from "./log.js";
 
 export const ExitCode = {
   ok: 0,
@@ -76,4 +77,18 @@ export async function readConfigFile({ name }: Program, file: string): Promise<s
 export async function programVersion(): Promise<string> {
   const { version } = JSON.parse(await readFile(new URL("../../../package.json", import.meta.url), "utf8"));
   return version;
+}
+
+/**
+ * Handles exceptions that nothing else caught. A failed system call in a timer or socket callback leaves the program's
+ * state intact and is only logged. Anything else is a bug and goes to `onFatal`.
+ */
+export function handleUncaught(logger: Logger, onFatal: (error: unknown) => void): void {
+  const log = new RateLimitedLog(logger);
+  const handle = (error: unknown) => {
+    if (error instanceof Error && "syscall" in error)
+      log.warn(String(error.syscall), { err: error }, `a system call failed: ${error.message}`);
+    else onFatal(error);
+  };
+  process.on("uncaughtException", handle).on("unhandledRejection", handle);
 }

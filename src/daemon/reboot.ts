@@ -3,12 +3,17 @@
  * fails, what runs here is being stopped anyway.
  */
 import { spawn } from "node:child_process";
+import { trySpawn } from "../agents/try-spawn.js";
 import type { Logger } from "./log.js";
 
 export function rebootMachine(command: string, logger: Logger): void {
   logger.error({ command }, "this machine is reset");
-  const shell = spawn("/bin/sh", ["-c", command], { detached: true, stdio: "ignore", cwd: "/" });
   const failed = (why: string) => logger.error({ command }, `this machine could not be reset: ${why}`);
+  const shell = trySpawn(() => spawn("/bin/sh", ["-c", command], { detached: true, stdio: "ignore", cwd: "/" }));
+  if (shell instanceof Error) {
+    failed(shell.message);
+    return;
+  }
   shell.once("error", (error) => failed(error.message));
   shell.once("exit", (code, signal) => {
     if (code !== 0) failed(`the command ended with ${signal ?? `exit code ${code}`}`);

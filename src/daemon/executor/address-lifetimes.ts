@@ -7,6 +7,7 @@
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import type { Writable } from "node:stream";
 import { SEARCH_PATH } from "../../agents/agent-files.js";
+import { trySpawn } from "../../agents/try-spawn.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { PRIORITY } from "../priority.js";
 import type { WatchedAddress } from "./address-watch.js";
@@ -29,7 +30,7 @@ export class AddressLifetimes {
   set(resource: ResourceId, seconds: number): void {
     const addresses = this.addresses.get(resource) ?? [];
     const lines = addresses.map((address) => commandFor(address, seconds));
-    if (lines.length > 0) this.running().stdin.write(lines.join(""));
+    if (lines.length > 0) this.running()?.stdin.write(lines.join(""));
   }
 
   close(): void {
@@ -37,12 +38,15 @@ export class AddressLifetimes {
     this.ip = undefined;
   }
 
-  private running(): ChildProcessByStdio<Writable, null, null> {
+  private running(): ChildProcessByStdio<Writable, null, null> | undefined {
     if (this.ip) return this.ip;
-    const ip = spawn("sh", ["-c", `chrt --rr --pid ${PRIORITY} $$; exec ip -force -batch -`], {
-      stdio: ["pipe", "ignore", "ignore"],
-      env: { PATH: SEARCH_PATH, LC_ALL: "C" },
-    });
+    const ip = trySpawn(() =>
+      spawn("sh", ["-c", `chrt --rr --pid ${PRIORITY} $$; exec ip -force -batch -`], {
+        stdio: ["pipe", "ignore", "ignore"],
+        env: { PATH: SEARCH_PATH, LC_ALL: "C" },
+      }),
+    );
+    if (ip instanceof Error) return undefined;
     const ended = () => {
       if (this.ip === ip) this.ip = undefined;
     };

@@ -11,6 +11,7 @@ import { join } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { getSystemErrorName } from "node:util";
 import { PACKAGE } from "../../agents/agent-files.js";
+import { trySpawn } from "../../agents/try-spawn.js";
 import type { Millis } from "../../core/model/duration.js";
 import { FrameReader, frame } from "../../wire/framing.js";
 
@@ -28,7 +29,7 @@ export interface Launch {
   readonly user?: { readonly uid: number; readonly gid: number };
 }
 
-export type ProgramEnd = { readonly rc: number } | { readonly signal: NodeJS.Signals };
+export type ProgramEnd = { readonly rc: number } | { readonly signal: NodeJS.Signals; readonly launcherDied?: true };
 
 export interface LaunchNews {
   /** The process leads a group of its own. */
@@ -42,8 +43,9 @@ export interface LaunchNews {
 }
 
 export function launch(request: Launch, news: LaunchNews): void {
-  launcher ??= new Launcher();
-  launcher.start(request, news);
+  const current = ensureLauncher();
+  if (current instanceof Error) news.failed(current.code ?? "EUNKNOWN");
+  else current.start(request, news);
 }
 
 export interface WatchNews {
@@ -55,8 +57,19 @@ export interface WatchNews {
 
 /** Whoever has started it. What is returned ends the watch. */
 export function watchProcess(pid: number, news: WatchNews): () => void {
-  launcher ??= new Launcher();
-  return launcher.watch(pid, news);
+  const current = ensureLauncher();
+  if (current instanceof Launcher) return current.watch(pid, news);
+  const failure = setImmediate(news.failed);
+  return () => clearImmediate(failure);
+}
+
+function ensureLauncher(): Launcher | NodeJS.ErrnoException {
+  if (launcher) return launcher;
+  const args = turnFile === undefined ? [] : [turnFile];
+  const child = trySpawn(() => spawn(PROGRAM, args, { detached: true, stdio: ["pipe", "pipe", "inherit"] }));
+  if (child instanceof Error) return child;
+  launcher = new Launcher(child);
+  return launcher;
 }
 
 /**
@@ -79,22 +92,18 @@ interface Run {
 }
 
 class Launcher {
-  private readonly child: ChildProcessByStdio<Writable, Readable, null>;
   private readonly runs = new Map<number, Run>();
   private readonly watches = new Map<number, WatchNews>();
   private last = 0;
   private underWay = 0;
   private readonly frames = new FrameReader();
 
-  constructor() {
-    this.child = spawn(PROGRAM, turnFile === undefined ? [] : [turnFile], {
-      detached: true,
-      stdio: ["pipe", "pipe", "inherit"],
-    });
+  constructor(private readonly child: ChildProcessByStdio<Writable, Readable, null>) {
     this.child.on("error", ({ code = "EUNKNOWN" }: NodeJS.ErrnoException) => this.lose(code));
     this.child.on("exit", () => this.lose("ECHILD"));
     // Its end is told by `exit`.
     this.child.stdin.on("error", () => undefined);
+    this.child.stdout.on("error", () => undefined);
     this.child.stdout.on("data", (piece: Buffer) => this.hear(piece));
     this.child.unref();
     (this.child.stdin as Socket).unref();
@@ -192,7 +201,7 @@ class Launcher {
       if (patience) news.failed(code);
       else if (group !== undefined) {
         signalGroup(group, "SIGKILL");
-        news.ended({ signal: "SIGKILL" });
+        news.ended({ signal: "SIGKILL", launcherDied: true });
       }
       news.closed();
     }

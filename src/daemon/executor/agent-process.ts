@@ -6,6 +6,7 @@
  * group alone: what an agent starts in the background must live on. For the same reason the result waits for the
  * program's exit and not for its pipes: a server that inherited them keeps them open, and is read, and forgotten.
  */
+import { setTimeout as delay } from "node:timers/promises";
 import { type LaunchNews, launch, type ProgramEnd, signalGroup } from "./agent-launcher.js";
 import { BoundedOutput } from "./bounded-output.js";
 
@@ -40,7 +41,7 @@ interface Printed {
 
 export type AgentEnd =
   | ({ readonly kind: "exited"; readonly rc: number } & Printed)
-  | ({ readonly kind: "signalled"; readonly signal: NodeJS.Signals } & Printed)
+  | ({ readonly kind: "signalled"; readonly signal: NodeJS.Signals; readonly launcherDied?: true } & Printed)
   /** Killed, unless `why` says what else was done when its time was up. */
   | ({ readonly kind: "timed-out"; readonly why?: string } & Printed)
   | { readonly kind: "not-run"; readonly code: string; readonly why: string };
@@ -48,7 +49,36 @@ export type AgentEnd =
 /** Runs that have not ended, so that a daemon that ends takes them along. */
 const running = new Set<number>();
 
-export function runAgent(run: AgentRun): Promise<AgentEnd> {
+/** Errors of fork and exec that are likely to pass: resource shortages, and a program that is being replaced. */
+const TRANSIENT_ERRORS = ["EMFILE", "ENFILE", "ENOMEM", "EAGAIN", "ETXTBSY"];
+const RETRY_MS = 200;
+
+/** Whether an OCF or LSB action can be run again after it was interrupted at an unknown point. */
+export function isRepeatable(action: string | undefined): boolean {
+  return action === "monitor" || action === "status" || action === "stop";
+}
+
+/**
+ * Never rejects. A local error says nothing about the resource, and a failed stop gets the node fenced, so the run is
+ * retried until its timeout.
+ */
+export async function runAgent(run: AgentRun): Promise<AgentEnd> {
+  const deadline = performance.now() + run.timeoutMs;
+  let end = await runOnce(run);
+  while (shouldRetry(run, end) && deadline - performance.now() > 2 * RETRY_MS) {
+    await delay(RETRY_MS);
+    end = await runOnce({ ...run, timeoutMs: Math.ceil(deadline - performance.now()) });
+  }
+  return end;
+}
+
+function shouldRetry({ args }: AgentRun, end: AgentEnd): boolean {
+  if (end.kind === "not-run" && TRANSIENT_ERRORS.includes(end.code)) return true;
+  const launcherDied = end.kind === "not-run" ? end.code === "ECHILD" : "launcherDied" in end;
+  return launcherDied && isRepeatable(args[0]);
+}
+
+function runOnce(run: AgentRun): Promise<AgentEnd> {
   const { path, args, environment, input, user, withThird } = run;
   const request = { path, args, environment, input, descriptors: withThird ? 3 : 2, ...(user ? { user } : {}) };
   return new Promise((resolve) => launch(request, new Running(run, resolve)));

@@ -4,7 +4,7 @@
  *
  * Brought up to date when something was installed or removed since.
  */
-import { mkdirSync, readdirSync, rmSync, statSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { AGENT_TOOLS } from "../../agents/agent-files.js";
 
@@ -15,13 +15,18 @@ export class AgentSbin {
 
   constructor(private readonly directory: string) {
     rmSync(directory, { recursive: true, force: true });
-    mkdirSync(directory, { mode: 0o755 });
   }
 
   path(): string {
-    const changedAt = statSync(SYSTEM, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-    if (this.linkedAt !== changedAt) this.link();
-    this.linkedAt = changedAt;
+    try {
+      const created = mkdirSync(this.directory, { recursive: true, mode: 0o755 }) !== undefined;
+      const changedAt = statSync(SYSTEM, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+      if (created || this.linkedAt !== changedAt) this.link();
+      this.linkedAt = changedAt;
+    } catch {
+      // Few agents need the links, so this run goes ahead and the next one tries again.
+      this.linkedAt = undefined;
+    }
     return this.directory;
   }
 
@@ -34,10 +39,5 @@ export class AgentSbin {
 }
 
 function programs(directory: string): (readonly [string, string])[] {
-  try {
-    return readdirSync(directory).map((name) => [name, join(directory, name)]);
-  } catch {
-    // A system without such a folder has no programs in it.
-    return [];
-  }
+  return existsSync(directory) ? readdirSync(directory).map((name) => [name, join(directory, name)]) : [];
 }

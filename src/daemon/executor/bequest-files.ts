@@ -36,8 +36,8 @@ export class BequestFiles {
   private read(resource: ResourceId): string {
     try {
       return readFileSync(join(this.directory, resource), "utf8").slice(0, LONGEST);
-    } catch {
-      return "";
+    } catch (error) {
+      return (error as NodeJS.ErrnoException).code === "ENOENT" ? "" : (this.known.get(resource) ?? "");
     }
   }
 }

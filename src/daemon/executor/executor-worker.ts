@@ -1,6 +1,7 @@
 /** The worker that runs agents. Looking them up, parsing their meta-data and starting processes can all block. */
 import { join } from "node:path";
 import type { AlertRun } from "../../core/alerts/alert-runs.js";
+import type { ResourceId } from "../../core/model/names.js";
 import { connectToMain } from "../workers/worker-process.js";
 import { AlertRunner } from "./alert-runner.js";
 import { Executor, type ExecutorNews, type ExecutorPlaces } from "./executor.js";
@@ -8,7 +9,7 @@ import { ToolProcess } from "./tool-process.js";
 
 export interface ExecutorService
   extends Pick<Executor, "runOperation" | "runFenceAgent" | "announceAddresses" | "keepBequest" | "close"> {
-  open(places: Omit<ExecutorPlaces, "tools">): void;
+  open(places: Omit<ExecutorPlaces, "tools">, activeDevices: Set<ResourceId>): void;
   alert(run: AlertRun): void;
 }
 
@@ -20,9 +21,9 @@ export function runExecutorWorker(): void {
   let tools: ToolProcess | undefined;
   const opened = () => executor as Executor;
   const service: ExecutorService = {
-    open: (places) => {
+    open: (places, activeDevices) => {
       tools = new ToolProcess(join(places.runDirectory, "tools"), places.socket, logger);
-      executor = new Executor({ ...places, tools }, news);
+      executor = new Executor({ ...places, tools }, news, activeDevices);
     },
     runOperation: (operation) => opened().runOperation(operation),
     runFenceAgent: (run) => opened().runFenceAgent(run),

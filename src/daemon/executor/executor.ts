@@ -22,7 +22,7 @@ import { isInstalled, ocfAgentPath } from "../../agents/agent-files.js";
 import { RestartParameters } from "../../agents/restart-parameters.js";
 import type { AgentName } from "../../core/cib/configuration.js";
 import { monitorRun } from "../../core/fencing/device.js";
-import { assertNever } from "../../core/model/invariant.js";
+import { assertNever, errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import type {
@@ -67,7 +67,7 @@ export interface ExecutorNews {
   readonly bequest: (resource: ResourceId, text: string) => void;
   /** The addresses whose leases may be renewed. Resolves once no others will be. */
   readonly addressesChanged?: (resource: ResourceId, addresses: readonly WatchedAddress[]) => Promise<void>;
-  /** A trace that was wanted could not be written. */
+  /** A trace or another auxiliary file could not be written. */
   readonly untraced: (why: string) => void;
 }
 
@@ -94,13 +94,13 @@ export class Executor {
   private readonly traces: RunTraces;
   private readonly turns = new AgentTurns();
   private readonly systemd = new SystemdExecutor();
-  private readonly activeDevices = new Set<ResourceId>();
   /** The end of the last operation that was asked for, for each resource that has one under way. */
   private readonly queues = new Map<ResourceId, Promise<unknown>>();
 
   constructor(
     { runDirectory, stateDirectory, socket, tools }: ExecutorPlaces,
     private readonly news: ExecutorNews,
+    private readonly activeDevices = new Set<ResourceId>(),
   ) {
     this.directories = {
       temporary: join(runDirectory, "agents"),
@@ -115,11 +115,7 @@ export class Executor {
     this.traces = new RunTraces(join(stateDirectory, "trace"), news.untraced);
     this.processes = new ProcessWatch(news.processGone);
     this.addresses = new AddressWatch({ gone: news.addressGone, linkUp: (resource) => this.announce(resource) });
-    // Services that third-party agents start as other users read their files from HA_RSCTMP.
-    mkdirSync(this.directories.temporary, { recursive: true, mode: 0o755 });
-    for (const directory of [this.directories.watch, this.directories.kept]) {
-      mkdirSync(directory, { recursive: true, mode: 0o700 });
-    }
+    this.createDirectories();
     this.sbin = new AgentSbin(join(runDirectory, "sbin"));
     followEarlierAgents(join(runDirectory, "launcher.lock"));
   }
@@ -159,6 +155,23 @@ export class Executor {
     terminateRunningAgents();
   }
 
+  private createDirectories(): void {
+    // Services that third-party agents start as other users read their files from HA_RSCTMP.
+    mkdirSync(this.directories.temporary, { recursive: true, mode: 0o755 });
+    for (const directory of [this.directories.watch, this.directories.kept, this.directories.bequests]) {
+      mkdirSync(directory, { recursive: true, mode: 0o700 });
+    }
+  }
+
+  /** Housekeeping must not fail an operation: a failed stop gets the node fenced. */
+  private bestEffort(what: string, action: () => void): void {
+    try {
+      action();
+    } catch (error) {
+      this.news.untraced(`could not ${what}: ${errorSummary(error)}`);
+    }
+  }
+
   private async inTurn(spec: OperationRun, asked: number): Promise<OperationResult> {
     const end = isProgram(spec.agent)
       ? await this.turns.take(spec.operation === "monitor" ? "looks" : "deeds")
@@ -171,8 +184,8 @@ export class Executor {
     if (!ONLY_LOOKING.has(spec.operation)) await this.forget(spec.resource);
     // Beside the operation, which mostly takes longer.
     const restartNames = BEGINNING.has(spec.operation) ? this.restartNames(spec) : undefined;
-    const end = await this.agentEnd(spec);
-    this.rewatch(spec, end);
+    const end = await this.agentEnd(spec).catch((error) => notRun(errorSummary(error)));
+    this.bestEffort(`update the watch on ${spec.resource}`, () => this.rewatch(spec, end));
     const execMs = Math.round(performance.now() - began);
     const result = { ...outcome(end), exitReason: exitReason(end, spec.timeoutMs), execMs, queueMs };
     const names = isRunningAfter(spec, result.rc) ? await (restartNames ?? this.restartNames(spec)) : undefined;
@@ -204,6 +217,7 @@ export class Executor {
     const path = ocfAgentPath(spec.agent);
     if (path === undefined) return notRun(`${JSON.stringify(spec.agent.type)} cannot be the name of an agent`);
     if (!isFileName(spec.resource)) return notRun(`${JSON.stringify(spec.resource)} cannot be the id of a resource`);
+    this.bestEffort("recreate the agents' directories", () => this.createDirectories());
     const environment = ocfEnvironment(spec, { ...this.directories, sbin: this.sbin.path() });
     if (!environment.ok) return notRun(environment.why);
     this.tools?.begin();
@@ -263,8 +277,9 @@ export class Executor {
   private async forget(resource: ResourceId): Promise<void> {
     this.processes.forget(resource);
     this.addresses.forget(resource);
-    // A renewal after the agent has removed an address would add it again.
-    if (this.announced.delete(resource)) await this.news.addressesChanged?.(resource, []);
+    this.announced.delete(resource);
+    // A renewal after the agent has removed an address would add it again. An earlier worker may have reported one.
+    await this.news.addressesChanged?.(resource, []);
   }
 
   private announce(resource: ResourceId): void {

@@ -6,7 +6,7 @@
  * connection or after it has died, and passes each connection on. It exits with the daemon.
  */
 import { type ChildProcess, fork } from "node:child_process";
-import { mkdirSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
 import { join } from "node:path";
 import { PACKAGE } from "../../agents/agent-files.js";
@@ -31,7 +31,8 @@ export class ToolProcess {
 
   /** Starts listening, unless it does already. Never throws: without the socket, each tool runs as its own process. */
   begin(): void {
-    if (this.server?.listening) return;
+    if (this.server?.listening && existsSync(this.path)) return;
+    this.server?.close();
     try {
       rmSync(this.directory, { recursive: true, force: true });
       mkdirSync(this.directory, { mode: 0o700 });

@@ -1,12 +1,16 @@
 /** The worker that serves the IPC sockets. It answers queries from a replica and forwards all other requests. */
+import { existsSync } from "node:fs";
 import type { Revision } from "../../core/cib/revision.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import { newestEntries } from "../../core/node/journal.js";
 import type { ClusterState, Request, Response } from "../../core/node/requests.js";
+import { claimDirectory } from "../own-directory.js";
 import { type Delta, DeltaDecoder } from "../workers/delta.js";
 import { connectToMain } from "../workers/worker-process.js";
 import { type IpcHost, IpcServer } from "./ipc-server.js";
 import { ListReplica, type ListUpdate } from "./replica.js";
+
+const SOCKET_CHECK_MS = 2000;
 
 export interface IpcService {
   open(runDirectory: string): Promise<void>;
@@ -31,12 +35,14 @@ export function runIpcWorker(): void {
   const service: IpcService = {
     open: async (runDirectory) => {
       await refresh();
+      await claimDirectory(runDirectory, 0o755);
       server = await IpcServer.open(runDirectory, host);
+      setInterval(() => exitIfRemoved(IpcServer.socketPath(runDirectory)), SOCKET_CHECK_MS).unref();
     },
     changed: () => server?.changed(),
     close: () => server?.close(),
   };
-  const { main } = connectToMain<NodeService>(service);
+  const { main, logger } = connectToMain<NodeService>(service);
   const states = new DeltaDecoder<ClusterState>();
   const history = new ListReplica<Revision>(() => main.call("pullHistory"));
   const journal = new ListReplica<JournalEntry>(() => main.call("pullJournal"));
@@ -47,6 +53,13 @@ export function runIpcWorker(): void {
     refused: (...args) => main.notify("refused", ...args),
     invite: (author) => main.call("invite", author),
   };
+
+  /** The replacement of this worker recreates the run directory and the sockets. */
+  function exitIfRemoved(socket: string): void {
+    if (existsSync(socket)) return;
+    logger.warn(`${socket} was removed and will be recreated`);
+    process.exit(1);
+  }
 
   async function refresh(): Promise<void> {
     state = states.decode(await main.call("pullState"));

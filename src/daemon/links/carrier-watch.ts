@@ -34,13 +34,21 @@ export class CarrierWatch {
   }
 
   private look(): void {
-    const there = new Set(
-      Object.values(networkInterfaces()).flatMap((all) => all?.map(({ address }) => address) ?? []),
-    );
+    const there = localAddresses();
+    if (!there) return;
     const own = this.places[this.self]?.addresses ?? [];
     const lostOn = own.flatMap((address, link) => (there.has(address) ? [] : [link]));
     if (lostOn.join() === this.lostOn.join()) return;
     this.lostOn = lostOn;
     this.tell(lostOn);
+  }
+}
+
+/** Undefined if the kernel cannot be asked, which takes a file descriptor. The links then keep their last state. */
+function localAddresses(): ReadonlySet<string> | undefined {
+  try {
+    return new Set(Object.values(networkInterfaces()).flatMap((all) => all?.map(({ address }) => address) ?? []));
+  } catch {
+    return undefined;
   }
 }

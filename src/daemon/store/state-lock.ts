@@ -28,6 +28,8 @@ export class StateDirectoryInUse extends Error {
 }
 
 export interface StateLock {
+  /** An earlier worker of the same daemon took it. */
+  readonly inherited?: true;
   readonly release: () => Promise<void>;
 }
 
@@ -39,6 +41,7 @@ export async function lockStateDirectory(directory: string, holderPid = process.
     if (await create(path, own)) return { release: () => release(path, own) };
     const holder = await readLock(path);
     if (holder === undefined) continue;
+    if (holder === own && holderPid !== process.pid) return { inherited: true, release: () => release(path, own) };
     const pid = await livePid(holder);
     if (pid !== undefined) throw new StateDirectoryInUse(directory, pid);
     await removeDead(path, holder);

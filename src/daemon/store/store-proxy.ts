@@ -1,52 +1,77 @@
 /** The main process's side of the store. Encoding, checksums, compaction and disk I/O happen in store-worker.ts. */
 import type { Revision } from "../../core/cib/revision.js";
+import { errorSummary } from "../../core/model/invariant.js";
 import type { DiskRecord, DiskState } from "../../core/node/io.js";
 import type { Answer, Question } from "../../core/node/thinking.js";
 import type { Logger } from "../log.js";
 import { DeltaEncoder } from "../workers/delta.js";
-import { WorkerProcess } from "../workers/worker-process.js";
+import { RestartingWorker } from "../workers/restarting-worker.js";
+import type { WorkerProcess } from "../workers/worker-process.js";
 import type { StoreService, StoreSettings } from "./store-worker.js";
 
+/** Deltas refer to what one particular worker has received. */
+class Session {
+  readonly revisions = new DeltaEncoder<Revision>();
+  readonly questions = new DeltaEncoder<Question>();
+}
+
 export class StoreProxy {
-  private readonly revisions = new DeltaEncoder<Revision>();
-  private readonly questions = new DeltaEncoder<Question>();
+  private session = new Session();
+  private decisions: [stateDir: string, runDir: string] | undefined;
 
   private constructor(
-    private readonly worker: WorkerProcess<StoreService>,
+    private readonly worker: RestartingWorker<StoreService>,
     readonly disk: DiskState,
     readonly incarnation: number,
   ) {}
 
-  /** Rejects like `Store.open`. `onFatal` is called if the worker dies, since it is then unknown what is on disk. */
-  static async open(settings: StoreSettings, logger: Logger, onFatal: (error: Error) => void): Promise<StoreProxy> {
-    const worker = new WorkerProcess<StoreService>("store-worker", {}, logger, onFatal);
+  /** Rejects like `Store.open`. `onFatal` is called if the worker dies and cannot be replaced. */
+  static async open(settings: StoreSettings, logger: Logger, onFatal: (error: unknown) => void): Promise<StoreProxy> {
+    let proxy: StoreProxy | undefined;
+    const reopen = async (store: WorkerProcess<StoreService>) => proxy?.reopen(store, settings);
+    const worker = new RestartingWorker({ program: "store-worker", served: {}, reopen, onFatal }, logger);
     try {
-      const { disk, incarnation } = await worker.call("open", settings);
-      return new StoreProxy(worker, disk, incarnation);
+      const { disk, incarnation } = await worker.use((store) => store.call("open", settings));
+      proxy = new StoreProxy(worker, disk, incarnation);
+      return proxy;
     } catch (error) {
       await worker.terminate();
       throw error;
     }
   }
 
-  /** See `Store.persist`. */
+  /** See `Store.persist`. A write that the worker's death interrupts has failed, but may be on disk. */
   persist(record: DiskRecord): Promise<string | undefined> {
-    if (record.kind !== "revision") return this.worker.call("persist", record);
-    return this.worker.call("persistRevision", this.revisions.encode(record.revision));
+    return this.worker
+      .use((store) =>
+        record.kind === "revision"
+          ? store.call("persistRevision", this.session.revisions.encode(record.revision))
+          : store.call("persist", record),
+      )
+      .catch(errorSummary);
   }
 
   /** Call once the run directory exists, and before `think`. */
   openDecisions(stateDir: string, runDir: string): void {
-    this.worker.notify("openDecisions", stateDir, runDir);
+    this.decisions = [stateDir, runDir];
+    void this.worker.use((store) => store.notify("openDecisions", stateDir, runDir));
   }
 
   /** See `Thinker.think`. */
   think(question: Question): Promise<Answer> {
-    return this.worker.call("think", this.questions.encode(question));
+    return this.worker
+      .use((store) => store.call("think", this.session.questions.encode(question)))
+      .catch((error) => ({ kind: "failed", error: errorSummary(error) }));
   }
 
   async close(): Promise<void> {
-    await this.worker.call("close");
+    await this.worker.use((store) => store.call("close"));
     await this.worker.terminate();
+  }
+
+  private async reopen(store: WorkerProcess<StoreService>, settings: StoreSettings): Promise<void> {
+    this.session = new Session();
+    await store.call("reopen", settings);
+    if (this.decisions) store.notify("openDecisions", ...this.decisions);
   }
 }

@@ -16,6 +16,8 @@ export interface StoreSettings {
 
 export interface StoreService {
   open(settings: StoreSettings): Promise<{ disk: DiskState; incarnation: number }>;
+  /** For the replacement of a worker that died. The main process already has the contents. */
+  reopen(settings: StoreSettings): Promise<void>;
   openDecisions(stateDir: string, runDir: string): void;
   persist(record: DiskRecord): Promise<string | undefined>;
   persistRevision(revision: Delta): Promise<string | undefined>;
@@ -32,6 +34,9 @@ export function runStoreWorker(): void {
     open: async ({ stateDir, owner }) => {
       store = await Store.open(stateDir, owner, logger, Date.now(), process.ppid);
       return { disk: store.disk, incarnation: store.incarnation };
+    },
+    reopen: async (settings) => {
+      await service.open(settings);
     },
     openDecisions: (stateDir, runDir) => {
       decisions = DecisionFiles.open(stateDir, runDir, (why) => logger.warn(why));

@@ -87,7 +87,7 @@ export class Store {
     try {
       return await Store.read(directory, owner, lock, logger, wallMs);
     } catch (error) {
-      await lock.release();
+      if (!lock.inherited) await lock.release();
       throw error;
     }
   }

@@ -4,7 +4,7 @@ import { parseWitnessYaml, type WitnessConfig } from "../../formats/witness-yaml
 import { readClusterKey } from "../cluster-key.js";
 import { type Log, openLog } from "../log.js";
 import { goFirst } from "../priority.js";
-import { ExitCode, programVersion, Refusal, readConfigFile, runProgram } from "../program.js";
+import { ExitCode, handleUncaught, programVersion, Refusal, readConfigFile, runProgram } from "../program.js";
 import { OldestFileRefused } from "./oldest-file.js";
 import { WitnessServer, type WitnessSettings } from "./server.js";
 
@@ -51,8 +51,7 @@ async function run(config: WitnessConfig, keys: WitnessSettings["keys"]): Promis
   const mayBeLate = goFirst();
   if (mayBeLate) log.logger.warn(mayBeLate);
   const onFatal = (error: unknown) => failStop(log, error);
-  process.on("uncaughtException", onFatal);
-  process.on("unhandledRejection", onFatal);
+  handleUncaught(log.logger, onFatal);
   const { listen, port, longestLeaseMs, stateDir } = config;
   const settings = { listen, port, longestLeaseMs, stateDir, keys };
   const witness = await WitnessServer.open(settings, log.logger).catch((error: NodeJS.ErrnoException) => {

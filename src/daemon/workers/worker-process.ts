@@ -7,6 +7,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import { PACKAGE } from "../../agents/agent-files.js";
+import { trySpawn } from "../../agents/try-spawn.js";
 import type { WorkerLogger } from "../log.js";
 import { Channel } from "./channel.js";
 
@@ -27,11 +28,14 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
   constructor(program: string, served: object, logger: WorkerLogger, onDeath: (error: Error) => void) {
     // A worker of a killed daemon must not write to the state directory or start an agent behind its successor's back.
     const args = ["--pdeathsig", "KILL", process.execPath, ...NODE_OPTIONS, join(PACKAGE, "bin/tool.js"), program];
-    const child = spawn("setpriv", args, {
-      stdio: ["ignore", "ignore", "inherit", "ipc"],
-      serialization: "advanced",
-      detached: true,
-    });
+    const child = trySpawn(() =>
+      spawn("setpriv", args, {
+        stdio: ["ignore", "ignore", "inherit", "ipc"],
+        serialization: "advanced",
+        detached: true,
+      }),
+    );
+    if (child instanceof Error) throw child;
     const sink: LogSink = { log: (level, args) => Reflect.apply(logger[level], logger, args) };
     super(child, { ...served, ...sink });
     this.child = child;

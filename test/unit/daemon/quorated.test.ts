@@ -1,11 +1,12 @@
 /** The whole program as a process: what it refuses, how it starts, remembers, is asked and ends. */
 import assert from "node:assert/strict";
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { chmodSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { ClusterClient } from "../../../src/client/cluster-client.js";
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
@@ -250,4 +251,43 @@ test("three daemons form a cluster, one crashes and comes back, one takes leave"
   assert.equal((await daemons[0]?.ended)?.code, 0);
   assert.equal(existsSync(join(one.directory, "state", "lock")), false);
   client.close();
+});
+
+test("it survives losing its children, run directory and log while it is out of descriptors", async (context) => {
+  const at = await site(context);
+  const { child } = await started(context, at);
+  const setRole = async (role: string, operation: string) => {
+    const client = await ClusterClient.open({ socket: at.socket });
+    await until(client, ({ quorate }) => quorate);
+    const agent = { class: "ocf", provider: "quorate", type: "Dummy" } as const;
+    const web = {
+      kind: "primitive",
+      id: "web",
+      agent,
+      params: {},
+      meta: { "target-role": role },
+      operations: [],
+    } as const;
+    const configuration = { ...EMPTY_CONFIGURATION, properties: { "stonith-enabled": "false" }, resources: [web] };
+    assert.equal((await client.request({ kind: "replace-configuration", configuration, comment: "" })).kind, "done");
+    await until(client, ({ status }) => {
+      const record = status.nodes.lb1?.operations[`web_${operation}_0`];
+      return record?.outcome === "complete" && record.rc === 0;
+    });
+    client.close();
+  };
+  const limitFiles = (count: number) => execFileSync("prlimit", [`--pid=${child.pid}`, `--nofile=${count}:`]);
+  await setRole("Started", "start");
+  child.stderr?.destroy();
+  limitFiles(3);
+  const children = readFileSync(`/proc/${child.pid}/task/${child.pid}/children`, "utf8").trim().split(" ");
+  for (const pid of children) process.kill(Number(pid), "SIGKILL");
+  // Longer than the intervals at which the daemon lists interfaces and restarts its children.
+  await delay(2500);
+  rmSync(join(at.directory, "run"), { recursive: true });
+  limitFiles(1024);
+  const connect = () => ClusterClient.open({ socket: at.socket }).then((client) => client.close());
+  while (child.exitCode === null && (await connect().catch(() => "refused"))) await delay(50);
+  assert.equal(child.exitCode, null);
+  await setRole("Stopped", "stop");
 });

@@ -1,7 +1,7 @@
 /** What becomes of agents when the process that has started them is killed. The rest is in agent-process.test.ts. */
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
@@ -110,3 +110,21 @@ test("the end of somebody else's process is told, and that there is none, and no
 function sleeper(): ChildProcess & { readonly pid: number } {
   return spawn("sleep", ["1000"], { stdio: "ignore" }) as ChildProcess & { readonly pid: number };
 }
+
+test("a stop is repeated if its launcher dies", async (context) => {
+  const path = join(temporaryDirectory(context), "agent");
+  writeFileSync(path, '#!/bin/sh\n[ -e "$0.ran" ] && exit 0\n: >"$0.ran"; kill -9 $PPID; exit 1\n', { mode: 0o755 });
+  exited(await runAgent({ path, args: ["stop"], ...rest }));
+});
+
+test("an agent is run once a shortage of descriptors has passed", async () => {
+  const program = `import { closeSync, openSync } from "node:fs";
+${DAEMON}
+const files = [];
+try { for (;;) files.push(openSync("/dev/null")); } catch {}
+const end = shell("echo ran", "sh");
+for (const file of files) closeSync(file);
+process.stdout.write((await end).stdout);`;
+  const child = spawn("prlimit", ["--nofile=128", process.execPath, "--input-type=module", "-e", program]);
+  assert.equal(await text(child.stdout), "ran\n");
+});

@@ -1,0 +1,76 @@
+/**
+ * The main process's side of executor-worker.ts.
+ *
+ * If the worker dies, its launcher terminates the agents that were running, and the replacement waits for that.
+ * Interrupted monitors and stops are repeated once; other operations fail. The next monitors restore the watches.
+ */
+import { errorSummary } from "../../core/model/invariant.js";
+import type { ResourceId } from "../../core/model/names.js";
+import { OcfRc } from "../../core/model/ocf.js";
+import type { FenceAgentResult, FenceAgentSpec, OperationResult, OperationRun } from "../../core/node/io.js";
+import type { Logger } from "../log.js";
+import { RestartingWorker } from "../workers/restarting-worker.js";
+import type { WorkerProcess } from "../workers/worker-process.js";
+import { isRepeatable } from "./agent-process.js";
+import type { ExecutorPlaces } from "./executor.js";
+import type { ExecutorEvents, ExecutorService } from "./executor-worker.js";
+
+type Worker = WorkerProcess<ExecutorService>;
+
+export class ExecutorProxy {
+  private readonly worker: RestartingWorker<ExecutorService>;
+  /** Starting a fence device leaves no trace outside the worker's memory. */
+  private readonly activeDevices = new Set<ResourceId>();
+
+  constructor(
+    private readonly places: Omit<ExecutorPlaces, "tools">,
+    events: ExecutorEvents,
+    logger: Logger,
+    onFatal: (error: unknown) => void,
+  ) {
+    this.worker = new RestartingWorker(
+      { program: "executor-worker", served: events, reopen: this.prepare, onFatal },
+      logger,
+    );
+  }
+
+  open(): Promise<void> {
+    return this.worker.use(this.prepare);
+  }
+
+  /** Never rejects. */
+  async runOperation(run: OperationRun): Promise<OperationResult> {
+    const attempt = () => this.worker.use((worker) => worker.call("runOperation", run));
+    try {
+      const result = await (isRepeatable(run.operation) ? attempt().catch(attempt) : attempt());
+      if (run.operation === "stop") this.activeDevices.delete(run.resource);
+      if (run.operation === "start" && run.agent.class === "stonith" && result.rc === OcfRc.ok)
+        this.activeDevices.add(run.resource);
+      return result;
+    } catch (error) {
+      return { ...interrupted(error), queueMs: 0 };
+    }
+  }
+
+  /** Never rejects. */
+  runFenceAgent(run: FenceAgentSpec): Promise<FenceAgentResult> {
+    return this.worker
+      .use((worker) => worker.call("runFenceAgent", run))
+      .catch((error) => ({ ...interrupted(error), output: "" }));
+  }
+
+  readonly notify: Worker["notify"] = (method, ...args) =>
+    void this.worker.use((worker) => worker.notify(method, ...args));
+
+  async close(): Promise<void> {
+    await this.worker.use((worker) => worker.call("close"));
+    await this.worker.terminate();
+  }
+
+  private readonly prepare = (worker: Worker) => worker.call("open", this.places, this.activeDevices);
+}
+
+/** Reported like an agent that was killed, because it may have done part of its work. */
+function interrupted(error: unknown) {
+  return { kind: "exited", rc: OcfRc.error, exitReason: errorSummary(error), execMs: 0 } as const;
+}

@@ -1,0 +1,66 @@
+/** A worker process that is replaced when it dies, for example at the hands of the OOM killer. */
+import { setTimeout as delay } from "node:timers/promises";
+import type { Logger } from "../log.js";
+import { WorkerProcess } from "./worker-process.js";
+
+const RETRY_MS = 1000;
+/** A node that cannot write or run agents for so long should leave the cluster, so that others take over. */
+const MAX_ATTEMPTS = 30;
+
+export interface RestartSettings<Remote> {
+  /** As for `WorkerProcess`. */
+  readonly program: string;
+  readonly served: object;
+  /** Prepares a replacement before it gets other calls. */
+  readonly reopen: (worker: WorkerProcess<Remote>) => Promise<unknown>;
+  /** No replacement could be started. */
+  readonly onFatal: (error: unknown) => void;
+}
+
+export class RestartingWorker<Remote> {
+  private worker: WorkerProcess<Remote>;
+  /** Set while the worker is being replaced. */
+  private restarting: Promise<void> | undefined;
+  private terminated = false;
+
+  constructor(
+    private readonly settings: RestartSettings<Remote>,
+    private readonly logger: Logger,
+  ) {
+    this.worker = this.spawn();
+  }
+
+  /** Runs actions in order, as soon as a worker is ready. Calls that are pending when it dies are rejected. */
+  async use<T>(action: (worker: WorkerProcess<Remote>) => T | Promise<T>): Promise<T> {
+    while (this.restarting) await this.restarting;
+    return action(this.worker);
+  }
+
+  terminate(): Promise<void> {
+    this.terminated = true;
+    return this.worker.terminate();
+  }
+
+  private spawn(): WorkerProcess<Remote> {
+    return new WorkerProcess(this.settings.program, this.settings.served, this.logger, (error) => {
+      this.logger.error(`${error.message} and will be restarted`);
+      this.restarting ??= this.restart();
+    });
+  }
+
+  private async restart(): Promise<void> {
+    for (let attempt = 1; !this.terminated; attempt++) {
+      try {
+        this.worker = this.spawn();
+        await this.settings.reopen(this.worker);
+        break;
+      } catch (error) {
+        this.logger.error({ err: error }, `could not restart ${this.settings.program}`);
+        await this.worker.terminate();
+        if (attempt === MAX_ATTEMPTS) this.settings.onFatal(error);
+        await delay(RETRY_MS);
+      }
+    }
+    this.restarting = undefined;
+  }
+}
