@@ -1,24 +1,34 @@
 /**
- * What goes first on this machine: heartbeats, and whatever else keeps a node in its cluster, before the services that the node runs.
- * One that is silent because others had the processor is lost like any other.
+ * Real-time scheduling for the main thread, so that busy services cannot delay heartbeats.
  *
- * A real-time policy, as corosync has: to be nice or not counts among the processes of one session only, where the kernel groups them
- * (sched(7), "The autogroup feature"). Threads and processes that are made later go with the others, and the kernel keeps a twentieth of each
- * second for those.
+ * A nice value would not do: it only counts within a session (sched(7), "The autogroup feature"). Reset-on-fork gives
+ * all threads and processes that are created later the normal policy, so this must be called before any worker starts.
  */
 import { execFileSync } from "node:child_process";
+import { setFlagsFromString } from "node:v8";
 
-/** The lowest: whatever has a real-time policy of its own is more urgent than a heartbeat. */
-export const PRIORITY = "1";
+/**
+ * The main thread waits for V8's helper threads during garbage collection, so they are real-time too. They also run the
+ * optimising compiler, so the main thread must be able to preempt them.
+ */
+export const HELPER_PRIORITY = "1";
+const MAIN_PRIORITY = "2";
 
-/** All threads of this process. Returns why it goes with the others, as who has neither root nor CAP_SYS_NICE does. */
+/** Returns a warning if the policy cannot be set, for example without root or CAP_SYS_NICE. */
 export function goFirst(): string | undefined {
+  // A parallel minor collection waits for its slowest helper, which on a busy machine costs more than it saves.
+  setFlagsFromString("--no-parallel-scavenge");
   try {
-    const policy = ["--all-tasks", "--rr", "--reset-on-fork", "--pid", PRIORITY, String(process.pid)];
-    execFileSync("chrt", policy, { stdio: ["ignore", "ignore", "pipe"] });
+    setPriority(HELPER_PRIORITY, "--all-tasks");
+    setPriority(MAIN_PRIORITY);
     return undefined;
   } catch (error) {
     const { stderr, message } = error as Error & { readonly stderr?: Buffer };
     return `may be late when this machine is busy: ${stderr?.toString().trim() || message}`;
   }
+}
+
+function setPriority(priority: string, ...options: readonly string[]): void {
+  const args = [...options, "--rr", "--reset-on-fork", "--pid", priority, String(process.pid)];
+  execFileSync("chrt", args, { stdio: ["ignore", "ignore", "pipe"] });
 }
