@@ -16,7 +16,7 @@ export interface Limits {
 
 const READER: Limits = { connections: 64, frameBytes: 64 * 1024, bufferedBytes: 32 * MIB, openRequests: 128 };
 const BEFORE_HELLO: Limits = { ...READER, connections: 128 };
-const ADMINISTRATOR: Limits = { ...READER, frameBytes: 4 * MIB };
+const ADMINISTRATOR: Limits = { ...READER, frameBytes: 8 * MIB };
 const ROOT: Limits = { connections: 256, frameBytes: MAX_FRAME_BYTES, bufferedBytes: 256 * MIB, openRequests: 1024 };
 
 /** `caller` is undefined before the hello. */

@@ -68,9 +68,18 @@ interface Sample extends Usage, Traffic {
   readonly atMs: Millis;
 }
 
+/** Includes the workers. Resident memory counts the shared pages of Node.js once per process. */
 function sample(node: LabNode): Sample {
   const { pid } = node.daemonProcess();
-  return { atMs: performance.now(), ...usageOf(pid), ...trafficOf(pid) };
+  const children = node.machine.processes().filter(({ parentPid }) => parentPid === pid);
+  const usages = [pid, ...children.map((child) => child.pid)].map(usageOf);
+  const sum = (field: keyof Usage) => usages.reduce((total, usage) => total + usage[field], 0);
+  const usage = {
+    residentBytes: sum("residentBytes"),
+    mostResidentBytes: sum("mostResidentBytes"),
+    cpuMs: sum("cpuMs"),
+  };
+  return { atMs: performance.now(), ...usage, ...trafficOf(pid) };
 }
 
 function seriesOf(first: readonly Sample[], last: readonly Sample[]): readonly Series[] {

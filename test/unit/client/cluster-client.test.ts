@@ -311,3 +311,46 @@ test("something else at the socket is told from a daemon", async (context) => {
   for (const socket of sockets) socket.destroy();
   other.close();
 });
+
+const ANONYMOUS: ClientFrame = { kind: "hello", ...PROTOCOL, user: "nobody", proof: "" };
+
+test("a client that does not read its responses is not read from, and others are served", async (context) => {
+  const { server, socket, asked } = await daemon(context);
+  const flooder = stranger(context, socket);
+  flooder.socket.pause();
+  flooder.say(ANONYMOUS);
+  for (let id = 0; id < 100; id++) flooder.say({ kind: "request", id, request: { kind: "get-state" } });
+  server.reply((await asked.take()).id, { kind: "state", state: stateOf("x".repeat(4_000_000)) });
+  const other = await client(context, socket);
+  const revisions = ["old", "new"].map((comment) => ({ ...stateOf("").revision, comment }));
+  const answer = other.request({ kind: "get-history" });
+  const next = await asked.take();
+  assert.equal(next.request.kind, "get-history");
+  server.reply(next.id, { kind: "history", revisions });
+  assert.deepEqual(await answer, { kind: "history", revisions });
+  assert.equal(asked.size, 0);
+  flooder.socket.resume();
+  assert.equal((await asked.take()).request.kind, "get-state");
+});
+
+test("idle connections lock out neither new readers nor established subscribers", async (context) => {
+  const { readOnly, change } = await daemon(context);
+  const readers = [];
+  for (let count = 0; count < 210; count++) {
+    const reader = stranger(context, readOnly);
+    reader.say({ ...ANONYMOUS, user: `user${count}` });
+    reader.say({ kind: "watch", id: 1 });
+    assert.doesNotMatch(await reader.heard.take(), /goodbye|closed/);
+    readers.push(reader.heard);
+  }
+  assert.match(await (readers[100] ?? assert.fail()).take(), /more than 64 connections/);
+  change("second");
+  assert.doesNotMatch(await (readers[0] ?? assert.fail()).take(), /goodbye|closed/);
+});
+
+test("a client that cannot prove to be root may not send huge frames", async (context) => {
+  const { socket, say, heard } = stranger(context, (await daemon(context)).socket);
+  say({ ...ANONYMOUS, user: "root" });
+  socket.write(Buffer.from([1, 0, 0, 0]));
+  assert.match(await heard.take(), /over the limit/);
+});
