@@ -41,7 +41,7 @@ export class FrameReader {
   }
 
   push(piece: Buffer): void {
-    this.pieces.push(piece);
+    if (piece.length > 0) this.pieces.push(piece);
     this.heldBytes += piece.length;
   }
 
