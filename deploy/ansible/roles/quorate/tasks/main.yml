@@ -56,6 +56,13 @@
   no_log: true
   notify: Restart the node
 
+- name: Restrict an existing key to root
+  ansible.builtin.file:
+    path: /etc/quorate/key
+    owner: root
+    group: root
+    mode: "0600"
+
 - name: Write the configuration
   ansible.builtin.template:
     src: quorate.yaml.j2
