@@ -75,8 +75,7 @@ export class Report {
   private addError(result: Result, error: Error & { failureType?: string }): void {
     // The failed subtests have already been reported.
     if (error.failureType === "subtestsFailed" && this.failures.length > 0) return;
-    const cause = error.cause ?? error;
-    this.addFailure(result, cause instanceof Error ? (cause.stack ?? cause.message) : String(cause));
+    this.addFailure(result, formatError(error.cause ?? error));
   }
 
   private addFailure(result: Result, details: string): void {
@@ -88,6 +87,13 @@ export class Report {
     this.failures.push(title);
     this.print([`FAIL ${title}`, ...lines.slice(0, MAX_DETAIL_LINES), ...output].join("\n  "));
   }
+}
+
+/** Includes the causes: fast-check keeps the failed assertion there. */
+function formatError(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const text = error.stack ?? error.message;
+  return error.cause === undefined ? text : `${text}\ncaused by: ${formatError(error.cause)}`;
 }
 
 function sourceOf({ file }: { readonly file?: string | undefined }): string {
