@@ -104,21 +104,21 @@ function befall<State>(
     const begins = now + at - from;
     queue.at(begins, () => faults.begin(fault));
     if (lasts > 0) queue.at(begins + lasts, () => faults.end(fault));
-    if (lasts > 0) writeAround(world, number, begins);
+    if (INTERRUPTING.includes(fault.kind)) writeAround(world, number, begins);
   }
 }
 
-/**
- * Writes take milliseconds, so they meet a fault only if they are aimed at it. At some faults one client writes just as the
- * fault begins, and another one while the first may be retrying.
- */
+/** Faults that change the view, and so interrupt the writes in progress. */
+const INTERRUPTING: readonly PlannedFault["fault"]["kind"][] = ["power-cut", "daemon-killed", "frozen", "partition"];
+
+/** Writes take milliseconds, so they meet a fault only if they are aimed at it: all nodes write just as it begins. */
 function writeAround<State>(world: World<State>, faultNumber: number, begins: Millis): void {
-  const { seed, nodes, tokenMs } = world.options;
+  const { seed, nodes } = world.options;
   const random = new Random(seed, `writes around fault ${faultNumber}`);
-  if (!random.chance(0.3)) return;
-  for (const [index, offset] of [random.between(-5, 5), random.between(0.8 * tokenMs, 1.5 * tokenMs)].entries()) {
-    const node = random.pick(nodes);
-    world.queue.at(Math.max(world.now, begins + offset), () => world.overwrite(node, "db", 2 * faultNumber + index));
+  if (!random.chance(0.7)) return;
+  for (const [index, node] of nodes.entries()) {
+    const at = Math.max(world.now, begins + random.between(-5, 5));
+    world.queue.at(at, () => world.overwrite(node, "db", faultNumber * nodes.length + index));
   }
 }
 

@@ -6,7 +6,6 @@
  */
 import { OcfRc } from "../core/model/ocf.js";
 import type { Now } from "../core/model/step.js";
-import type { Refusal } from "../core/node/answers.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../core/node/io.js";
 import type { NodeState } from "../core/node/node.js";
 import type { Response } from "../core/node/requests.js";
@@ -40,9 +39,13 @@ export const MUTANTS: readonly Mutant[] = [
   mutant("skip-probes", "S1", "says that nothing runs on it, and does not look", { after: probesFindNothing }),
   mutant("acknowledge-before-sync", "S2", "calls written what is not on its disk", { after: writtenAtOnce }),
   mutant("acknowledge-alone", "S2", "takes one member's word for that of all", { after: oneAcknowledgementIsEnough }),
-  mutant("refuse-when-unknown", "S2", "reports an interrupted write as not applied", { after: refusesWhenUnknown }),
+  mutant("refuse-when-unknown", "S2", "reports an interrupted write as not applied", {
+    after: unknownBecomes({ kind: "refused", code: "failed", message: "" }),
+  }),
   mutant("ignore-request-ids", "S2", "takes a retry for a new write", { input: withoutRequestId }),
-  mutant("confirm-without-quorum", "S2", "confirms a retry from its own copy", { after: confirmsWithoutQuorum }),
+  mutant("succeed-when-unknown", "S2", "reports an interrupted write as committed", {
+    after: unknownBecomes({ kind: "done", message: "" }),
+  }),
   mutant("act-on-old-epoch", "S3", "acts in its old view until it is in a newer one", { after: actsOn }),
   mutant("forget-epochs", "S3", "starts without the epoch on its disk", { disk: (disk) => ({ ...disk, epoch: 0 }) }),
   mutant("count-votes-wrongly", "S3", "counts its own vote a hundredfold", { settings: manyVotes }),
@@ -154,24 +157,14 @@ function oneAcknowledgementIsEnough(step: Step): Step {
   return { ...step, state: { ...step.state, dc: { ...dc, waiting: Object.fromEntries(waiting) } } };
 }
 
-function replacingRefusals({ state, effects }: Step, replace: (refusal: Refusal) => Response | undefined): Step {
-  const replaced = effects.map((effect) => {
-    if (effect.kind !== "reply" || effect.response.kind !== "refused") return effect;
-    return { ...effect, response: replace(effect.response) ?? effect.response };
+function unknownBecomes(response: Response): (step: Step) => Step {
+  const isUnknown = (given: Response) => given.kind === "refused" && given.code === "outcome-unknown";
+  return ({ state, effects }) => ({
+    state,
+    effects: effects.map((effect) =>
+      effect.kind === "reply" && isUnknown(effect.response) ? { ...effect, response } : effect,
+    ),
   });
-  return { state, effects: replaced };
-}
-
-function refusesWhenUnknown(step: Step): Step {
-  return replacingRefusals(step, ({ code, message }) =>
-    code === "outcome-unknown" ? { kind: "refused", code: "failed", message } : undefined,
-  );
-}
-
-function confirmsWithoutQuorum(step: Step): Step {
-  return replacingRefusals(step, ({ message }) =>
-    message.includes("cannot be confirmed") ? { kind: "done", message } : undefined,
-  );
 }
 
 function withoutRequestId(input: NodeInput): NodeInput {
