@@ -1,5 +1,6 @@
 /** Agents for servers, with the real ones; their configuration is on each machine's own /run. */
 import type { Machine } from "../../../../src/lab/machine.js";
+import { signalProcess } from "../../../../src/lab/processes.js";
 import { missing } from "../../../unit/resource-agents/agent-under-test.js";
 import { onlyOneUser } from "../server-fixtures.js";
 import { killByName, monitored, promotable, type Stage, type Story, succeeds } from "./story.js";
@@ -120,7 +121,11 @@ export const SERVER_STORIES: readonly Story[] = [
     prepare: (machine) => ownedBy(machine, "mysql", "/run/mysql"),
     serves: (machine) =>
       succeeds(machine, "mariadb", "--no-defaults", "-S", "/run/mysql/mysqld.sock", "-e", "select 1"),
-    breaks: async (machine) => killByName(machine, "mysqld_safe", "mariadbd"),
+    breaks: async (machine) => {
+      // killByName ignores shell scripts, and this one would restart the server before a monitor notices.
+      for (const { name, pid } of machine.processes()) if (name === "mysqld_safe") signalProcess(pid, "SIGKILL");
+      killByName(machine, "mariadbd");
+    },
   },
   {
     id: "cache",
