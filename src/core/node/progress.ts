@@ -94,11 +94,20 @@ export function observePeer(turn: Turn, input: Extract<NodeInput, { kind: "heart
   const peer = turn.state.membership.peers[from];
   if (turn.state.membership.left || (peer && heartbeat.incarnation < peer.incarnation)) return false;
   if (heartbeat.faults) logPeerFaults(turn, from, heartbeat);
+  if (peer?.incarnation !== heartbeat.incarnation) inheritConnectionFault(turn, from);
   setFaults(turn, from, heartbeat.faults ?? NONE);
   const { [from]: excluded, ...excludedUntil } = turn.state.progress.excludedUntil;
   // A restarted daemon gets a new chance.
   if (excluded !== undefined && peer?.incarnation !== heartbeat.incarnation) set(turn, { excludedUntil });
   return connection !== undefined && sampleConnection(turn, from, heartbeat, connection);
+}
+
+/** A restarted peer has forgotten the fault that only it had detected. Without this it would be admitted and fenced again. */
+function inheritConnectionFault(turn: Turn, peer: NodeName): void {
+  const { connections } = turn.state.progress;
+  const known = connections[peer];
+  if (!known || !isMutual(turn.state, turn.self, { kind: "connection", subject: peer })) return;
+  set(turn, { connections: { ...connections, [peer]: { ...known, broken: true } } });
 }
 
 /** The peer may be fenced before its own journal entries reach anybody. */
