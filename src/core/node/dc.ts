@@ -69,7 +69,7 @@ export function becomeDc(turn: Turn, view: View): void {
       halfDone: undefined,
       fetching: undefined,
       writing: false,
-      timedOut: [],
+      writesInDoubt: [],
       unremembered: undefined,
       installedAt: turn.now.mono,
       layoutRests: turn.now.mono,

@@ -259,3 +259,6 @@ export interface WatchdogSettings {
   /** No daemon ran here since the machine booted, or the last one left nothing running. */
   readonly emptyAtStart: boolean;
 }
+
+/** A host includes this in the error of a failed write if a restart might find the record on disk all the same. */
+export const WRITE_IN_DOUBT = "the write may have reached the disk";

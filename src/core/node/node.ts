@@ -59,6 +59,7 @@ import { recallFencing } from "./fencing-history.js";
 import { tendForgettable } from "./forgettable.js";
 import { noticeHealing } from "./healing.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "./io.js";
+import { WRITE_IN_DOUBT } from "./io.js";
 import {
   damageNotes,
   fetchJournal,
@@ -442,9 +443,13 @@ function written(turn: Turn): void {
   exchange(turn);
 }
 
+function markWriteInDoubt(turn: Turn, node: NodeName): void {
+  if (!turn.dc.writesInDoubt.includes(node)) turn.updateDc({ writesInDoubt: [...turn.dc.writesInDoubt, node] });
+}
+
 function losePatience(turn: Turn): void {
   for (const { from, number, error } of overdueWrites(turn)) {
-    if (!turn.dc.timedOut.includes(from)) turn.updateDc({ timedOut: [...turn.dc.timedOut, from] });
+    markWriteInDoubt(turn, from);
     takeAcknowledgement(turn, from, number, error);
   }
 }
@@ -777,6 +782,7 @@ function takeAsDc(turn: Turn, from: NodeName, message: DcMessage): void {
 }
 
 function takeAcknowledgement(turn: Turn, from: NodeName, number: number, error: string): void {
+  if (error.includes(WRITE_IN_DOUBT)) markWriteInDoubt(turn, from);
   const done = acknowledged(turn, from, number, error);
   if (done) goOn(turn, done.then, done.error);
 }

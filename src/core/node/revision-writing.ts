@@ -100,7 +100,7 @@ export function propose(turn: Turn, draft: Draft, then: (revision: Revision) => 
     ...(feature ? { featureLevel: feature.level } : {}),
     time: turn.now.wall,
   };
-  turn.updateDc({ writing: true, timedOut: [], lastProposed: number });
+  turn.updateDc({ writing: true, writesInDoubt: [], lastProposed: number });
   replicate(turn, memberNames(turn.dc.view), { kind: "write-revision", revision }, then(revision));
 }
 
@@ -168,7 +168,7 @@ export function takenBack(turn: Turn, to: Client | undefined, revision: Revision
  */
 function isRevertFinal(turn: Turn, { version, parent = version }: Revision): boolean {
   const mayKeepChange = (node: NodeName) =>
-    !hasOnDisk(turn, node, version) && (hasOnDisk(turn, node, parent) || turn.dc.timedOut.includes(node));
+    !hasOnDisk(turn, node, version) && (hasOnDisk(turn, node, parent) || turn.dc.writesInDoubt.includes(node));
   return !memberNames(turn.dc.view).some(mayKeepChange) && (hasAllNodes(turn) || isDurable(turn));
 }
 

@@ -294,8 +294,8 @@ export interface DcState {
   readonly halfDone: { readonly to?: Client; readonly message: string } | undefined;
   /** A revision is being written: the commands that would write another one. */
   readonly writing: boolean;
-  /** Members with a write that timed out since the last proposal. Their disks may still complete it. */
-  readonly timedOut: readonly NodeName[];
+  /** Members with a write that timed out or was interrupted since the last proposal. It may be on their disks. */
+  readonly writesInDoubt: readonly NodeName[];
   /** On every disk, but the witness, on whose votes it rests, has not said yet that it remembers it. */
   readonly unremembered:
     | { readonly to: Client | undefined; readonly revision: Revision; readonly message: string }
@@ -352,7 +352,7 @@ export function draftOfDc(state: DcState): Draft<DcState> {
     layoutRests: state.layoutRests,
     halfDone: state.halfDone,
     writing: state.writing,
-    timedOut: state.timedOut,
+    writesInDoubt: state.writesInDoubt,
     unremembered: state.unremembered,
     fetching: state.fetching,
     resting: state.resting,

@@ -5,9 +5,11 @@
  * the next one follows the last good byte, and is written and synced itself: nothing rests on pages of which the kernel
  * once said that they could not be written.
  */
+
 import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { dirname } from "node:path";
+import { WRITE_IN_DOUBT } from "../../core/node/io.js";
 import { syncDirectory } from "./durable-file.js";
 
 export class AppendedFile {
@@ -41,7 +43,7 @@ export class AppendedFile {
       await this.file
         .truncate(this.goodBytes)
         .then(() => this.file.datasync())
-        .catch(() => undefined);
+        .catch(() => Promise.reject(new Error(`${(error as Error).message}; ${WRITE_IN_DOUBT}`)));
       throw error;
     }
     this.goodBytes += bytes.length;

@@ -1,7 +1,7 @@
 /** The main process's side of the store. Encoding, checksums, compaction and disk I/O happen in store-worker.ts. */
 import type { Revision } from "../../core/cib/revision.js";
 import { errorSummary } from "../../core/model/invariant.js";
-import type { DiskRecord, DiskState } from "../../core/node/io.js";
+import { type DiskRecord, type DiskState, WRITE_IN_DOUBT } from "../../core/node/io.js";
 import type { Answer, Question } from "../../core/node/thinking.js";
 import type { Logger } from "../log.js";
 import { DeltaEncoder } from "../workers/delta.js";
@@ -48,7 +48,7 @@ export class StoreProxy {
           ? store.call("persistRevision", this.session.revisions.encode(record.revision))
           : store.call("persist", record),
       )
-      .catch(errorSummary);
+      .catch((error) => `${errorSummary(error)}; ${WRITE_IN_DOUBT}`);
   }
 
   /** Call once the run directory exists, and before `think`. */
