@@ -8,27 +8,21 @@ import { execFileSync } from "node:child_process";
 import { setFlagsFromString } from "node:v8";
 
 /**
- * The main thread waits for V8's helper threads during garbage collection, so they are real-time too. They also run the
- * optimising compiler, so the main thread must be able to preempt them.
+ * V8's helper threads must have the same priority as the main thread. During garbage collection the main thread polls
+ * for their results without sleeping, so at a higher priority it would starve them, and spin for ever, on a single core.
  */
-export const HELPER_PRIORITY = "1";
-const MAIN_PRIORITY = "2";
+export const PRIORITY = "1";
 
 /** Returns a warning if the policy cannot be set, for example without root or CAP_SYS_NICE. */
 export function goFirst(): string | undefined {
   // A parallel minor collection waits for its slowest helper, which on a busy machine costs more than it saves.
   setFlagsFromString("--no-parallel-scavenge");
   try {
-    setPriority(HELPER_PRIORITY, "--all-tasks");
-    setPriority(MAIN_PRIORITY);
+    const policy = ["--all-tasks", "--rr", "--reset-on-fork", "--pid", PRIORITY, String(process.pid)];
+    execFileSync("chrt", policy, { stdio: ["ignore", "ignore", "pipe"] });
     return undefined;
   } catch (error) {
     const { stderr, message } = error as Error & { readonly stderr?: Buffer };
     return `may be late when this machine is busy: ${stderr?.toString().trim() || message}`;
   }
-}
-
-function setPriority(priority: string, ...options: readonly string[]): void {
-  const args = [...options, "--rr", "--reset-on-fork", "--pid", priority, String(process.pid)];
-  execFileSync("chrt", args, { stdio: ["ignore", "ignore", "pipe"] });
 }

@@ -9,7 +9,7 @@ import type { Writable } from "node:stream";
 import { SEARCH_PATH } from "../../agents/agent-files.js";
 import { trySpawn } from "../../agents/try-spawn.js";
 import type { ResourceId } from "../../core/model/names.js";
-import { HELPER_PRIORITY } from "../priority.js";
+import { PRIORITY } from "../priority.js";
 import type { WatchedAddress } from "./address-watch.js";
 
 export class AddressLifetimes {
@@ -41,7 +41,7 @@ export class AddressLifetimes {
   private running(): ChildProcessByStdio<Writable, null, null> | undefined {
     if (this.ip) return this.ip;
     const ip = trySpawn(() =>
-      spawn("sh", ["-c", `chrt --rr --pid ${HELPER_PRIORITY} $$; exec ip -force -batch -`], {
+      spawn("sh", ["-c", `chrt --rr --pid ${PRIORITY} $$; exec ip -force -batch -`], {
         stdio: ["pipe", "ignore", "ignore"],
         env: { PATH: SEARCH_PATH, LC_ALL: "C" },
       }),
