@@ -1,8 +1,8 @@
 /**
  * The main process's side of IPC. Sockets, decoding, access control, queries and encoding are all in ipc-worker.ts.
  *
- * That worker handles untrusted input and holds no state of its own, so it is restarted if it dies. To its clients this
- * looks like a restart of the daemon.
+ * That worker handles untrusted input and holds no state of its own, so it is restarted if it dies or hangs. To its
+ * clients this looks like a restart of the daemon.
  */
 import type { Request, Response } from "../../core/node/requests.js";
 import type { Logger } from "../log.js";
@@ -85,8 +85,12 @@ export class IpcProxy {
       refused: host.refused,
       invite: host.invite,
     };
-    this.worker = new WorkerProcess("ipc-worker", service, this.logger, (error) => this.restartAfter(error));
-    await this.worker.call("open", this.runDirectory);
+    const worker = new WorkerProcess<IpcService>("ipc-worker", service, this.logger, (error) =>
+      this.restartAfter(error),
+    );
+    this.worker = worker;
+    await worker.call("open", this.runDirectory);
+    worker.killWhenUnresponsive(() => worker.call("ping"));
   }
 
   private restartAfter(error: Error): void {

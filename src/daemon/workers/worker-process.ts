@@ -14,6 +14,9 @@ import { Channel } from "./channel.js";
 /** By default the young generation of each process grows to 48 MiB. */
 const NODE_OPTIONS = ["--max-semi-space-size=4"];
 
+const PING_INTERVAL_MS = 5000;
+const MAX_MISSED_PINGS = 3;
+
 interface LogSink {
   log(level: keyof WorkerLogger, args: unknown[]): void;
 }
@@ -48,6 +51,21 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
       this.rejectPending(error);
       onDeath(error);
     });
+  }
+
+  /** Kills the worker, which then counts as dead, if `ping` stays unanswered. Only for a worker that holds no state. */
+  killWhenUnresponsive(ping: () => Promise<unknown>): void {
+    let missed = 0;
+    const timer = setInterval(() => {
+      if (missed++ >= MAX_MISSED_PINGS) this.child.kill("SIGKILL");
+      ping().then(
+        () => {
+          missed = 0;
+        },
+        () => undefined,
+      );
+    }, PING_INTERVAL_MS).unref();
+    void this.exited.then(() => clearInterval(timer));
   }
 
   /** Pending calls are never answered. */
