@@ -5414,7 +5414,8 @@ export namespace quorate {
             UNRESPONSIVE = 2,
             DISK = 3,
             EXECUTOR = 4,
-            LEASE = 5
+            LEASE = 5,
+            STORAGE = 6
         }
     }
 

@@ -23228,6 +23228,7 @@ export const quorate = $root.quorate = (() => {
             values[valuesById[3] = "DISK"] = 3;
             values[valuesById[4] = "EXECUTOR"] = 4;
             values[valuesById[5] = "LEASE"] = 5;
+            values[valuesById[6] = "STORAGE"] = 6;
             return values;
         })();
 

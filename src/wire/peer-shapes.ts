@@ -55,7 +55,7 @@ import {
 const stall = record<Stall>({ lateMs: number, time: number });
 
 const nodeFault = record<NodeFault>({
-  kind: choice({ connection: 1, unresponsive: 2, disk: 3, executor: 4, lease: 5 }),
+  kind: choice({ connection: 1, unresponsive: 2, disk: 3, executor: 4, lease: 5, storage: 6 }),
   subject: text,
 });
 

@@ -8,10 +8,11 @@ import { OcfRc } from "../model/ocf.js";
  * - `connection`: no data arrives over TCP from the peer `subject`
  * - `unresponsive`: the peer `subject` did not answer this node, its DC
  * - `disk`, `executor`: a write or an agent run does not complete; `subject` is empty
+ * - `storage`: the newest revision is not on the node's disk, which may be full; `subject` is empty
  * - `lease`: the lease of the resource `subject` has expired, and its address is down
  */
 export interface NodeFault {
-  readonly kind: "connection" | "unresponsive" | "disk" | "executor" | "lease";
+  readonly kind: "connection" | "unresponsive" | "disk" | "executor" | "lease" | "storage";
   readonly subject: string;
 }
 
@@ -52,6 +53,8 @@ export function describeFault(
       return `writes to the state directory of ${node} do not complete; check its disk`;
     case "executor":
       return `an agent on ${node} has not returned long after its timeout; check for processes that cannot be killed`;
+    case "storage":
+      return `${node} has not stored the current configuration, so changes may be refused; check whether its disk is full`;
     case "lease":
       return `a leased address on ${node} is down because its lease was not renewed; check quorum, latency and the token`;
   }

@@ -24,6 +24,7 @@ import { describeFault, type FaultReport, faultsExcept, isLocalFault, isPeerFaul
 import type { ConnectionSample, NodeInput } from "./io.js";
 import { note } from "./journal.js";
 import type { Heartbeat } from "./messages.js";
+import { includesVersion } from "./revisions.js";
 import type { NodeState } from "./state.js";
 import { newestRevision, type Turn } from "./turn.js";
 
@@ -194,6 +195,7 @@ export function checkProgress(turn: Turn): Exclusions | undefined {
     ...faultsOf("unresponsive", unresponsive),
     ...warned.filter((fault, at) => isLocalFault(fault) && at === warned.findIndex(({ kind }) => kind === fault.kind)),
     ...faultsOf("lease", leases.lapsed),
+    ...faultsOf("storage", includesVersion(turn.state.unwritten, newestRevision(turn.state).version) ? [""] : NONE),
   ];
   logChanges(turn, progress.faults[turn.self] ?? NONE, faults);
   setFaults(turn, turn.self, faults);
@@ -316,8 +318,9 @@ function updateSilent(turn: Turn): void {
 }
 
 function logChanges(turn: Turn, before: readonly NodeFault[], after: readonly NodeFault[]): void {
-  // leases.ts logs its own.
-  for (const fault of faultsExcept(after, before)) if (fault.kind !== "lease") logFault(turn, turn.self, fault);
+  // leases.ts and revisions.ts log their own.
+  for (const fault of faultsExcept(after, before))
+    if (isPeerFault(fault) || isLocalFault(fault)) logFault(turn, turn.self, fault);
   for (const { kind, subject } of faultsExcept(before, after)) {
     if (kind === "connection" && Object.hasOwn(turn.state.nodeIds, subject)) {
       turn.trace("node", "info", `the connection with ${subject} works again`);

@@ -5,8 +5,8 @@ import { WRITE_IN_DOUBT } from "../../../../src/core/node/io.js";
 import { productionCore } from "../../../../src/sim/host.js";
 import { World } from "../../../../src/sim/world.js";
 
-/** The answer to a change when one member fails both the write and its revert with `error`. */
-function answerAfter(error: string): string {
+/** Makes a change; one member fails both the write and its revert with `error`. */
+function failWrite(error: string) {
   const nodes = ["a", "b", "c"];
   const world = new World(productionCore, { seed: 1, nodes, tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: 5000 });
   for (const node of nodes) world.boot(node);
@@ -15,10 +15,19 @@ function answerAfter(error: string): string {
   const edit = { kind: "node-attribute", node: "a", set: { rack: "1" }, remove: [] } as const;
   world.request("a", "change", { kind: "edit", edit, comment: "" });
   world.runFor(15_000);
-  return world.trace.find(({ text }) => text.startsWith("change: "))?.text ?? "";
+  return world;
+}
+
+function answerAfter(error: string): string {
+  return failWrite(error).trace.find(({ text }) => text.startsWith("change: "))?.text ?? "";
 }
 
 test("a failed write counts as not applied only if it cannot be on the member's disk", () => {
   assert.match(answerAfter("I/O error"), /not changed/);
   assert.match(answerAfter(`I/O error; ${WRITE_IN_DOUBT}`), /reverted, but not on every disk/);
+});
+
+test("the status of the other nodes names a member that cannot store the configuration", () => {
+  const [fault] = failWrite("no space left on device").reportOf("a")?.faults ?? [];
+  assert.match(fault?.message ?? "", /^c has not stored the current configuration/);
 });
