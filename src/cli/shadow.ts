@@ -107,7 +107,9 @@ export class Shadow {
     const { version, configuration } = here.revision;
     if (request.kind === "replace-configuration") return this.write(request.configuration, version, live);
     if (request.kind !== "edit")
-      throw usageError(`that is about the running cluster, not about the shadow ${this.name}: leave out --cib`);
+      throw usageError(
+        `that is about the running cluster, not about the shadow ${this.name}: leave out --cib, or unset CIB_shadow`,
+      );
     const edited = applyEdit(configuration, request.edit, Object.keys(live.layout.nodes));
     if (edited.kind === "refused") throw new CommandError(refusalExitCode(edited.code), edited.message);
     return this.write(edited.configuration, version, live);

@@ -40,7 +40,7 @@ $ crm cib commit t
 $ crm -c t configure location l2 d 5: lb2
 $ crm -c t resource stop vip
 $ crm -c t node fence lb2 --yes
-! ERROR: node.fence: that is about the running cluster, not about the shadow t: leave out --cib
+! ERROR: node.fence: that is about the running cluster, not about the shadow t: leave out --cib, or unset CIB_shadow
 exit 64
 $ crm cib diff t
 + vip: meta target-role: Stopped
