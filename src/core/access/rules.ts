@@ -158,11 +158,14 @@ function sameItself(was: CibElement, is: CibElement): boolean {
   );
 }
 
-/** It says nothing but that something is in it: who may write that may make it, and take it away. */
+/**
+ * A mere container: whoever may write its contents may create and delete it. That includes a node's entry, which the
+ * configuration has only while the node has attributes.
+ */
 function isScaffold(element: CibElement | undefined): boolean {
   return (
     element !== undefined &&
     element.children.length > 0 &&
-    Object.keys(element.attributes).every((name) => name === "id")
+    Object.keys(element.attributes).every((name) => name === "id" || name === "uname")
   );
 }

@@ -130,3 +130,13 @@ test("without the status nothing can be seen; without a name that is proven noth
   assert.match(judged({ kind: "cleanup" }, nobody), /enable-acl/);
   assert.equal(judged({ kind: "cleanup" }, { name: "root", isProven: true }), "cleanup");
 });
+
+test("nodeattr: covers the first attribute of a node", () => {
+  const aclRoles = [{ id: "moves", permissions: ["read cib", "write nodeattr:standby"] }];
+  const state = clusterState({ configuration: { ...LISTED, nodes: {}, aclRoles } });
+  const set = (name: string) => {
+    const edit = { kind: "node-attribute", node: "lb2", set: { [name]: "on" }, remove: [] } as const;
+    return new AccessControl(() => state).judged(joe, { kind: "edit", edit, comment: "" }).kind;
+  };
+  assert.deepEqual([set("standby"), set("maintenance")], ["asked", "refused"]);
+});
