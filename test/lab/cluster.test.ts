@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import type { AddressWatch } from "../../src/lab/address-watch.js";
 import { activeNode, Cluster, isMember } from "../../src/lab/cluster.js";
@@ -71,6 +71,23 @@ await inLab(import.meta.url, () => {
       return fields.at(SCHEDULING_POLICY);
     };
     assert.deepEqual([/^\S+ \S*quorated\.js /, /^\S+ \S*web-server\.js /].map(policyOf), [ROUND_ROBIN, OTHER]);
+  });
+
+  test("the daemon's real-time threads have one priority, so none can starve another", {
+    skip: noRealTime,
+  }, async () => {
+    const processes = cluster.node(await servingNode()).machine.processes();
+    const tasks = `/proc/${processes.find(({ command }) => /^\S+ \S*quorated\.js /.test(command))?.pid}/task`;
+    const priorities = readdirSync(tasks)
+      .map((task) =>
+        readFileSync(`${tasks}/${task}/stat`, "utf8")
+          .replace(/\(.*\)/, "name")
+          .split(" "),
+      )
+      .filter((fields) => fields.at(SCHEDULING_POLICY) === ROUND_ROBIN)
+      .map((fields) => fields.at(SCHEDULING_POLICY - 1));
+    assert.ok(priorities.length > 1);
+    assert.equal(new Set(priorities).size, 1);
   });
 
   test("a node in standby hands its resources over and is not shot", async () => {
