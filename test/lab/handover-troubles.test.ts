@@ -38,7 +38,9 @@ await inLab(import.meta.url, () => {
   let watch: AddressWatch;
 
   const drainFor = (seconds: number) => cluster.crm("resource", "param", "vip", "set", "drain_timeout", `${seconds}`);
-  const journal = () => cluster.crm("history", "log");
+  // Journal entries reach the members in batches, after the status.
+  const journalShows = (entry: RegExp) =>
+    eventually(`the journal has ${entry}`, async () => entry.test(await cluster.crm("history", "log")));
   const allEnd = ({ ends }: HeldConnections) => eventually("the clients know", () => ends.length === COUNT);
 
   async function moveTo({ name }: LabNode): Promise<void> {
@@ -94,7 +96,7 @@ await inLab(import.meta.url, () => {
     await source.machine.runOrFail(["mount", "--bind", "/dev/null", NFT]);
     await moveTo(target);
     await source.machine.runOrFail(["umount", NFT]);
-    assert.match(await journal(), /migrate_to vip .*a plain move.*install the package nftables/);
+    await journalShows(/migrate_to vip .*a plain move.*install the package nftables/);
     await allEnd(held);
   });
 
@@ -102,13 +104,13 @@ await inLab(import.meta.url, () => {
     const mend = await mock(target.machine, "nft", "echo 'Error: Could not process rule' >&2; exit 1");
     await moveTo(target);
     mend();
-    assert.match(await journal(), /migrate_from vip .*a plain move.*Could not process rule/);
+    await journalShows(/migrate_from vip .*a plain move.*Could not process rule/);
     await allEnd(held);
   });
 
   story("a holder whose ip fails cannot let go: it is fenced first", async ({ source }) => {
     await outlive(source, ({ machine }) => mock(machine, "ip", "echo 'Cannot open netlink socket' >&2; exit 1"));
-    assert.match(await journal(), /stop vip .*Cannot open netlink socket/);
+    await journalShows(/stop vip .*Cannot open netlink socket/);
   });
 
   for (const side of ["source", "target"] as const) {

@@ -161,7 +161,7 @@ await inLab(import.meta.url, () => {
 
   async function assertTold(words: RegExp): Promise<void> {
     assert.match(await cluster.status(), words);
-    assert.match(await cluster.crm("history", "log"), words);
+    await eventually(`the journal has ${words}`, async () => words.test(await cluster.crm("history", "log")));
   }
 });
 

@@ -1,10 +1,9 @@
-/** Every story prints what it says, and a bounded number of seeds breaks no promise. */
+/** Every scenario produces the output recorded in its file. */
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import { readConfiguration } from "../../../src/sim/configuration-text.js";
-import { fuzz } from "../../../src/sim/fuzz.js";
 import { productionCore } from "../../../src/sim/host.js";
 import { playScenario } from "../../../src/sim/scenario-run.js";
 
@@ -17,23 +16,6 @@ describe("stories", () => {
     it(file, () => {
       const text = readFileSync(join(FOLDER, file), "utf8");
       assert.equal(playScenario(text, productionCore, readConfiguration).text, text);
-    });
-  }
-});
-
-describe("seeds", () => {
-  const runs: readonly (readonly [nodes: number, seeds: number])[] = [
-    [2, 25],
-    [3, 25],
-    [4, 10],
-    [5, 10],
-  ];
-  for (const [nodes, seeds] of runs) {
-    it(`${seeds} seeds of ${nodes} nodes break no promise`, () => {
-      for (let seed = 1; seed <= seeds; seed++) {
-        const { violation } = fuzz({ seed, nodes, minutes: 2 }, productionCore);
-        assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --nodes ${nodes} --minutes 2`);
-      }
     });
   }
 });

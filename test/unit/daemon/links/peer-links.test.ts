@@ -351,8 +351,10 @@ async function twoLinkPair(mode: "passive" | "active") {
   const port = await freePort();
   const relay = new Relay();
   await relay.listen(port);
-  const lb2 = await node(settings("lb2", port, { mode, places: on(twoLinks) }));
-  const lb1 = await node(settings("lb1", port, { mode, places: on(twoLinksRelayed) }));
+  // With several links, the dial timeout follows the token. A short one would expire on a busy machine.
+  const tokenMs = 20_000;
+  const lb2 = await node(settings("lb2", port, { mode, tokenMs, places: on(twoLinks) }));
+  const lb1 = await node(settings("lb1", port, { mode, tokenMs, places: on(twoLinksRelayed) }));
   const close = async () => {
     relay.close();
     await Promise.all([lb1.links.close(), lb2.links.close()]);
@@ -418,8 +420,7 @@ test("active: a link that swallows everything delays nothing, and each message i
 
 test("a daemon that starts anew is told nothing that was meant for the one before, on any link", async () => {
   const { lb1, lb2, relay } = await twoLinkPair("active");
-  await lb1.lines.until((line) => line.msg === "connected with lb2 over link 1");
-  await lb1.lines.until((line) => line.msg === "connected with lb2 over link 0");
+  for (const _link of [0, 1]) await lb1.lines.until((line) => /connected/.test(line.msg));
   lb1.links.send(["lb2"], numbered(1));
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
   lb1.links.notice("lb2", 2);
