@@ -5,6 +5,7 @@
  * and the incarnation is new), then the links, then the sockets for commands, then the node itself. Ended in the other
  * order. Inputs that arrive while it starts wait in the loop.
  */
+
 import type { NodeName } from "../core/model/names.js";
 import type { NodeSettings } from "../core/node/io.js";
 import type { Request } from "../core/node/requests.js";
@@ -30,6 +31,7 @@ import { StoreProxy } from "./store/store-proxy.js";
 import { WatchdogDevice } from "./watchdog-device.js";
 import { WitnessClient } from "./witness/client.js";
 import { witnessKey } from "./witness/tls.js";
+import { prestartWorker } from "./workers/worker-process.js";
 
 export interface DaemonSettings {
   readonly config: QuorateConfig;
@@ -91,6 +93,8 @@ export class Daemon {
 
   private async open(): Promise<void> {
     const { config, configFile, version, self } = this.settings;
+    // Peers wait only a few seconds for a restarted daemon, so its workers start in parallel.
+    for (const program of ["ipc-worker", "executor-worker"]) prestartWorker(program);
     const owner = { cluster: config.cluster, node: self };
     const store = await this.opened(
       StoreProxy.open({ stateDir: config.stateDir, owner }, this.logger, this.ends.onFatal),

@@ -22,8 +22,8 @@ interface Case {
 const CASES: readonly Case[] = [
   // well above what a daemon takes to start on a busy machine
   { what: "within the token", tokenMs: 10_000, restartMs: 100, prefix: "lb" },
-  // the others lose the node each time, and wait for it
-  { what: "later than the token", tokenMs: 500, restartMs: 600, prefix: "web" },
+  // the others lose the node each time, and wait for it for a second token
+  { what: "later than the token", tokenMs: 6000, restartMs: 6100, prefix: "web" },
 ];
 
 await inLab(import.meta.url, () => {

@@ -21,6 +21,39 @@ interface LogSink {
   log(level: keyof WorkerLogger, args: unknown[]): void;
 }
 
+function spawnWorker(program: string): ChildProcess {
+  // A worker of a killed daemon must not write to the state directory or start an agent behind its successor's back.
+  const args = ["--pdeathsig", "KILL", process.execPath, ...NODE_OPTIONS, join(PACKAGE, "bin/tool.js"), program];
+  const child = trySpawn(() =>
+    spawn("setpriv", args, {
+      stdio: ["ignore", "ignore", "inherit", "ipc"],
+      serialization: "advanced",
+      detached: true,
+    }),
+  );
+  if (child instanceof Error) throw child;
+  return child;
+}
+
+const prestarted = new Map<string, ChildProcess>();
+
+/** Lets a worker load its code before it is needed. Until a `WorkerProcess` adopts it, it does not keep this process alive. */
+export function prestartWorker(program: string): void {
+  const child = spawnWorker(program);
+  prestarted.set(program, child);
+  for (const event of ["error", "exit"]) child.once(event, () => prestarted.delete(program));
+  child.unref();
+  child.channel?.unref();
+}
+
+function takePrestarted(program: string): ChildProcess | undefined {
+  const child = prestarted.get(program);
+  prestarted.delete(program);
+  child?.ref();
+  child?.channel?.ref();
+  return child;
+}
+
 /** The main process's handle on a worker that serves `Remote`. */
 export class WorkerProcess<Remote> extends Channel<Remote> {
   private readonly child: ChildProcess;
@@ -29,16 +62,7 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
 
   /** `program` is a name in bin/command.js. If the worker dies, `onDeath` is called and pending calls are rejected. */
   constructor(program: string, served: object, logger: WorkerLogger, onDeath: (error: Error) => void) {
-    // A worker of a killed daemon must not write to the state directory or start an agent behind its successor's back.
-    const args = ["--pdeathsig", "KILL", process.execPath, ...NODE_OPTIONS, join(PACKAGE, "bin/tool.js"), program];
-    const child = trySpawn(() =>
-      spawn("setpriv", args, {
-        stdio: ["ignore", "ignore", "inherit", "ipc"],
-        serialization: "advanced",
-        detached: true,
-      }),
-    );
-    if (child instanceof Error) throw child;
+    const child = takePrestarted(program) ?? spawnWorker(program);
     const sink: LogSink = { log: (level, args) => Reflect.apply(logger[level], logger, args) };
     super(child, { ...served, ...sink });
     this.child = child;
