@@ -79,7 +79,9 @@ await inLab(import.meta.url, () => {
     assert.ok(seen.returned);
   });
 
-  test("a user does what his roles allow, and is told what they lack", { skip: skip || !become }, async () => {
+  test("a user does what his roles allow, and is told what they lack", {
+    skip: skip || (!become && "other users cannot run this checkout as members of haclient"),
+  }, async () => {
     await crm("configure", "property", "enable-acl=true");
     assert.deepEqual(await asNobody("resource", "stop", "d"), { code: 0, stdout: "", stderr: "" });
     const refused = await asNobody("resource", "stop", "haproxy");
@@ -145,7 +147,10 @@ await inLab(import.meta.url, () => {
     for (const words of changes) await crm(...words);
     const journal = (await crm("history", "log")).split("\n");
     for (const words of changes) {
-      const wanted = words.join(" ").replace("resource cleanup", "cleanup");
+      const wanted = words
+        .join(" ")
+        .replace("resource cleanup", "cleanup")
+        .replace("cluster token", "create join token");
       assert.ok(
         journal.some((line) => line.includes("root") && line.includes(wanted)),
         `${wanted} on ${one}:\n${journal.join("\n")}`,

@@ -8,6 +8,7 @@ const EXPECTED_SKIPS = [
   /^this kernel /,
   /^this machine lets nobody have a real-time policy/,
   /^loop devices need/,
+  /^other users cannot run this checkout/,
   /^Node\.js is not here as a Debian package/,
   ...(process.arch === "x64" ? [] : [/user-mode-linux/]),
   ...(process.getuid?.() === 0 ? [] : [/\broot\b/]),
