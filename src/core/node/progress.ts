@@ -351,7 +351,8 @@ export function faultReports(state: NodeState): readonly FaultReport[] {
   const nodes = sortedKeys(faults).filter((node) => Object.hasOwn(state.nodeIds, node));
   return nodes.flatMap((node) => {
     const shown = (faults[node] ?? NONE).filter(
-      (fault) => !silent.includes(node) || (fault.kind !== "lease" && !isMutual(state, node, fault)),
+      (fault) =>
+        !silent.includes(node) || (!["lease", "storage"].includes(fault.kind) && !isMutual(state, node, fault)),
     );
     const messages = shown.map((fault) => {
       const down = silent.find((each) => each === node || (isPeerFault(fault) && each === fault.subject));
