@@ -78,7 +78,8 @@ await inLab(import.meta.url, () => {
   }
 
   test("three nodes with a proxy each", { skip }, async () => {
-    cluster = await Cluster.start(lab(), { size: 3 });
+    // Peers wait two tokens for a killed daemon, which must be enough for a restart on a busy machine.
+    cluster = await Cluster.start(lab(), { size: 3, tokenMs: 3000, restartMs: 200 });
     client = await lab().startClient("client");
     const machines = cluster.nodes.map((node) => node.machine);
     const names = machines.map((machine) => machine.name);
