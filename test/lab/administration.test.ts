@@ -68,6 +68,7 @@ await inLab(import.meta.url, () => {
     const fromMs = monotonicMs();
     const said = await crm("--yes", "cluster", "drill");
     const seen = await prober.measure({ fromMs, toMs: monotonicMs() });
+    assert.ok(await prober.firstGood(monotonicMs(), 60_000), "the service answers again");
     prober.stop();
     const away = [...said.matchAll(/^([\w-]+): away for ([\d.]+) s$/gm)].map(
       ([, name, s]) => [name, Number(s) * 1000] as const,
@@ -76,7 +77,6 @@ await inLab(import.meta.url, () => {
       `${said.trim().replace(/\n/g, ", ")}; the client: ${seen.awayMs.toFixed(0)} ms, ${seen.failed} failed`,
     );
     assert.deepEqual(away.map(([name]) => name).sort(), ["haproxy", "vip"]);
-    assert.ok(seen.returned);
   });
 
   test("a user does what his roles allow, and is told what they lack", {

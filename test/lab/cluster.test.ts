@@ -36,7 +36,7 @@ await inLab(import.meta.url, () => {
   async function during(something: () => Promise<void>): Promise<Outage> {
     const fromMs = monotonicMs();
     await something();
-    await prober.firstGood(monotonicMs(), 60_000);
+    assert.ok(await prober.firstGood(monotonicMs(), 60_000), "the service answers again");
     return prober.measure({ fromMs, toMs: monotonicMs() });
   }
 
@@ -92,11 +92,10 @@ await inLab(import.meta.url, () => {
 
   test("a node in standby hands its resources over and is not shot", async () => {
     const from = await servingNode();
-    const outage = await during(async () => {
+    await during(async () => {
       await cluster.crm("node", "standby", from);
       await cluster.waitFor("it runs elsewhere", (picture) => ![undefined, from].includes(activeNode(picture, "web")));
     });
-    assert.ok(outage.returned);
     await cluster.crm("node", "online", from);
     const picture = await cluster.waitUntilSettled();
     assert.equal(fencedTimes(picture, from), 0);
@@ -105,25 +104,20 @@ await inLab(import.meta.url, () => {
   test("the power of the active node is cut: it is fenced, replaced, and comes back", async () => {
     const victim = await servingNode();
     const outage = await during(() => fencedAndReplaced(victim, () => cluster.node(victim).machine.cutPower()));
-    assert.ok(outage.returned);
     assert.ok(outage.failed > 0);
     await cluster.waitUntilSettled();
   });
 
   test("the active node is cut off: the majority fences it, and it rejoins when the network is whole again", async () => {
     const victim = await servingNode();
-    const outage = await during(() => fencedAndReplaced(victim, () => lab().network.isolate(victim)));
-    assert.ok(outage.returned);
+    await during(() => fencedAndReplaced(victim, () => lab().network.isolate(victim)));
     await lab().network.heal();
     await cluster.waitUntilSettled();
   });
 
   test("the daemon of the active node is frozen: the node is fenced before its resources start elsewhere", async () => {
     const victim = await servingNode();
-    const outage = await during(() =>
-      fencedAndReplaced(victim, async () => cluster.node(victim).signalDaemon("SIGSTOP")),
-    );
-    assert.ok(outage.returned);
+    await during(() => fencedAndReplaced(victim, async () => cluster.node(victim).signalDaemon("SIGSTOP")));
     await cluster.waitUntilSettled();
   });
 

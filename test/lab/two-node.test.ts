@@ -28,9 +28,9 @@ await inLab(import.meta.url, () => {
     await cluster.waitFor(`${victim} fenced and replaced`, (picture) => {
       return fencedTimes(picture, victim) === 1 && ![undefined, victim].includes(activeNode(picture, "web"));
     });
-    await prober.firstGood(monotonicMs(), 60_000);
+    assert.ok(await prober.firstGood(monotonicMs(), 60_000), "the service answers again");
     const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
-    assert.ok(outage.returned && outage.failed > 0, JSON.stringify(outage));
+    assert.ok(outage.failed > 0, JSON.stringify(outage));
 
     const back = await cluster.waitUntilSettled();
     assert.ok(names.every((name) => isMember(back, name)));

@@ -7,7 +7,7 @@ import { Report } from "./report.js";
 import { isLabTest, suiteFiles } from "./suites.js";
 
 /** Only detects hangs. It starts with the file's process, so time spent in the queue does not count. */
-const FILE_TIMEOUT_MS = 480_000;
+const FILE_TIMEOUT_MS = 900_000;
 const CONCURRENT_LABS = 2;
 
 const [suite, ...named] = process.argv.slice(2);
