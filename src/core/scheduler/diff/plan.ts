@@ -1,0 +1,82 @@
+/**
+ * The plan: the steps that take each instance from its observed state to its placement, and the nodes to fence.
+ * It says what is done and why, but not in which order. Nodes and instances are array indexes.
+ */
+import type { Millis } from "../../model/duration.js";
+
+export interface Plan {
+  /** Life cycle steps, blocked ones included, by instance index. Each list is in life cycle order. */
+  readonly steps: readonly (readonly Step[])[];
+  readonly probes: readonly Probe[];
+  readonly monitors: readonly MonitorChange[];
+  readonly fencing: readonly Fencing[];
+}
+
+export type StepOperation = "demote" | "migrate_to" | "migrate_from" | "stop" | "start" | "reload" | "promote";
+
+/** One life cycle operation of an instance on a node. */
+export interface Step {
+  readonly instance: number;
+  readonly node: number;
+  readonly operation: StepOperation;
+  readonly cause: Cause;
+  /** A stop or demote that no agent executes, because the node is fenced or its leases have expired. */
+  readonly implied?: true;
+  /** The step is needed but cannot run in this transition, so it is not in the graph. */
+  readonly blocked?: Blocker;
+}
+
+/** Why a step is needed. */
+export type Cause =
+  /** The solution differs from the observed node or role. */
+  | { readonly kind: "placement" }
+  /** Recovery from a failed operation on `node`; the observation has the details. */
+  | { readonly kind: "failure"; readonly node: number }
+  | { readonly kind: "multiple-active" }
+  | { readonly kind: "parameters-changed" }
+  /** An operator asked for a restart. */
+  | { readonly kind: "requested" }
+  /** An earlier transition began a live migration and did not finish it. */
+  | { readonly kind: "unfinished-migration" }
+  /** The node must be unfenced again, and the instance requires unfencing. */
+  | { readonly kind: "unfencing"; readonly node: number }
+  /** The mandatory order `model.orders[order]` ties the step to `operation` of another instance. */
+  | { readonly kind: "order"; readonly order: number; readonly instance: number; readonly operation: StepOperation };
+
+/** Why a step cannot run. A step that follows a blocked step of the same instance has the same blocker. */
+export type Blocker =
+  /** The instance may be active on `node`, which is unclean and is not fenced in this transition. */
+  | { readonly kind: "unfenced"; readonly node: number }
+  /** The instance may be active on `node`, which cannot execute operations at the moment. */
+  | { readonly kind: "unreachable"; readonly node: number }
+  /** `node` may still hold the address until its lease expires. */
+  | { readonly kind: "lease"; readonly node: number }
+  | { readonly kind: "no-quorum" }
+  /** The mandatory order `model.orders[order]` waits for an action of `instance` that will not happen. */
+  | { readonly kind: "order"; readonly order: number; readonly instance?: number }
+  /** A mandatory colocation ties it to `instance`, which does not reach its placement. */
+  | { readonly kind: "colocation"; readonly instance: number }
+  /** The mandatory orders with these indexes form a cycle. */
+  | { readonly kind: "cycle"; readonly orders: readonly number[] };
+
+/** A one-time monitor that finds out whether the instance is active on the node. */
+export interface Probe {
+  readonly instance: number;
+  readonly node: number;
+}
+
+/** A recurring operation to start or cancel. */
+export interface MonitorChange {
+  readonly change: "start" | "cancel";
+  readonly instance: number;
+  readonly node: number;
+  readonly operation: string;
+  readonly interval: Millis;
+}
+
+export interface Fencing {
+  readonly node: number;
+  /** `on` is unfencing. */
+  readonly action: "reboot" | "off" | "on";
+  readonly reason: string;
+}
