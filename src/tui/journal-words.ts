@@ -10,7 +10,6 @@ import { formatViewId } from "../core/membership/view.js";
 import { assertNever } from "../core/model/invariant.js";
 import { ocfWord } from "../core/model/ocf.js";
 import type { SummaryLine } from "../core/scheduler/graph.js";
-import { sentence } from "../core/scheduler/reason.js";
 import { fencedAction } from "./fencing-lines.js";
 import type { Style } from "./lines.js";
 import { stallSentence } from "./stall-lines.js";
@@ -122,7 +121,7 @@ function triggerDetails({ cause }: JournalEntry, { why: because }: EventOf<"deci
 }
 
 function why(line: SummaryLine): string[] {
-  return line.because.length === 0 ? [] : [`${summaryText(line)}: because ${line.because.map(sentence).join("; ")}`];
+  return line.because.length === 0 ? [] : [`${summaryText(line)}: because ${line.because.join("; ")}`];
 }
 
 function actionText({ operation, resource, interval, node }: OrderedAction): string {

@@ -3,64 +3,9 @@ import type { EntryId, JournalEntry, JournalNote } from "../core/journal/entry.j
 import type { AskedCommand, CommandRefusal, JournalEvent, OrderedAction } from "../core/journal/event.js";
 import type { JournalSpan } from "../core/journal/span.js";
 import type { Change, SummaryLine } from "../core/scheduler/graph.js";
-import type { Reason } from "../core/scheduler/reason.js";
 import { fencingRecord, operationOutcome, refusalCode, revisionVersion, viewId } from "./model-shapes.js";
-import { choice, count, flag, list, number, optional, record, type Shape, text, union, WireRefusal } from "./shape.js";
-
-const reason = union<Reason>({
-  "highest-score": { node: text, score: number },
-  alike: { node: text, nodes: list(text), score: number },
-  "only-node": { node: text },
-  "node-unavailable": { node: text, why: text },
-  constraint: { id: text, node: text, score: number },
-  stickiness: { node: text, score: number },
-  failures: { node: text, count: number, threshold: number },
-  "no-node": { resource: text },
-  "operation-failed": { operation: text, node: text, word: text },
-  unclean: { node: text, why: text },
-  option: { option: text, value: text },
-  requested: { what: text },
-  follows: { id: text, resource: text, score: number, why: text },
-  followed: { id: text, resource: text, score: number, why: text },
-  "hands-off": { resource: text, why: oneWordOf("unmanaged", "blocked") },
-  orphan: { resource: text },
-  "enough-copies": { resource: text, max: number },
-  "node-full": { resource: text, node: text },
-  ticket: { id: text, ticket: text },
-  "node-health": { node: text, score: number },
-  "shutdown-lock": { node: text },
-  "not-exclusive": { node: text },
-  "remote-node": { node: text },
-  "no-capacity": { resource: text, node: text },
-  "promotion-score": { resource: text, node: text, score: number },
-  promoted: { resource: text, score: number },
-  "would-return": { what: text },
-  "copy-stays": { resource: text, node: text },
-  order: { id: text, resource: text, what: text },
-  "several-active": { resource: text, nodes: list(text) },
-  "parameters-changed": { resource: text },
-  interrupted: { operation: text, node: text },
-  "waits-for-fencing": { node: text },
-  "waits-for-node": { node: text },
-  "waits-for-lease": { node: text },
-  "no-quorum": { policy: text },
-  "no-fence-device": {},
-  unknown: { resource: text, node: text },
-  unwatched: { resource: text, node: text },
-  "not-wanted": { resource: text, node: text },
-});
-
-/** As a text: the field has any text in other reasons. */
-function oneWordOf<T extends string>(...words: readonly T[]): Shape<T> {
-  return {
-    toWire: (value) => value,
-    fromWire: (wire) => {
-      const word = words.find((each) => each === wire);
-      if (word === undefined) throw new WireRefusal(`one of ${words.join(", ")} expected`);
-      return word;
-    },
-  };
-}
+import { reason } from "./reason-shape.js";
+import { choice, count, flag, list, number, optional, record, text, union } from "./shape.js";
 
 const change = choice<Change>({
   fence: 1,

@@ -86,17 +86,14 @@ const JOURNAL: readonly JournalEntry[] = [
         {
           change: "fence",
           subject: "lb1",
-          because: [{ kind: "unclean", node: "lb1", why: "peer is no longer part of the cluster" }],
+          because: ["lb1 is unclean: peer is no longer part of the cluster"],
         },
         {
           change: "move",
           subject: "vip",
           from: "lb1",
           to: "lb2",
-          because: [
-            { kind: "highest-score", node: "lb2", score: 0 },
-            { kind: "node-unavailable", node: "lb1", why: "unclean" },
-          ],
+          because: ["lb2 has the highest score (0)", "lb1 is unclean"],
         },
       ],
       more: 0,

@@ -20,7 +20,6 @@ import type { NodeName } from "../model/names.js";
 import { mayRecover } from "../scheduler/cluster/options.js";
 import { instanceViews } from "../scheduler/current.js";
 import type { Change, ForgetAction, ResourceAction, SummaryLine } from "../scheduler/graph.js";
-import { sentence } from "../scheduler/reason.js";
 import type { TableFacts } from "../scheduler/table-input.js";
 import { readOptions } from "../scheduler/unpack/options.js";
 import { nextCallId } from "../transition/assumed.js";
@@ -196,7 +195,7 @@ function announce(turn: Turn, walk: Walk, decision: Decision, why: string): void
   const changes = [...decision.summary.map(describeLine), ...forgets].join("; ") || "look and watch";
   turn.trace("transition", "info", `${walk.id} begins (${why}): ${changes}`);
   for (const line of decision.summary) {
-    const because = line.because.map(sentence).join("; ");
+    const because = line.because.join("; ");
     if (because) turn.trace("transition", "info", `${walk.id}: ${describeLine(line)} because ${because}`);
   }
 }

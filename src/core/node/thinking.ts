@@ -9,7 +9,6 @@ import { assertNever } from "../model/invariant.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { currentView, instanceViews, placesOf, type ResourceView } from "../scheduler/current.js";
 import type { Schedule } from "../scheduler/graph.js";
-import { sentence } from "../scheduler/reason.js";
 import { placementReasons, schedule } from "../scheduler/schedule.js";
 import type { TableFacts } from "../scheduler/table-input.js";
 import { assumeDone } from "../transition/assumed.js";
@@ -71,7 +70,7 @@ function judgeMove(before: TableFacts, wish: Move): Refusal | undefined {
 function whyPlaced(input: TableFacts, top: ResourceView | undefined, notOn: NodeName | undefined): string {
   const [first] = top ? instanceViews(top) : [];
   const because = first ? placementReasons(input, first.id, notOn) : [];
-  return because.map(sentence).join("; ") || "no node is better";
+  return because.join("; ") || "no node is better";
 }
 
 function placesAfter(input: TableFacts, status: TableFacts["status"], id: ResourceId): NodeName[] {

@@ -35,7 +35,6 @@ import type {
   Request,
   Response,
 } from "../../../src/core/node/requests.js";
-import type { Reason } from "../../../src/core/scheduler/reason.js";
 import type { ClientFrame, PeerFrame, ServerFrame } from "../../../src/wire/frames.js";
 import type { JoinFrame } from "../../../src/wire/join-shapes.js";
 import type { SentMessage } from "../../../src/wire/peer-shapes.js";
@@ -469,49 +468,6 @@ const refusal = {
 
 const on = { resource: text, node: text };
 
-const reason = oneOf<Reason>({
-  "highest-score": fc.record({ node: text, score: number }),
-  alike: fc.record({ node: text, nodes: fc.array(text, few), score: number }),
-  "only-node": fc.record({ node: text }),
-  "node-unavailable": fc.record({ node: text, why: text }),
-  constraint: fc.record({ id: text, node: text, score: number }),
-  stickiness: fc.record({ node: text, score: number }),
-  failures: fc.record({ node: text, count: number, threshold: number }),
-  "no-node": fc.record({ resource: text }),
-  "operation-failed": fc.record({ operation: text, node: text, word: text }),
-  unclean: fc.record({ node: text, why: text }),
-  option: fc.record({ option: text, value: text }),
-  requested: fc.record({ what: text }),
-  follows: fc.record({ id: text, resource: text, score: number, why: text }),
-  followed: fc.record({ id: text, resource: text, score: number, why: text }),
-  "hands-off": fc.record({ resource: text, why: fc.constantFrom("unmanaged" as const, "blocked" as const) }),
-  orphan: fc.record({ resource: text }),
-  "enough-copies": fc.record({ resource: text, max: number }),
-  "node-full": fc.record(on),
-  ticket: fc.record({ id: text, ticket: text }),
-  "node-health": fc.record({ node: text, score: number }),
-  "shutdown-lock": fc.record({ node: text }),
-  "not-exclusive": fc.record({ node: text }),
-  "remote-node": fc.record({ node: text }),
-  "no-capacity": fc.record(on),
-  "promotion-score": fc.record({ ...on, score: number }),
-  promoted: fc.record({ resource: text, score: number }),
-  "would-return": fc.record({ what: text }),
-  "copy-stays": fc.record(on),
-  order: fc.record({ id: text, resource: text, what: text }),
-  "several-active": fc.record({ resource: text, nodes: fc.array(text, few) }),
-  "parameters-changed": fc.record({ resource: text }),
-  interrupted: fc.record({ operation: text, node: text }),
-  "waits-for-fencing": fc.record({ node: text }),
-  "waits-for-node": fc.record({ node: text }),
-  "waits-for-lease": fc.record({ node: text }),
-  "no-quorum": fc.record({ policy: text }),
-  "no-fence-device": fc.record({}),
-  unknown: fc.record(on),
-  unwatched: fc.record(on),
-  "not-wanted": fc.record(on),
-});
-
 const summaryLine = some(
   {
     change: fc.constantFrom(
@@ -526,7 +482,7 @@ const summaryLine = some(
       "leave" as const,
     ),
     subject: text,
-    because: fc.array(reason, few),
+    because: fc.array(text, few),
   },
   { from: text, to: text },
 );

@@ -1,6 +1,5 @@
 /** Entries of the journal as they are shown: a line each, with what stands behind it, or JSON. */
 import { formatEntryId, type JournalEntry } from "../../../core/journal/entry.js";
-import { sentence } from "../../../core/scheduler/reason.js";
 import { type FindEntry, tell } from "../../../tui/journal-words.js";
 import { colouredText, type Line, line, plainText, styled } from "../../../tui/lines.js";
 import { usageError } from "../../command-error.js";
@@ -47,7 +46,7 @@ export function entryJson({ id, time, node: where, cause, event }: JournalEntry)
     cause: cause ? formatEntryId(cause) : null,
     ...event,
     ...(event.kind === "decided"
-      ? { summary: event.summary.map((each) => ({ ...each, sentences: each.because.map(sentence) })) }
+      ? { summary: event.summary.map((each) => ({ ...each, sentences: each.because })) }
       : {}),
   };
 }

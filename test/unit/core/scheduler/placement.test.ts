@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { INFINITY } from "../../../../src/core/model/score.js";
-import { sentence } from "../../../../src/core/scheduler/reason.js";
 import { placementReasons } from "../../../../src/core/scheduler/schedule.js";
 import { settled } from "./carry-out.js";
 import {
@@ -33,7 +32,7 @@ const LBS = ["lb1", "lb2", "lb3"];
 const vip = primitive("vip");
 
 function because(before: Cluster, instance: string, notOn?: string): string[] {
-  return placementReasons(input(before), instance, notOn).map(sentence);
+  return placementReasons(input(before), instance, notOn);
 }
 
 describe("location", () => {

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { currentView } from "../../../../src/core/scheduler/current.js";
-import { sentence } from "../../../../src/core/scheduler/reason.js";
 import { schedule } from "../../../../src/core/scheduler/schedule.js";
 import { settled } from "./carry-out.js";
 import {
@@ -44,7 +43,7 @@ function running(more: readonly ReturnType<typeof primitive>[] = []): Cluster {
 
 function why(before: Cluster, subject: string): string[] {
   const line = decide(before).summary.find((other) => other.subject === subject);
-  return (line?.because ?? []).map(sentence);
+  return line?.because ?? [];
 }
 
 describe("probes", () => {

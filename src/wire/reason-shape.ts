@@ -1,0 +1,24 @@
+/** The wire and disk format of a scheduling reason (`Reason` in proto/cluster.proto). */
+import type { Reason } from "../core/scheduler/reason.js";
+import { record, type Shape, text, WireRefusal } from "./shape.js";
+
+const textReason = record<{ requested: { what: string } }>({ requested: record({ what: text }) });
+
+/** Always written as the member `requested`, whose text all versions display verbatim. */
+export const reason: Shape<Reason> = {
+  toWire: (what) => textReason.toWire({ requested: { what } }),
+  fromWire: (wire) => {
+    const [kind, facts] = Object.entries(wire ?? {})[0] ?? [];
+    if (kind === undefined || kind.startsWith("$") || !facts) throw new WireRefusal("a reason expected");
+    return kind === "requested" ? textReason.fromWire(wire).requested.what : legacyReason(kind, facts);
+  },
+};
+
+/** Renders a structured reason of an earlier version, for example as `highest score (node: lb2, score: 100)`. */
+export function legacyReason(kind: string, facts: object): Reason {
+  const name = kind.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`).replaceAll("-", " ");
+  const details = Object.entries(facts)
+    .filter(([field, value]) => !field.startsWith("$") && String(value) !== "")
+    .map(([field, value]) => `${field}: ${value}`);
+  return details.length === 0 ? name : `${name} (${details.join(", ")})`;
+}
