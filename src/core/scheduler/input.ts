@@ -86,6 +86,19 @@ export interface ResourceHistory {
   readonly operations: readonly OperationHistory[];
 }
 
+/** How the execution of an operation went, whatever its exit code. The numbers are those of `op-status` in a CIB. */
+export const Status = {
+  pending: -1,
+  done: 0,
+  cancelled: 1,
+  timedOut: 2,
+  notSupported: 3,
+  error: 4,
+  hardError: 5,
+  fatalError: 6,
+  notInstalled: 7,
+} as const;
+
 export interface OperationHistory {
   /** `vip_monitor_10000`, or `vip_last_failure_0` for the failure that is kept. */
   readonly id: string;

@@ -22,7 +22,7 @@ import { parseBoolean } from "../model/boolean.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
 import type { Leases, NodeStateInput, OperationHistory, ResourceHistory, ScheduleInput } from "./input.js";
-import { Status } from "./unpack/operation-result.js";
+import { Status } from "./input.js";
 
 export interface TableFacts {
   readonly configuration: Configuration;
