@@ -1,6 +1,6 @@
 /**
- * Where Pacemaker's public scheduler suite is, and its cases. The suite is not part of this project: it is looked for beside the
- * checkout, or in SCHEDULER_SUITE. SCHEDULER_CASE names one case.
+ * Locates Pacemaker's public scheduler regression corpus. The corpus is not part of this project: it is expected beside
+ * the checkout, or in SCHEDULER_SUITE. SCHEDULER_CASE selects one case.
  */
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
@@ -9,10 +9,20 @@ export const SUITE = process.env.SCHEDULER_SUITE ?? path.resolve("..", "shared",
 
 export interface Case {
   readonly name: string;
+  /** Extra arguments of `crm_simulate`. */
   readonly args: readonly string[];
+  /** The features that the input uses. */
+  readonly tags: readonly string[];
 }
 
-/** Undefined where there is no suite. */
+const UNSUPPORTED_TAGS = ["bundle", "remote-node", "guest-node", "container-meta"];
+
+/** False if the case uses a feature that Quorate refuses. */
+export function isSupported({ tags }: Case): boolean {
+  return !tags.some((tag) => UNSUPPORTED_TAGS.includes(tag));
+}
+
+/** Returns undefined if the corpus is not installed. */
 export function suiteCases(): readonly Case[] | undefined {
   const list = path.join(SUITE, "cases.json");
   if (!existsSync(list)) return undefined;
@@ -21,15 +31,12 @@ export function suiteCases(): readonly Case[] | undefined {
   return only === undefined ? cases : cases.filter(({ name }) => name === only);
 }
 
+/** The path of the case's CIB. */
 export function inputOf(name: string): string {
   return path.join(SUITE, "xml", `${name}.xml`);
 }
 
-/** In any order, and without the name of a function in front, as the suite compares them. */
-export function scoreLines(scores: string): string[] {
-  return scores
-    .split("\n")
-    .map((line) => line.replace(/^\w+: /, ""))
-    .filter((line) => line !== "")
-    .sort();
+/** Pacemaker's answer to the case: the output of `-S` (`summary`) or the transition graph (`exp`). */
+export function readExpected(name: string, kind: "summary" | "exp"): string {
+  return readFileSync(path.join(SUITE, kind, `${name}.${kind}`), "utf8");
 }

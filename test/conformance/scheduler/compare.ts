@@ -1,0 +1,37 @@
+/** Schedules one corpus case and compares the result with Pacemaker's. */
+import { readFileSync } from "node:fs";
+import { timeOf } from "../../../src/cli/crm-simulate/time.js";
+import type { ScheduleInput } from "../../../src/core/scheduler/input.js";
+import { runScheduler } from "../../../src/core/scheduler/schedule.js";
+import { readCib, schedulingOf } from "../../../src/formats/cib-xml/cib-reader.js";
+import { formatProblem } from "../../../src/formats/problem.js";
+import { type Case, inputOf, readExpected } from "../suite.js";
+import { ORDERING_EXCEPTIONS } from "./differences.js";
+import { compareOrderings } from "./orderings.js";
+import { graphOutcome, outcomeDifference, printedOutcome } from "./outcome.js";
+
+/** Reads the case's CIB, or `text` in its place. Throws if the CIB is invalid. */
+export function readCase({ name, args }: Case, text = readFileSync(inputOf(name), "utf8")): ScheduleInput {
+  const document = readCib(text, name, { notes: false });
+  if (document.problems.length > 0) throw new Error(document.problems.map(formatProblem).join("\n"));
+  const { now } = timeOf(args[0] === "-t" ? args[1] : undefined, document.executionDate);
+  return schedulingOf(document, now ?? Date.now());
+}
+
+/** Orderings are compared only if the outcomes agree. */
+export function compareCase(one: Case) {
+  const { graph, violations } = runScheduler(readCase(one));
+  const expected = printedOutcome(readExpected(one.name, "summary"));
+  const difference = outcomeDifference(expected, graphOutcome(graph));
+  const orderings =
+    difference.length === 0 ? compareOrderings(readExpected(one.name, "exp"), graph) : { expected: 0, missing: [] };
+  const exceptions = ORDERING_EXCEPTIONS.flatMap(({ cases }) => cases[one.name] ?? []);
+  return {
+    idle: expected.length === 0,
+    violations,
+    difference,
+    orderings,
+    unexplainedOrderings: orderings.missing.filter((missing) => !exceptions.some((pattern) => pattern.test(missing))),
+    unusedExceptions: exceptions.filter((pattern) => !orderings.missing.some((missing) => pattern.test(missing))),
+  };
+}
