@@ -1,0 +1,91 @@
+/**
+ * The model: the configuration and the observed state, lowered to flat instances and a few kinds of relation.
+ *
+ * Nodes and instances are array indexes. `observation.instances`, `instances` and `problem.variables` are parallel.
+ */
+import type { OrderAction } from "../../cib/configuration.js";
+import type { ResourceId } from "../../model/names.js";
+import type { ScheduleInput } from "../input.js";
+import type { Observation } from "../observe/observation.js";
+import type { Settings } from "../resolve/settings.js";
+import type { Problem } from "../solve/problem.js";
+import type { Source, Term } from "./source.js";
+
+export type { Source, Term };
+
+export interface Model {
+  readonly input: ScheduleInput;
+  readonly settings: Settings;
+  readonly observation: Observation;
+  readonly instances: readonly InstancePolicy[];
+  readonly problem: Problem<Source>;
+  readonly orders: readonly Order[];
+  readonly serializations: readonly Serialization[];
+  readonly clones: readonly CloneScope[];
+  /** Nodes to fence because they run a resource whose ticket was lost with `loss-policy=fence`. */
+  readonly ticketFencing: readonly { readonly node: number; readonly ticket: string }[];
+  /** The earliest wall clock time (ms) at which a time-dependent constraint changes. */
+  readonly recheckAt: number | undefined;
+  /** The instances of a primitive, group or clone. Empty for an unknown id. */
+  instancesOf(resource: ResourceId): readonly number[];
+  /**
+   * Every score and ban of an instance on a node, whether or not the node is a candidate. With `promoted`, the terms
+   * that apply to promotion follow those for running there. Computed on demand.
+   */
+  termsOf(instance: number, node: number, promoted: boolean): readonly Term[];
+}
+
+/** How the scheduler treats an instance. Its identity, settings and state are in the observation. */
+export interface InstancePolicy {
+  /** Why the instance is left as it is: it gets no start, stop, promote or demote. */
+  readonly fixed: Source | undefined;
+  /** Why the instance may keep running, but may not be started or promoted, not even as part of a restart. */
+  readonly startBlocked: Source | undefined;
+  /**
+   * Why the instance is stopped on every node before it runs again. An instance that is active on several nodes and
+   * has no such reason is stopped only where it is not placed (`multiple-active=stop_unexpected`).
+   */
+  readonly restart: "requested" | "multiple-active" | undefined;
+  /** The nodes on which `resource-discovery` forbids a probe. */
+  readonly undiscovered: ReadonlySet<number>;
+}
+
+export interface OrderSide {
+  readonly instances: readonly number[];
+  readonly action: OrderAction;
+  /** Only actions and states on this node count. Set for interleaved clones. */
+  readonly node?: number;
+}
+
+/**
+ * Every `then` action of a transition waits for every `first` action in it. The reverse of a symmetrical constraint is
+ * a relation of its own.
+ */
+export interface Order {
+  readonly first: OrderSide;
+  readonly then: OrderSide;
+  /** A `then` action is blocked unless `needed` of the first instances are in, or reach, the state after their action. */
+  readonly mandatory: boolean;
+  /** All of the first instances for a stop or demote; otherwise usually 1, or `clone-min`. */
+  readonly needed: number;
+  /** When the first side is started or promoted anew, `then` instances undo their action before and repeat it after. */
+  readonly restarts: boolean;
+  readonly source: Source;
+}
+
+/** The actions of different members never run at the same time (`kind=Serialize`). Each member lists its instances. */
+export interface Serialization {
+  readonly members: readonly (readonly number[])[];
+  readonly source: Source;
+}
+
+/** The instances of one clone: the scope of its notifications, its instance numbers and its life cycle order. */
+export interface CloneScope {
+  readonly id: ResourceId;
+  /** Each replica lists one instance, or the members of a cloned group in start order. */
+  readonly replicas: readonly (readonly number[])[];
+  readonly notify: boolean;
+  readonly promotable: boolean;
+  /** Replicas start and are promoted one at a time, and are demoted and stop in the reverse order. */
+  readonly ordered: boolean;
+}

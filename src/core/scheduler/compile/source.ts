@@ -1,0 +1,49 @@
+/** Sources: the part of the configuration or the cluster state from which a score, a ban or a relation comes. */
+import type { ResourceId } from "../../model/names.js";
+import type { Role } from "../../model/role.js";
+import type { Score } from "../../model/score.js";
+
+/** Why a node cannot be given any resource. */
+export type Unavailability = "offline" | "unclean" | "pending" | "awaited" | "standby" | "maintenance" | "shutdown";
+
+export type CloneOption = "clone-max" | "clone-node-max" | "promoted-max" | "promoted-node-max" | "ordered";
+
+/** Nodes are array indexes. A source without a node refers to the node of the term that carries it. */
+export type Source =
+  /** A location, colocation or order constraint. */
+  | { readonly kind: "constraint"; readonly id: string }
+  /** The colocation or order between the members of a group. */
+  | { readonly kind: "group"; readonly id: ResourceId }
+  | { readonly kind: "clone"; readonly id: ResourceId; readonly option: CloneOption }
+  /** The constraint `id` needs a ticket that is revoked or in standby. */
+  | { readonly kind: "ticket"; readonly id: string; readonly ticket: string }
+  | { readonly kind: "node"; readonly state: Unavailability }
+  | { readonly kind: "health" }
+  /** `symmetric-cluster` is false and no location constraint enables the node. */
+  | { readonly kind: "opt-in" }
+  /** The constraint `id` limits the resource to other nodes with `resource-discovery=exclusive`. */
+  | { readonly kind: "exclusive-discovery"; readonly id: string }
+  | { readonly kind: "stickiness" }
+  /** The score that the agent set. It is a ban on promotion when the score is missing or the total is negative. */
+  | { readonly kind: "promotion-score" }
+  | { readonly kind: "fail-count"; readonly count: number; readonly threshold: number }
+  /** An operation failed on `node`, and its result or its `on-fail` restricts the instance. */
+  | { readonly kind: "failure"; readonly node: number }
+  | { readonly kind: "target-role"; readonly role: Role }
+  | { readonly kind: "stop-all-resources" }
+  | { readonly kind: "no-quorum"; readonly policy: string }
+  /** Fencing is enabled, but no fence device is configured. */
+  | { readonly kind: "no-fence-device" }
+  | { readonly kind: "shutdown-lock"; readonly node: number }
+  | { readonly kind: "multiple-active"; readonly policy: string }
+  /** `is-managed` is false, or the resource, its node or the cluster is in maintenance. */
+  | { readonly kind: "unmanaged" }
+  | { readonly kind: "orphan" }
+  /** An operator asked to move `resource`. */
+  | { readonly kind: "move"; readonly resource: ResourceId };
+
+/** One contribution to the score of a node. -INFINITY is a ban. */
+export interface Term {
+  readonly score: Score;
+  readonly source: Source;
+}
