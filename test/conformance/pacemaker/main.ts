@@ -13,7 +13,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { CLUSTER_PROPERTIES } from "../../../src/core/cib/option-tables.js";
-import { runScheduler } from "../../../src/core/scheduler/schedule.js";
+import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
 import { readCib } from "../../../src/formats/cib-xml/cib-reader.js";
 import { printXml } from "../../../src/formats/cib-xml/xml-printer.js";
 import { readXml } from "../../../src/formats/cib-xml/xml-reader.js";

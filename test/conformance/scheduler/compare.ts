@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { timeOf } from "../../../src/cli/crm-simulate/time.js";
 import type { ScheduleInput } from "../../../src/core/scheduler/input.js";
-import { runScheduler } from "../../../src/core/scheduler/schedule.js";
+import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
 import { readCib, schedulingOf } from "../../../src/formats/cib-xml/cib-reader.js";
 import { formatProblem } from "../../../src/formats/problem.js";
 import { type Case, inputOf, readExpected } from "../suite.js";

@@ -1,11 +1,15 @@
 /**
- * Clusters of any size for measuring schedulers: a Pacemaker CIB of so many nodes, all online and with nothing running
- * yet, and so many resource instances: primitives, groups of three and clones, tied together by constraints. The same
- * numbers give the same text, byte for byte.
+ * Generates the CIB of a running cluster of any size. Every resource has been probed on every node, and is started and
+ * monitored where our scheduler placed it. The output is deterministic.
  *
- * Of ten resources six are primitives, three are a group, and one is a clone that runs on a quarter of the nodes. Of the
- * location, colocation and order constraints all look back, so there is no circle.
+ * Of ten resources, six are primitives, three form a group, and one is a clone that runs on a quarter of the nodes.
+ * Constraints are locations, colocations and orders in equal parts; half of the colocations and orders are mandatory.
+ * They refer only to earlier resources, so they form no cycle.
  */
+import type { TransitionGraph } from "../../../core/scheduler/graph.js";
+import { runScheduler } from "../../../core/scheduler/pipeline.js";
+import { readCib, schedulingOf } from "../../../formats/cib-xml/cib-reader.js";
+import { historyXml } from "./history.js";
 
 export interface ClusterSize {
   readonly nodes: number;
@@ -14,7 +18,12 @@ export interface ClusterSize {
   readonly constraints: number;
 }
 
-export function generateCib({ nodes, resources, constraints }: ClusterSize): string {
+export function generateCib(size: ClusterSize): string {
+  const stopped = readCib(cibAfter(size, { actions: [] }), "generated", { notes: false });
+  return cibAfter(size, runScheduler(schedulingOf(stopped, 0)).graph);
+}
+
+function cibAfter({ nodes, resources, constraints }: ClusterSize, executed: TransitionGraph): string {
   const names = Array.from({ length: nodes }, (_, index) => `node${index + 1}`);
   const tops = Array.from({ length: Math.ceil(resources / 10) }, (_, block) => topsOf(block, nodes));
   const ids = tops.flatMap((block) => block.map(({ id }) => id));
@@ -29,11 +38,15 @@ export function generateCib({ nodes, resources, constraints }: ClusterSize): str
     ...tops.flatMap((block) => block.map(({ xml }) => xml)),
     "</resources><constraints>",
     ...constraintsBetween(ids, names, Math.round((resources / 10) * constraints)),
-    "</constraints></configuration><status>",
-    ...names.map(
-      (name, index) =>
-        `<node_state id="${index + 1}" uname="${name}" in_ccm="true" crmd="online" join="member" expected="member"><lrm id="${index + 1}"><lrm_resources/></lrm></node_state>`,
-    ),
+    '</constraints><rsc_defaults><meta_attributes id="defaults">',
+    '<nvpair id="stickiness" name="resource-stickiness" value="100"/>',
+    "</meta_attributes></rsc_defaults></configuration><status>",
+    ...names.flatMap((name, index) => [
+      `<node_state id="${index + 1}" uname="${name}" in_ccm="true" crmd="online" join="member" expected="member">`,
+      `<lrm id="${index + 1}"><lrm_resources>`,
+      ...historyXml(executed, name),
+      "</lrm_resources></lrm></node_state>",
+    ]),
     "</status></cib>",
     "",
   ].join("\n");
@@ -72,7 +85,7 @@ function constraintsBetween(ids: readonly string[], nodes: readonly string[], co
       case 0:
         return `<rsc_location id="l${index}" rsc="${rsc}" node="${nodes[chance.below(nodes.length)]}" score="${chance.below(1000)}"/>`;
       case 1:
-        return `<rsc_colocation id="c${index}" rsc="${rsc}" with-rsc="${other}" score="${1 + chance.below(1000)}"/>`;
+        return `<rsc_colocation id="c${index}" rsc="${rsc}" with-rsc="${other}" score="${chance.below(2) === 0 ? "INFINITY" : 1 + chance.below(1000)}"/>`;
       default:
         return `<rsc_order id="o${index}" first="${other}" then="${rsc}" kind="${chance.below(2) === 0 ? "Mandatory" : "Optional"}"/>`;
     }

@@ -6,7 +6,7 @@ import { COMPARED, readSizes } from "./sizes.js";
 export const USAGE = [
   "usage: npm run bench -- scheduler [OPTION...]",
   `  --sizes ${COMPARED}`,
-  "                             NODESxRESOURCES, or NODESxRESOURCESxCONSTRAINTS (for each ten resources; 10 without)",
+  "                             NODESxRESOURCES, or NODESxRESOURCESxCONSTRAINTS (for each ten resources; default 6)",
   "  --no-growth                do not measure how time grows with nodes, resources and constraints",
   "  --repetitions 15           so many turns at most; no turn begins later than 30 s after the first",
   "  --timeout 120              seconds after which Pacemaker's program is stopped; it is not tried again then",

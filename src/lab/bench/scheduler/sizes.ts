@@ -1,9 +1,9 @@
 /** Which clusters are measured: to be compared, and to see how time grows with each of their dimensions. */
 import type { ClusterSize } from "./generator.js";
 
-const CONSTRAINTS = 10;
+const CONSTRAINTS = 6;
 
-export const COMPARED = "3x10,16x100,16x500,16x1000,32x2000,32x5000,100x10000";
+export const COMPARED = "3x10,16x100,16x500,16x1000,32x5000";
 
 export interface Growth {
   readonly what: keyof ClusterSize;
@@ -15,7 +15,7 @@ const middle: ClusterSize = { nodes: 16, resources: 500, constraints: CONSTRAINT
 export const GROWTHS: readonly Growth[] = [
   along("nodes", [4, 8, 16, 32]),
   along("resources", [125, 250, 500, 1000]),
-  along("constraints", [5, 10, 20, 40]),
+  along("constraints", [3, 6, 12, 24]),
 ];
 
 function along(what: keyof ClusterSize, values: readonly number[]): Growth {
