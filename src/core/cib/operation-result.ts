@@ -3,6 +3,8 @@ import { type ExitCode, OcfRc } from "../model/ocf.js";
 import type { Values } from "./configuration.js";
 import type { OperationRecord } from "./status.js";
 
+type Result = Pick<OperationRecord, "operation" | "interval" | "outcome" | "rc" | "expectedRc">;
+
 export function isProbe(record: Pick<OperationRecord, "operation" | "interval">): boolean {
   return record.operation === "monitor" && record.interval === 0;
 }
@@ -32,7 +34,7 @@ export function leavesRecord({ operation }: Pick<OperationRecord, "operation">):
  * A probe only asks: whatever it finds, running or not, it has not failed. "Not installed" answers it too: what is not
  * installed does not run (Pacemaker Administration, "How the cluster interprets failures").
  */
-export function isFailedOperation(record: OperationRecord): boolean {
+export function isFailedOperation(record: Result): boolean {
   if (record.outcome === "pending") return false;
   if (isProbe(record)) return !isPlainAnswer(record) && record.rc !== OcfRc.notInstalled;
   if (record.outcome !== "complete") return true;
@@ -45,7 +47,7 @@ export function isDegraded({ outcome, rc }: OperationRecord): boolean {
 }
 
 /** Running, or not running. */
-function isPlainAnswer({ outcome, rc }: OperationRecord): boolean {
+function isPlainAnswer({ outcome, rc }: Result): boolean {
   const plain = withoutDegraded(rc);
   return outcome === "complete" && (plain === OcfRc.ok || plain === OcfRc.notRunning || plain === OcfRc.promoted);
 }

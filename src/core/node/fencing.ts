@@ -11,6 +11,7 @@ import { memberNames } from "../membership/view.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import type { Action, FenceAction } from "../scheduler/graph.js";
+import { unfencedAttributes } from "../transition/unfencing.js";
 import { runningActions } from "../transition/walker.js";
 import { fenceDelays } from "./fence-race.js";
 import type { FenceAgentSpec } from "./io.js";
@@ -141,12 +142,7 @@ function unfencingEnded(
 ): void {
   const action = turn.dc.walk && runningActions(turn.dc.walk).find((a) => isUnfencing(a) && a.node === target);
   if (succeeded && action && isUnfencing(action)) {
-    const { all = "", secure = "" } = action.digests ?? {};
-    const set = {
-      "#node-unfenced": String(Math.floor(turn.now.wall / 1000)),
-      "#digests-all": all,
-      "#digests-secure": secure,
-    };
+    const set = unfencedAttributes(action, turn.now.wall);
     changeStatus(turn, [{ kind: "attributes", node: target, set, remove: [] }], { kind: "nothing" });
   }
   if (action) endAction(turn, action.id, succeeded);

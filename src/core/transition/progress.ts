@@ -2,9 +2,6 @@
  * How far a transition graph has been carried out, and so what may start: an action starts when all of its inputs have
  * succeeded. One that failed holds back whatever waits for it, directly or not.
  *
- * After a failure a host may raise the bar (`onlyFrom`): then only what is at least as important still starts, such as the
- * end of what has been begun (the synapse priorities of Pacemaker's graphs).
- *
  * Changes in place, for graphs of a hundred thousand actions are walked by simulations; `copy` costs no more than the memory.
  */
 import { invariant } from "../model/invariant.js";
@@ -13,8 +10,6 @@ export interface Step {
   readonly id: number;
   /** Ids of what must have succeeded before; what is not in the graph never does. */
   readonly after: readonly number[];
-  /** 0 where nothing is said. */
-  readonly priority?: number;
 }
 
 export type StepState = "waiting" | "running" | "done" | "failed";
@@ -24,14 +19,12 @@ const [WAITING, RUNNING, DONE, FAILED] = [0, 1, 2, 3];
 
 /** What never changes while a graph is walked. */
 interface Index {
-  readonly steps: readonly Step[];
   readonly positions: ReadonlyMap<number, number>;
   /** For each position those that wait for it. */
   readonly waiters: readonly (readonly number[])[];
 }
 
 export class Progress {
-  private bar = Number.NEGATIVE_INFINITY;
   private running = 0;
 
   private constructor(
@@ -51,12 +44,11 @@ export class Progress {
         missing[position] = (missing[position] ?? 0) + 1;
       }
     });
-    return new Progress({ steps, positions, waiters }, new Uint8Array(steps.length), missing);
+    return new Progress({ positions, waiters }, new Uint8Array(steps.length), missing);
   }
 
   copy(): Progress {
     const copy = new Progress(this.index, this.states.slice(), this.missing.slice());
-    copy.bar = this.bar;
     copy.running = this.running;
     return copy;
   }
@@ -95,11 +87,6 @@ export class Progress {
     return waiters.filter((waiter) => this.isReady(waiter));
   }
 
-  /** The bar never sinks. */
-  onlyFrom(priority: number): void {
-    this.bar = Math.max(this.bar, priority);
-  }
-
   get anyRunning(): boolean {
     return this.running > 0;
   }
@@ -113,8 +100,7 @@ export class Progress {
   }
 
   private isReady(position: number): boolean {
-    if (this.states[position] !== WAITING || this.missing[position] !== 0) return false;
-    return (this.index.steps[position]?.priority ?? 0) >= this.bar;
+    return this.states[position] === WAITING && this.missing[position] === 0;
   }
 
   private positionOf(id: number): number {

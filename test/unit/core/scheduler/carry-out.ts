@@ -1,40 +1,32 @@
-/**
- * Carries out a schedule on paper: every action succeeds (probes tell the truth about `world`), in an order that the
- * graph allows, and leaves the record that a real node would leave. `pick` chooses among the actions that may be next.
- */
+/** Runs transitions on the small test clusters with `applyGraph`, against a model of what is really running. */
 import type { NodeStatus, OperationRecord } from "../../../../src/core/cib/status.js";
-import { operationKey } from "../../../../src/core/cib/status.js";
-import type { Action, ResourceAction } from "../../../../src/core/scheduler/graph.js";
-import { forgottenBy, withoutForgotten } from "../../../../src/core/transition/forgetting.js";
-import { type Cluster, decide, withNode } from "./small-cluster.js";
+import { OcfRc } from "../../../../src/core/model/ocf.js";
+import { applyGraph } from "../../../../src/core/planner/apply-graph.js";
+import type { Action } from "../../../../src/core/scheduler/graph.js";
+import type { NodeStateInput } from "../../../../src/core/scheduler/input.js";
+import { tableInput } from "../../../../src/core/scheduler/table-input.js";
+import { actionNames, type Cluster, decide, input, withNode } from "./small-cluster.js";
 
-/** What really runs, as `resource@node`: the truth, which histories only report. */
+/** What is really running, as `resource@node`. Probes report it, and the other actions change it. */
 export type World = Set<string>;
 
-export interface Step {
-  readonly action: Action;
-  readonly world: World;
-  readonly cluster: Cluster;
-}
-
+/** Runs one transition. `pick` chooses among the ready actions, and `watch` is called after each action. */
 export function carryOut(
   before: Cluster,
   world: World,
-  pick: (count: number) => number = () => 0,
-  watch: (step: Step) => void = () => {},
+  pick?: (count: number) => number,
+  watch?: (action: Action) => void,
 ): Cluster {
-  let after = before;
-  const left = new Map(decide(before).graph.actions.map((action) => [action.id, action]));
-  while (left.size > 0) {
-    const ready = [...left.values()].filter((action) => action.after.every((id) => !left.has(id)));
-    const action = ready[pick(ready.length) % ready.length];
-    if (!action) throw new Error("the graph has a cycle");
-    left.delete(action.id);
-    after = perform(after, action, world);
-    watch({ action, world, cluster: after });
-    if (isSurprise(action, after)) return after;
-  }
-  return after;
+  const execute = (action: Action) => {
+    const rc = executeIn(world, action);
+    watch?.(action);
+    return rc;
+  };
+  const { states, wishes } = applyGraph(tableInput(input(before)), decide(before).graph, { execute, pick }).input;
+  return states.reduce(
+    (after, state) => withNode(after, state.name, tableRow(state, before.status.nodes[state.name])),
+    { ...before, status: { ...before.status, wishes } },
+  );
 }
 
 /** Runs transitions until there is nothing to do. */
@@ -44,64 +36,32 @@ export function settled(before: Cluster, world: World = new Set(), rounds = 10):
     if (decide(now).graph.actions.length === 0) return now;
     now = carryOut(now, world);
   }
-  const left = decide(now).summary.map((line) => `${line.change} ${line.subject}`);
-  throw new Error(`not settled after ${rounds} transitions: ${left.join(", ")}`);
+  throw new Error(`not settled after ${rounds} transitions: ${actionNames(decide(now)).join(", ")}`);
 }
 
-/** A probe found something that should not run: a real transition ends there, and the next one knows. */
-function isSurprise(action: Action, cluster: Cluster): boolean {
-  if (action.kind !== "resource" || action.operation !== "monitor" || action.interval > 0) return false;
-  const record = cluster.status.nodes[action.node]?.operations[operationKey(action.resource, "monitor", 0)];
-  return record?.rc === 0;
-}
-
-function perform(before: Cluster, action: Action, world: World): Cluster {
-  switch (action.kind) {
-    case "pseudo":
-      return before;
-    case "fence": {
-      for (const running of [...world]) if (running.endsWith(`@${action.node}`)) world.delete(running);
-      const wishes = before.status.wishes.filter((wish) => wish.kind !== "fence" || wish.node !== action.node);
-      const off: Partial<NodeStatus> = { state: "fenced", operations: {}, attributes: {} };
-      return withNode({ ...before, status: { ...before.status, wishes } }, action.node, off);
-    }
-    case "forget": {
-      const status = before.status.nodes[action.node];
-      if (!status) return before;
-      return withNode(before, action.node, withoutForgotten(status, forgottenBy(action, status)));
-    }
-    case "resource":
-      return action.operation === "cancel" ? cancel(before, action) : operate(before, action, world);
+function executeIn(world: World, action: Action): number | undefined {
+  if (action.kind === "fence" && action.action !== "on") {
+    for (const running of world) if (running.endsWith(`@${action.node}`)) world.delete(running);
   }
-}
-
-function cancel(before: Cluster, action: ResourceAction): Cluster {
-  const { [operationKey(action.resource, "monitor", action.interval)]: _, ...rest } =
-    before.status.nodes[action.node]?.operations ?? {};
-  return withNode(before, action.node, { operations: rest });
-}
-
-function operate(before: Cluster, action: ResourceAction, world: World): Cluster {
+  if (action.kind !== "resource") return undefined;
   const here = `${action.resource}@${action.node}`;
-  if (action.operation === "start") world.add(here);
-  if (action.operation === "stop") world.delete(here);
-  const running = world.has(here);
-  const operations = before.status.nodes[action.node]?.operations ?? {};
-  const record: OperationRecord = {
-    resource: action.resource,
-    agent: action.agent,
-    operation: action.operation,
-    interval: action.interval,
-    callId: Math.max(0, ...Object.values(operations).map((other) => other.callId)) + 1,
-    outcome: "complete",
-    rc: action.operation === "monitor" && !running ? 7 : 0,
-    expectedRc: action.expectedRc,
-    exitReason: "",
-    lastRcChange: before.now,
-    execMs: 0,
-    queueMs: 0,
-    digest: action.digest,
-  };
-  const key = operationKey(record.resource, record.operation, record.interval);
-  return withNode(before, action.node, { operations: { ...operations, [key]: record } });
+  if (action.operation === "start" || action.operation === "migrate_from") world.add(here);
+  if (action.operation === "stop" || action.operation === "migrate_to") world.delete(here);
+  if (action.operation !== "monitor" || action.interval > 0) return undefined;
+  return world.has(here) ? OcfRc.ok : OcfRc.notRunning;
+}
+
+/** The inverse of `tableInput` for one node. */
+function tableRow({ expected, attributes, histories }: NodeStateInput, before?: NodeStatus): Partial<NodeStatus> {
+  const operations: Record<string, OperationRecord> = {};
+  for (const { resource, agent, operations: records } of histories) {
+    for (const { id, key: _key, status: _status, expectedRc = 0, digest = "", lastRcChange = 0, ...rest } of records) {
+      const old = before?.operations[id];
+      const outcome = old?.callId === rest.callId ? old.outcome : "complete";
+      const times = { lastRcChange: lastRcChange * 1000, execMs: 0, queueMs: 0 };
+      operations[id] = { ...rest, ...times, resource, agent, outcome, expectedRc, digest };
+    }
+  }
+  const fenced = expected === "down" && before?.state !== "left";
+  return { attributes, operations, ...(fenced ? { state: "fenced" } : {}) };
 }

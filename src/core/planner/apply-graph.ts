@@ -1,0 +1,68 @@
+/**
+ * Simulates a transition: executes its graph against a scheduler input and returns the input of the next scheduler run.
+ * `crm_simulate`, the DC's check of move requests and the scheduler's tests all use this.
+ */
+import { leavesRecord, migrationEnds } from "../cib/operation-result.js";
+import type { ExitCode } from "../model/ocf.js";
+import type { Action, FenceAction, ResourceAction, TransitionGraph } from "../scheduler/graph.js";
+import type { ScheduleInput } from "../scheduler/input.js";
+import { Progress } from "../transition/progress.js";
+import { unfencedAttributes } from "../transition/unfencing.js";
+import { StatusEditor } from "./status-editor.js";
+
+export interface ApplyOptions {
+  /** Called once for each executed action, in order. Returns the agent's exit code, or undefined for the expected one. */
+  readonly execute?: (action: Action) => ExitCode | undefined;
+  /** Returns the index of the next action among `count` ready ones. By default they run in the order they became ready. */
+  readonly pick?: (count: number) => number;
+}
+
+export interface AppliedGraph {
+  /** The cluster after the transition. */
+  readonly input: ScheduleInput;
+  /** In order of execution. */
+  readonly executed: readonly Action[];
+  /** The action whose unexpected result aborted the transition. */
+  readonly abortedBy: { readonly action: ResourceAction; readonly rc: ExitCode } | undefined;
+}
+
+/** As in the DC, an unexpected result aborts the transition, and only urgent actions still run after that. */
+export function applyGraph(input: ScheduleInput, graph: TransitionGraph, options: ApplyOptions = {}): AppliedGraph {
+  const status = new StatusEditor(input);
+  const progress = Progress.of(graph.actions);
+  const queue = progress.ready();
+  const executed: Action[] = [];
+  let abortedBy: AppliedGraph["abortedBy"];
+  for (let head = 0; head < queue.length; head++) {
+    if (options.pick) queue.splice(head, 0, ...queue.splice(head + options.pick(queue.length - head), 1));
+    const action = graph.actions[queue[head] as number] as Action;
+    if (abortedBy && !action.urgent && action.kind !== "pseudo") continue;
+    const rc = options.execute?.(action);
+    const unexpected =
+      action.kind === "resource" && leavesRecord(action) && rc !== undefined && rc !== action.expectedRc;
+    if (unexpected) abortedBy ??= { action, rc };
+    if (action.kind === "resource") recordOperation(status, action, rc ?? action.expectedRc);
+    if (action.kind === "fence") recordFencing(status, action, input.now);
+    if (action.kind === "forget") status.forget(action);
+    executed.push(action);
+    progress.start(action.id);
+    for (const position of progress.end(action.id, !unexpected)) queue.push(position);
+  }
+  const fenced = executed.flatMap((action) => (action.kind === "fence" && action.action !== "on" ? action.node : []));
+  const wishes = input.wishes.filter((wish) => wish.kind !== "fence" || !fenced.includes(wish.node));
+  return { input: { ...status.result(), wishes }, executed, abortedBy };
+}
+
+function recordOperation(status: StatusEditor, action: ResourceAction, rc: ExitCode): void {
+  const { node, resource, agent, operation, interval, expectedRc, digest } = action;
+  if (operation === "cancel") status.cancel(node, resource, interval);
+  else if (leavesRecord(action)) {
+    const details = { ...migrationEnds(action), ...(digest === "" ? {} : { digest }) };
+    status.record({ node, resource, agent, operation, interval, rc, expectedRc, ...details });
+  }
+}
+
+function recordFencing(status: StatusEditor, action: FenceAction, now: number): void {
+  if (action.action === "on") status.setAttributes(action.node, unfencedAttributes(action, now));
+  else status.setMembership(action.node, "down");
+}
