@@ -6,6 +6,7 @@
  * there are no entities to expand, from within (billion laughs) or from outside; and it keeps to limits of size, depth
  * and number, so that a hostile text costs no more than reading it once.
  */
+import { AttributeLayouts } from "./attribute-layouts.js";
 import type { XmlElement } from "./xml-element.js";
 
 export interface XmlLimits {
@@ -47,11 +48,13 @@ export function readXml(text: string, limits: XmlLimits = CIB_LIMITS): XmlResult
 }
 
 const LONGEST_NAME = 200;
+const NAME = /[A-Za-z_:\u0080-\uffff][\w:.\u0080-\uffff-]*/y;
 
 class XmlReader {
   private at = 0;
   private count = 0;
   private readonly open: OpenElement[] = [];
+  private readonly layouts = new AttributeLayouts();
   private root: XmlElement | undefined;
 
   constructor(
@@ -79,12 +82,13 @@ class XmlReader {
     this.at = end;
     if (found < 0) return;
     const { text, at } = this;
-    if (text.startsWith("<!--", at)) this.skipTo("-->", 4, "a comment");
-    else if (text.startsWith("<?", at)) this.skipTo("?>", 2, "a processing instruction");
+    const second = text[at + 1];
+    if (second === "/") this.endTag();
+    else if (second === "?") this.skipTo("?>", 2, "a processing instruction");
+    else if (second !== "!") this.startTag();
+    else if (text.startsWith("<!--", at)) this.skipTo("-->", 4, "a comment");
     else if (text.startsWith("<!DOCTYPE", at)) throw new Mistake(at, "a document type is not allowed");
-    else if (text.startsWith("<!", at)) throw new Mistake(at, "only elements and comments are allowed");
-    else if (text.startsWith("</", at)) this.endTag();
-    else this.startTag();
+    else throw new Mistake(at, "only elements and comments are allowed");
   }
 
   private refuseText(end: number): void {
@@ -105,8 +109,8 @@ class XmlReader {
     if (this.open.length >= this.limits.depth) {
       throw new Mistake(offset, `elements more than ${this.limits.depth} levels deep`);
     }
-    const opened: OpenElement = { tag: this.name(), attributes: {}, children: [], offset };
-    this.attributes(opened.attributes);
+    const tag = this.name();
+    const opened: OpenElement = { tag, attributes: this.attributes(tag), children: [], offset };
     const parent = this.open.at(-1);
     if (parent) parent.children.push(opened);
     else this.root = opened;
@@ -126,7 +130,19 @@ class XmlReader {
     throw new Mistake(offset, opened ? `</${tag}> where </${opened.tag}> is due` : `</${tag}> without its start`);
   }
 
-  private attributes(into: Record<string, string>): void {
+  private attributes(tag: string): Record<string, string> {
+    const known = this.layouts.read(tag, this.text, this.at);
+    if (known) {
+      this.at = known.end;
+      return known.attributes;
+    }
+    const attributes: Record<string, string> = {};
+    this.scanAttributes(attributes);
+    this.layouts.record(tag, Object.keys(attributes));
+    return attributes;
+  }
+
+  private scanAttributes(into: Record<string, string>): void {
     for (;;) {
       const before = this.at;
       this.space();
@@ -169,8 +185,9 @@ class XmlReader {
 
   private name(): string {
     const start = this.at;
-    while (isOfName(this.text.charCodeAt(this.at))) this.at++;
-    if (this.at === start || !/^[^-.\d]/.test(this.text.charAt(start))) throw new Mistake(start, "a name is due");
+    NAME.lastIndex = start;
+    if (!NAME.test(this.text)) throw new Mistake(start, "a name is due");
+    this.at = NAME.lastIndex;
     if (this.at - start > LONGEST_NAME) throw new Mistake(start, `a name of more than ${LONGEST_NAME} characters`);
     return this.text.slice(start, this.at);
   }
@@ -188,14 +205,6 @@ class XmlReader {
 /** Of NaN, past the end of the text, neither is true. */
 function isSpace(code: number): boolean {
   return code === 0x20 || code === 0x0a || code === 0x0d || code === 0x09;
-}
-
-/** Letters, digits, `_`, `:`, `-`, `.` and everything beyond ASCII. */
-function isOfName(code: number): boolean {
-  if (code >= 0x80) return true;
-  if (code >= 0x61) return code <= 0x7a;
-  if (code >= 0x41) return code <= 0x5a || code === 0x5f;
-  return (code >= 0x30 && code <= 0x3a) || code === 0x2d || code === 0x2e;
 }
 
 const PREDEFINED: Readonly<Record<string, string>> = {
