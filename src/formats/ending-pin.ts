@@ -3,7 +3,7 @@
  * constraint with `until`.
  */
 import type { LocationConstraint, LocationRuleConstraint } from "../core/cib/configuration.js";
-import { parseTime } from "../core/scheduler/unpack/iso-time.js";
+import { parseTime } from "../core/model/iso8601.js";
 import { defined } from "./defined.js";
 
 /** Undefined for any other location. */

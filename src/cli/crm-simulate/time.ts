@@ -1,6 +1,6 @@
 /** Which time it is for the simulated cluster: what was asked for, else what the CIB says, else the clock. */
 
-import { parseTime } from "../../core/scheduler/unpack/iso-time.js";
+import { parseTime } from "../../core/model/iso8601.js";
 import { usageError } from "../command-error.js";
 
 export interface SimulatedTime {

@@ -174,6 +174,7 @@ export const RESOURCE_META = [
     "What must hold before it may start",
   ),
   option("allow-migrate", BOOLEAN, "false", "Move it by live migration where its agent can"),
+  option("allow-unhealthy-nodes", BOOLEAN, "false", "Ignore node health when placing it"),
   option("provides", oneOf("unfencing"), "", "Of a fence device: it also gives nodes back what fencing took away"),
   option("remote-node", TEXT, "", "The name of the node that this resource is"),
 ];
@@ -193,6 +194,7 @@ export const CLONE_META = [
     "How many copies; by default as many as there are nodes",
   ),
   option("clone-node-max", COUNT, "1", "How many copies on one node"),
+  option("clone-min", COUNT, "0", "How many instances must be able to run before resources ordered after it start"),
   option("promotable", BOOLEAN, "false", "Copies can be promoted"),
   option("promoted-max", COUNT, "1", "How many copies are promoted", { oldName: "master-max" }),
   option("promoted-node-max", COUNT, "1", "How many copies are promoted on one node", { oldName: "master-node-max" }),

@@ -1,5 +1,5 @@
 /** When a location constraint ends by itself: pins asked for with a lifetime. */
-import { parseTime } from "../scheduler/unpack/iso-time.js";
+import { parseTime } from "../model/iso8601.js";
 import type { LocationConstraint } from "./configuration.js";
 
 /** Milliseconds since 1970; undefined: it stays until somebody takes it away. */

@@ -11,11 +11,18 @@ export function plainProperties({ properties, propertySets }: Configuration): Va
   return plainValues(properties, propertySets);
 }
 
-/** The highest score decides, among equals what is written last. */
+/**
+ * Sorts sets so that later ones override earlier ones (Pacemaker Explained, "Option Precedence"). Among equal scores the
+ * set written last wins. The manual says the first, but `crm_simulate` shows that existing clusters use the last.
+ */
+export function byPrecedence(a: AttributeSet, b: AttributeSet): number {
+  return Number(a.id === FOREMOST_SET) - Number(b.id === FOREMOST_SET) || a.score - b.score;
+}
+
+/** Merges the sets that have no rule. */
 export function plainValues(plain: Values | undefined, sets: readonly AttributeSet[] | undefined): Values {
   if (!sets) return plain ?? {};
-  const weight = ({ id, score }: AttributeSet) => (id === FOREMOST_SET ? Number.POSITIVE_INFINITY : score);
-  const certain = sets.filter(({ rule }) => !rule).sort((a, b) => weight(a) - weight(b));
+  const certain = sets.filter(({ rule }) => !rule).sort(byPrecedence);
   return Object.assign({}, plain, ...certain.map(({ values }) => values));
 }
 

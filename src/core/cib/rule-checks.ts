@@ -1,5 +1,5 @@
 /** Checks of sets of options and of rules: that they can be read, and that each condition says what it needs to say. */
-import { calendarFields, parseTime } from "../scheduler/unpack/iso-time.js";
+import { calendarFields, parseTime } from "../model/iso8601.js";
 import type { AttributeSet, Condition, DateCondition, Rule, Values } from "./configuration.js";
 import { type Issues, shown } from "./issue.js";
 import { checkText } from "./option-checks.js";

@@ -7,9 +7,9 @@
  */
 import type { Configuration, Values } from "../../core/cib/configuration.js";
 import { parseBoolean } from "../../core/model/boolean.js";
+import { parseTime } from "../../core/model/iso8601.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { NodeStateInput, ScheduleInput, TicketState } from "../../core/scheduler/input.js";
-import { parseTime } from "../../core/scheduler/unpack/iso-time.js";
 import type { Places } from "../places.js";
 import type { Problem } from "../problem.js";
 import { AttributeReader } from "./attribute-values.js";

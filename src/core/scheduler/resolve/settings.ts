@@ -51,6 +51,8 @@ export interface NodeSettings {
   readonly capacity: Utilization;
   /** The location score that `node-health-strategy` gives every resource on this node. */
   readonly health: Score;
+  /** An attribute read as a score, which may be a health color. Undefined if it is not set. */
+  attributeScore(name: string): Score | undefined;
 }
 
 export type ResourceSettings = PrimitiveSettings | GroupSettings | CloneSettings;
@@ -147,6 +149,8 @@ export interface OperationSettings {
   readonly meta: Values;
   /** The resource's parameters together with this operation's own, such as `OCF_CHECK_LEVEL`. */
   parametersOn(node: NodeSettings): Values;
+  /** The same as recorded digests cover them: where both set a parameter, the resource's value counts. */
+  digestedParametersOn(node: NodeSettings): Values;
 }
 
 /** The primitives at or below a resource, in start order. */

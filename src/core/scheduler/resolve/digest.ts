@@ -1,0 +1,63 @@
+/**
+ * Parameter digests, which show whether the configuration has changed since an operation ran.
+ *
+ * The format is that of `op-digest` in a CIB: the MD5 of an XML element with one attribute per parameter. Digests are
+ * stored in the operation history, so any change to the format restarts resources after an upgrade.
+ */
+import type { Values } from "../../cib/configuration.js";
+import { md5 } from "../../model/md5.js";
+import { memoize, pick } from "../../model/records.js";
+import type { NodeSettings, OperationSettings } from "./settings.js";
+
+/** Recorded digests do not cover parameters with these names. */
+const EXCLUDED = new Set(["id", "crm_feature_set", "on_node", "on_node_uuid", "op-digest", "pcmk_external_ip"]);
+
+const ESCAPES: Values = {
+  "&": "&amp;",
+  "<": "&lt;",
+  ">": "&gt;",
+  '"': "&quot;",
+  "\t": "&#x09;",
+  "\n": "&#x0A;",
+  "\r": "&#x0D;",
+};
+
+/** 32 hexadecimal digits. */
+export function digestOf(parameters: Values): string {
+  const attributes = Object.keys(parameters)
+    .filter((name) => !EXCLUDED.has(name))
+    .sort()
+    .map((name) => ` ${name}="${parameters[name]?.replace(/[&<>"\t\n\r]/g, (special) => ESCAPES[special] ?? "")}"`);
+  return md5(` <parameters${attributes.join("")}/>\n`);
+}
+
+/** The digest of only the named parameters, such as those that cannot be reloaded. */
+export function digestOfNamed(parameters: Values, names: readonly string[]): string {
+  return digestOf(pick(parameters, ...names.filter((name) => Object.hasOwn(parameters, name))));
+}
+
+/** The digests of one parameter record, keyed by the operation options that they also cover. */
+const cachedDigests = memoize((_parameters: Values) => new Map<string, string>());
+
+/**
+ * The digest to record for an operation on a node. For a recurring operation it also covers the timeout and the
+ * failure tolerances, so that changing them re-arms the operation.
+ */
+export function operationDigest(operation: OperationSettings, node: NodeSettings): string {
+  const { interval, timeout, meta } = operation;
+  const parameters = operation.digestedParametersOn(node);
+  const cache = cachedDigests(parameters);
+  const key = interval > 0 ? `${timeout} ${meta.fails} ${meta.timeouts}` : "";
+  const digest =
+    cache.get(key) ?? digestOf(interval > 0 ? { ...parameters, ...recurringOptions(operation) } : parameters);
+  cache.set(key, digest);
+  return digest;
+}
+
+function recurringOptions({ timeout, meta: { fails, timeouts } }: OperationSettings): Values {
+  return {
+    CRM_meta_timeout: String(timeout),
+    ...(fails === undefined ? {} : { CRM_meta_fails: fails }),
+    ...(timeouts === undefined ? {} : { CRM_meta_timeouts: timeouts }),
+  };
+}

@@ -1,0 +1,67 @@
+/** Node attributes, capacities and health scores. */
+import type { Values } from "../../cib/configuration.js";
+import { addScores, INFINITY, type Score } from "../../model/score.js";
+import type { ScheduleInput } from "../input.js";
+import { evaluateSets, setsOf } from "./attribute-sets.js";
+import type { ClusterOptions, NodeSettings } from "./settings.js";
+import { lenientScore, readUtilization } from "./typed-values.js";
+
+/** Quorate rule: a transient value overrides a permanent one of the same name, because it is the more recent. */
+export function resolveNodes(input: ScheduleInput, options: ClusterOptions): readonly NodeSettings[] {
+  const { configuration, now, dc } = input;
+  const states = new Map(input.states.map((state) => [state.name, state]));
+  return input.nodes.map(({ name, id }, index) => {
+    const [config, state] = [configuration.nodes[name], states.get(name)];
+    const permanent = evaluateSets(setsOf(config?.attributes, config?.attributeSets), { now });
+    const capacity = evaluateSets(setsOf(config?.utilization, config?.utilizationSets), { now });
+    const attributes: Record<string, string> = Object.assign(Object.create(null), permanent, state?.attributes);
+    Object.assign(
+      attributes,
+      builtInAttributes(name, id, name === dc, options["cluster-name"], attributes["site-name"]),
+    );
+    return {
+      index,
+      name,
+      id,
+      attributes,
+      capacity: readUtilization({ ...capacity, ...state?.utilization }),
+      health: healthScore(attributes, options),
+      attributeScore: (attribute) => (attributes[attribute] ? scoreOf(attributes[attribute], options) : undefined),
+    };
+  });
+}
+
+/** Pacemaker Explained, "Node Attribute Expressions". */
+function builtInAttributes(name: string, id: string, isDc: boolean, cluster?: string, site = cluster): Values {
+  return {
+    "#uname": name,
+    "#id": id,
+    "#kind": "cluster",
+    "#is_dc": String(isDc),
+    ...(cluster ? { "#cluster-name": cluster } : {}),
+    ...(site ? { "#site-name": site } : {}),
+  };
+}
+
+/** Pacemaker Explained, "Node Health Strategy". */
+function healthScore(attributes: Values, options: ClusterOptions): Score {
+  const strategy = options["node-health-strategy"];
+  if (strategy === "none" || strategy === "custom") return 0;
+  return Object.entries(attributes)
+    .filter(([name]) => name.startsWith("#health"))
+    .map(([, value]) => scoreOf(value, options))
+    .reduce(addScores, strategy === "progressive" ? options["node-health-base"] : 0);
+}
+
+/** The other strategies take these scores from cluster options. */
+const FIXED_COLOR_SCORES = new Map([
+  ["none", { red: 0, yellow: 0, green: 0 }],
+  ["migrate-on-red", { red: -INFINITY, yellow: 0, green: 0 }],
+  ["only-green", { red: -INFINITY, yellow: -INFINITY, green: 0 }],
+]);
+
+function scoreOf(value: string, options: ClusterOptions): Score {
+  const color = value.toLowerCase();
+  if (color !== "red" && color !== "yellow" && color !== "green") return lenientScore(value) ?? 0;
+  return FIXED_COLOR_SCORES.get(options["node-health-strategy"])?.[color] ?? options[`node-health-${color}`];
+}

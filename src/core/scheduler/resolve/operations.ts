@@ -1,0 +1,166 @@
+/** Effective options of a primitive's operations (Pacemaker Explained, "Operation Properties"). */
+import type { AgentName, AttributeSet, OperationConfig, Values } from "../../cib/configuration.js";
+import { OPERATION_ATTRIBUTES } from "../../cib/operation-attributes.js";
+import { OPERATION_OPTIONS } from "../../cib/option-tables.js";
+import { parseBoolean } from "../../model/boolean.js";
+import type { Millis } from "../../model/duration.js";
+import { memoize } from "../../model/records.js";
+import { parseRole, type Role } from "../../model/role.js";
+import { evaluatePerNode, evaluateSets, NO_VALUES, override, setsOf, type ValuesOnNode } from "./attribute-sets.js";
+import type { OnFail, OperationSettings, PrimitiveSettings } from "./settings.js";
+import { optionReader } from "./typed-values.js";
+
+/** What the operations of one primitive depend on. */
+export interface OperationScope {
+  readonly now: number;
+  readonly fencingEnabled: boolean;
+  readonly defaults: readonly AttributeSet[];
+  readonly agent: AgentName;
+  readonly parametersOn: ValuesOnNode;
+  /** The `pcmk_monitor_timeout` parameter of a fence device. */
+  readonly monitorTimeout: string | undefined;
+}
+
+/** A configured operation, with its rules evaluated. */
+interface Definition {
+  readonly name: string;
+  readonly interval: Millis;
+  readonly role: Role | undefined;
+  readonly meta: Values;
+  readonly parameters: readonly AttributeSet[];
+}
+
+const readOperationOptions = optionReader(OPERATION_OPTIONS);
+
+/** Quorate rule: operations that change a resource's state never recur, even if they are given an interval. */
+const STATE_CHANGES = new Set(["start", "stop", "promote", "demote", "migrate_to", "migrate_from", "reload-agent"]);
+
+/**
+ * A primitive's operation replaces those of its template that have the same name and role, whatever their intervals
+ * (Pacemaker Explained, "Configuring Resources with Templates").
+ */
+export function withTemplateOperations(own: readonly OperationConfig[], template: readonly OperationConfig[]) {
+  const key = ({ name, options }: OperationConfig) => {
+    const role = parseRole(options.role ?? "");
+    return role === "Promoted" || role === "Stopped" ? `${name} ${role}` : name;
+  };
+  return [...own, ...template.filter((inherited) => !own.some((operation) => key(operation) === key(inherited)))];
+}
+
+export function resolveOperations(
+  configs: readonly OperationConfig[],
+  scope: OperationScope,
+): Pick<PrimitiveSettings, "recurring" | "operation"> {
+  const definitions = configs.map((config) => define(config, scope)).filter((each) => isEnabled(each, scope));
+  const resolved: OperationSettings[] = [];
+  const operation = (name: string, interval: Millis) => {
+    for (const cached of resolved) if (cached.interval === interval && cached.name === name) return cached;
+    const settings = resolveOperation(name, interval, definitions, scope);
+    resolved.push(settings);
+    return settings;
+  };
+  const recurring = definitions
+    .filter(({ name, interval }) => interval > 0 && !STATE_CHANGES.has(name))
+    .map(({ name, interval }) => operation(name, interval));
+  return { operation, recurring: [...new Set(recurring)] };
+}
+
+function define(config: OperationConfig, { now, agent }: OperationScope): Definition {
+  const { name, interval, options, metaSets = [], paramSets } = config;
+  const { properties, parameters } = splitOptions(options);
+  return {
+    name,
+    interval,
+    role: parseRole(options.role ?? ""),
+    meta: override(evaluateSets(metaSets, { now, agent, operation: config }), properties),
+    parameters: setsOf(parameters, paramSets),
+  };
+}
+
+/** The configuration keeps an operation's properties and its agent parameters in one record. */
+const splitOptions = memoize((options: Values) => {
+  const properties: Record<string, string> = {};
+  const parameters: Record<string, string> = {};
+  for (const [name, value] of Object.entries(options)) {
+    (OPERATION_ATTRIBUTES.has(name) ? properties : parameters)[name] = value;
+  }
+  return { properties, parameters };
+});
+
+function defaultsFor(name: string, interval: Millis, { defaults, now, agent }: OperationScope): Values {
+  return evaluateSets(defaults, { now, agent, operation: { name, interval } });
+}
+
+function isEnabled({ name, interval, meta }: Definition, scope: OperationScope): boolean {
+  const enabled = meta.enabled ?? defaultsFor(name, interval, scope).enabled;
+  return enabled === undefined || parseBoolean(enabled) !== false;
+}
+
+function resolveOperation(
+  name: string,
+  interval: Millis,
+  definitions: readonly Definition[],
+  scope: OperationScope,
+): OperationSettings {
+  const own = definitions.find((each) => each.name === name && each.interval === interval);
+  // In order of increasing precedence.
+  const meta = [
+    defaultsFor(name, interval, scope),
+    name === "monitor" && interval === 0 ? probeDefaults(definitions) : NO_VALUES,
+    own?.meta ?? NO_VALUES,
+    name === "monitor" && scope.monitorTimeout ? { timeout: scope.monitorTimeout } : NO_VALUES,
+  ].reduce(override);
+  const { timeout, "on-fail": onFail } = readOperationOptions(meta);
+  const role = own?.role;
+  const policy = onFail && isValidOnFail(onFail, name, interval, role) ? onFail : defaultOnFail(name, definitions);
+  return {
+    name,
+    interval,
+    configured: own !== undefined,
+    role,
+    timeout,
+    onFail: scope.fencingEnabled ? policy : withoutFencing(policy, name),
+    meta,
+    ...resolveParameters(own?.parameters ?? [], scope),
+  };
+}
+
+function resolveParameters(
+  own: readonly AttributeSet[],
+  { parametersOn, now }: OperationScope,
+): Pick<OperationSettings, "parametersOn" | "digestedParametersOn"> {
+  if (own.length === 0) return { parametersOn, digestedParametersOn: parametersOn };
+  const ownOn = evaluatePerNode([own], now);
+  return {
+    parametersOn: (node) => override(parametersOn(node), ownOn(node)),
+    digestedParametersOn: (node) => override(ownOn(node), parametersOn(node)),
+  };
+}
+
+/** Quorate rule: a probe does the same work as the most frequent monitor, so it gets the same timeout by default. */
+function probeDefaults(definitions: readonly Definition[]): Values {
+  const monitors = definitions.filter(({ name, interval }) => name === "monitor" && interval > 0);
+  const timeout = monitors.sort((a, b) => a.interval - b.interval)[0]?.meta.timeout;
+  return timeout === undefined ? NO_VALUES : { timeout };
+}
+
+/** Quorate rule: `on-fail=stop` is invalid for a stop, because it would only repeat what has just failed. */
+function isValidOnFail(onFail: OnFail, name: string, interval: Millis, role: Role | undefined): boolean {
+  if (onFail === "demote") return name === "promote" || (name === "monitor" && interval > 0 && role === "Promoted");
+  return onFail !== "stop" || name !== "stop";
+}
+
+function defaultOnFail(name: string, definitions: readonly Definition[]): OnFail {
+  if (name === "stop") return "fence";
+  if (name !== "demote") return "restart";
+  const monitorPolicies = definitions
+    .filter((each) => each.name === "monitor" && each.interval > 0 && each.role === "Promoted")
+    .map(({ meta }) => readOperationOptions(meta)["on-fail"]);
+  return monitorPolicies.find((policy) => policy !== undefined && policy !== "demote") ?? "restart";
+}
+
+/** Quorate rule: if the node cannot be fenced, the resource is stopped instead, or blocked if the stop is what failed. */
+function withoutFencing(policy: OnFail, name: string): OnFail {
+  if (policy !== "fence") return policy;
+  return name === "stop" ? "block" : "stop";
+}

@@ -1,0 +1,56 @@
+/** The first stage of the scheduler: applies templates, inheritance, defaults and rules to the configuration. */
+import type { ScheduleInput } from "../input.js";
+import { setsOf } from "./attribute-sets.js";
+import { clusterOptions } from "./cluster-options.js";
+import { resolveNodes } from "./nodes.js";
+import { type ClusterScope, resolvePrimitive, resolveResource } from "./resources.js";
+import { nextRuleChange } from "./rule-changes.js";
+import { primitivesIn, type ResourceSettings, type Settings } from "./settings.js";
+
+/** Never fails: an invalid option value counts as its default. */
+export function resolve(input: ScheduleInput): Settings {
+  const { configuration, now } = input;
+  const options = clusterOptions(configuration, now);
+  const nodes = resolveNodes(input, options);
+  const { scope, resources, primitives } = resolveResources({
+    input,
+    options,
+    templates: new Map(configuration.templates?.map((template) => [template.id, template])),
+    resourceDefaults: setsOf(configuration.rscDefaults, configuration.rscDefaultSets),
+    operationDefaults: setsOf(configuration.opDefaults, configuration.opDefaultSets),
+    unfencing: false,
+  });
+  return {
+    now,
+    options,
+    nodes,
+    nodesByName: new Map(nodes.map((node) => [node.name, node])),
+    resources,
+    primitives,
+    resourcesById: new Map(resources.flatMap(withDescendants).map((resource) => [resource.id, resource])),
+    unfencing: scope.unfencing,
+    nextRuleChange: nextRuleChange(configuration, now),
+    orphan: (id, agent) => ({
+      ...resolvePrimitive({ kind: "primitive", id, agent, params: {}, meta: {}, operations: [] }, scope),
+      orphan: true,
+    }),
+  };
+}
+
+/**
+ * Unfencing changes the default of `requires`, but only the resolved resources show whether it is in use. If it is,
+ * they are resolved a second time.
+ */
+function resolveResources(scope: ClusterScope): Pick<Settings, "resources" | "primitives"> & { scope: ClusterScope } {
+  const resources = scope.input.configuration.resources.map((resource) => resolveResource(resource, scope));
+  const primitives = resources.flatMap(primitivesIn);
+  const unfencing =
+    scope.options["stonith-enabled"] &&
+    primitives.some(({ providesUnfencing, meta }) => providesUnfencing || meta.requires === "unfencing");
+  return unfencing && !scope.unfencing ? resolveResources({ ...scope, unfencing }) : { scope, resources, primitives };
+}
+
+function withDescendants(resource: ResourceSettings): readonly ResourceSettings[] {
+  if (resource.kind === "clone") return [resource, ...withDescendants(resource.child)];
+  return resource.kind === "group" ? [resource, ...resource.members] : [resource];
+}

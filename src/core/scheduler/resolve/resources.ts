@@ -1,0 +1,216 @@
+/**
+ * Builds the resource tree with effective meta-attributes and parameters.
+ *
+ * A value comes from the first of these that sets it: the resource, its template, its group, its clone, `rsc_defaults`
+ * (Pacemaker Explained, "Resource Options").
+ */
+import type { AttributeSet, Clone, Group, Primitive, Resource, Template, Values } from "../../cib/configuration.js";
+import { CLONE_META, RESOURCE_META } from "../../cib/option-tables.js";
+import { parseBoolean } from "../../model/boolean.js";
+import type { Role } from "../../model/role.js";
+import type { ScheduleInput } from "../input.js";
+import { evaluatePerNode, evaluateSets, NO_VALUES, override, setsOf } from "./attribute-sets.js";
+import { resolveOperations, withTemplateOperations } from "./operations.js";
+import type {
+  CloneSettings,
+  ClusterOptions,
+  CommonSettings,
+  GroupSettings,
+  PrimitiveSettings,
+  Requires,
+  ResourceSettings,
+} from "./settings.js";
+import { optionReader, readUtilization } from "./typed-values.js";
+
+/** What all resources depend on. */
+export interface ClusterScope {
+  readonly input: ScheduleInput;
+  readonly options: ClusterOptions;
+  readonly templates: ReadonlyMap<string, Template>;
+  readonly resourceDefaults: readonly AttributeSet[];
+  readonly operationDefaults: readonly AttributeSet[];
+  readonly unfencing: boolean;
+}
+
+/** The options written on one resource and its template. */
+interface Layer {
+  readonly id: string;
+  readonly template: Template | undefined;
+  readonly meta: Values;
+  readonly metaWithoutTemplate: Values;
+  readonly parameters: readonly AttributeSet[];
+}
+
+/** The containers of a resource. Layers are ordered from the outermost inwards. */
+interface Ancestors {
+  readonly layers: readonly Layer[];
+  readonly group?: GroupSettings;
+  readonly clone?: CloneSettings | undefined;
+}
+
+const TOP_LEVEL: Ancestors = { layers: [] };
+const readResourceMeta = optionReader(RESOURCE_META);
+const readCloneMeta = optionReader(CLONE_META);
+
+export function resolveResource(resource: Resource, scope: ClusterScope): ResourceSettings {
+  return resource.kind === "clone" ? resolveClone(resource, scope) : resolveCloneable(resource, scope, TOP_LEVEL);
+}
+
+function resolveCloneable(resource: Primitive | Group, scope: ClusterScope, ancestors: Ancestors) {
+  if (resource.kind === "group") return resolveGroup(resource, scope, ancestors);
+  return resolvePrimitive(resource, scope, ancestors);
+}
+
+function layerOf(resource: Resource, { templates, input: { now } }: ClusterScope): Layer {
+  const primitive = resource.kind === "primitive" ? resource : undefined;
+  const template = templates.get(primitive?.template ?? "");
+  const context = { now, agent: primitive?.agent };
+  const metaSets = setsOf(resource.meta, resource.metaSets).map(withoutPlaceholders);
+  const own = evaluateSets(metaSets, context);
+  return {
+    id: resource.id,
+    template,
+    meta: template ? evaluateSets(setsOf(template.meta, template.metaSets).concat(metaSets), context) : own,
+    metaWithoutTemplate: own,
+    parameters: setsOf(template?.params, template?.paramSets).concat(setsOf(resource.params, resource.paramSets)),
+  };
+}
+
+/** Old CIBs use the value `#default` for a meta-attribute that is not set. */
+function withoutPlaceholders(set: AttributeSet): AttributeSet {
+  if (!Object.values(set.values).includes("#default")) return set;
+  return { ...set, values: Object.fromEntries(Object.entries(set.values).filter(([, value]) => value !== "#default")) };
+}
+
+/** `layers` ends with the resource's own. `clone` is the clone that contains it. */
+function resolveCommon(resource: Resource, layers: readonly Layer[], scope: ClusterScope, clone?: CloneSettings) {
+  const { now } = scope.input;
+  const agent = resource.kind === "primitive" ? resource.agent : undefined;
+  const defaults = evaluateSets(scope.resourceDefaults, { now, agent });
+  const meta = layers.reduce((merged, layer) => override(merged, layer.meta), defaults);
+  const typed = readResourceMeta(meta);
+  const maintenance = typed.maintenance || scope.options["maintenance-mode"];
+  const promotable = resource.kind === "clone" ? readCloneMeta(meta).promotable : (clone?.promotable ?? false);
+  const parameterLayers = layers.map(({ parameters }) => parameters);
+  return {
+    id: resource.id,
+    meta,
+    targetRole: highestRole(typed["target-role"], promotable),
+    managed: typed["is-managed"] && !maintenance,
+    maintenance,
+    priority: typed.priority,
+    critical: typed.critical,
+    multipleActive: typed["multiple-active"],
+    // Pacemaker Explained, "Exempting a Resource from Health Restrictions": a clone decides for its instances.
+    allowUnhealthyNodes: clone?.allowUnhealthyNodes ?? typed["allow-unhealthy-nodes"],
+    parametersOn: evaluatePerNode(parameterLayers, now),
+    originOf: (name) => (meta[name] === undefined ? undefined : originOf(name, layers)),
+  } satisfies CommonSettings;
+}
+
+function highestRole(targetRole: Role, promotable: boolean): CommonSettings["targetRole"] {
+  return targetRole === "Stopped" || (targetRole === "Unpromoted" && promotable) ? targetRole : "Started";
+}
+
+function originOf(name: string, layers: readonly Layer[]): string {
+  const layer = layers.findLast(({ meta }) => meta[name] !== undefined);
+  if (!layer) return "rsc_defaults";
+  return layer.template && layer.metaWithoutTemplate[name] !== layer.meta[name] ? layer.template.id : layer.id;
+}
+
+export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ancestors = TOP_LEVEL): PrimitiveSettings {
+  const { now } = scope.input;
+  const { agent } = primitive;
+  const { group, clone } = ancestors;
+  const layer = layerOf(primitive, scope);
+  const { template } = layer;
+  const common = resolveCommon(primitive, [...ancestors.layers, layer], scope, clone);
+  const typed = readResourceMeta(common.meta);
+  const isFenceDevice = agent.class === "stonith";
+  const deviceParameters = isFenceDevice ? evaluateSets(layer.parameters, { now }) : NO_VALUES;
+  const utilization = [template, primitive].flatMap((each) => setsOf(each?.utilization, each?.utilizationSets));
+  const operations = resolveOperations(withTemplateOperations(primitive.operations, template?.operations ?? []), {
+    now,
+    agent,
+    fencingEnabled: scope.options["stonith-enabled"],
+    defaults: scope.operationDefaults,
+    parametersOn: common.parametersOn,
+    monitorTimeout: deviceParameters.pcmk_monitor_timeout,
+  });
+  return Object.assign(common, operations, {
+    kind: "primitive" as const,
+    agent,
+    template: primitive.template,
+    group,
+    clone,
+    orphan: false,
+    isFenceDevice,
+    providesUnfencing: isFenceDevice && (typed.provides ?? deviceParameters.provides) === "unfencing",
+    stickiness: clone && common.meta["resource-stickiness"] === undefined ? 1 : typed["resource-stickiness"],
+    requires: effectiveRequires(typed.requires, isFenceDevice, scope),
+    migrationThreshold: typed["migration-threshold"],
+    failureTimeout: typed["failure-timeout"],
+    allowMigrate: typed["allow-migrate"],
+    utilization: readUtilization(evaluateSets(utilization, { now })),
+  });
+}
+
+/**
+ * Pacemaker Explained, "Resource Meta-Attributes". Quorate rule: a requirement that the cluster cannot meet is replaced
+ * with the closest one that it can, and a fence device never waits for the unfencing that it may have to perform.
+ */
+function effectiveRequires(configured: Requires | undefined, isFenceDevice: boolean, scope: ClusterScope): Requires {
+  if (configured === "nothing" || configured === "quorum") return configured;
+  if (configured === "lease" && scope.input.leases !== undefined) return configured;
+  if (!scope.options["stonith-enabled"]) return "quorum";
+  if (configured === "fencing" || configured === "lease") return "fencing";
+  if (isFenceDevice) return "quorum";
+  return configured ?? (scope.unfencing ? "unfencing" : "fencing");
+}
+
+function resolveGroup(config: Group, scope: ClusterScope, { layers: outer, clone }: Ancestors): GroupSettings {
+  const layer = layerOf(config, scope);
+  const layers = [...outer, layer];
+  const members: PrimitiveSettings[] = [];
+  const group: GroupSettings = {
+    ...resolveCommon(config, layers, scope, clone),
+    kind: "group",
+    clone,
+    members,
+    // Not inherited: on a clone, `ordered` refers to the instances.
+    ordered: parseBoolean(layer.meta.ordered ?? "") ?? true,
+    colocated: parseBoolean(layer.meta.collocated ?? "") ?? true,
+  };
+  for (const member of config.members) members.push(resolvePrimitive(member, scope, { layers, group, clone }));
+  return group;
+}
+
+/** Pacemaker Explained, "Clone Options". Quorate rule: an explicit `clone-max=0` means no instances. */
+function resolveClone(config: Clone, scope: ClusterScope): CloneSettings {
+  const layers = [layerOf(config, scope)];
+  const common = resolveCommon(config, layers, scope);
+  const typed = readCloneMeta(common.meta);
+  const { promotable, notify, ordered, interleave } = typed;
+  const unique = common.meta["globally-unique"] === undefined ? typed["clone-node-max"] > 1 : typed["globally-unique"];
+  const cloneNodeMax = unique ? typed["clone-node-max"] : Math.min(1, typed["clone-node-max"]);
+  const clone: CloneSettings = {
+    ...common,
+    kind: "clone",
+    // A getter, because the child refers back to the clone.
+    get child() {
+      return child;
+    },
+    unique,
+    cloneMax: typed["clone-max"] ?? scope.input.nodes.length,
+    cloneNodeMax,
+    cloneMin: typed["clone-min"],
+    promotable,
+    promotedMax: promotable ? typed["promoted-max"] : 0,
+    promotedNodeMax: promotable ? Math.min(typed["promoted-node-max"], cloneNodeMax) : 0,
+    notify,
+    ordered,
+    interleave,
+  };
+  const child = resolveCloneable(config.child, scope, { layers, clone });
+  return clone;
+}

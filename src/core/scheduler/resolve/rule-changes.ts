@@ -1,0 +1,50 @@
+/** Finds the next time at which the configuration can change its meaning without being edited. */
+import {
+  type AttributeSet,
+  allResources,
+  type Configuration,
+  type Constraint,
+  type Resource,
+  type Rule,
+  type Template,
+} from "../../cib/configuration.js";
+import { endOf } from "../../cib/pin-end.js";
+import { memoize } from "../../model/records.js";
+import { nextDateChange } from "./dates.js";
+import { leafConditions } from "./rules.js";
+
+/** The first time after `now` at which a date condition can change or a pin expires, or undefined if there is none. */
+export function nextRuleChange(configuration: Configuration, now: number): number | undefined {
+  const next = [
+    ...dateConditions(configuration).map((condition) => nextDateChange(condition, now)),
+    ...configuration.constraints.flatMap((each) => (each.kind === "location" && each.until ? (endOf(each) ?? []) : [])),
+  ].reduce((earliest, time) => (time > now && time < earliest ? time : earliest), Number.POSITIVE_INFINITY);
+  return Number.isFinite(next) ? next : undefined;
+}
+
+const dateConditions = memoize((configuration: Configuration) => {
+  const { propertySets, rscDefaultSets, opDefaultSets, nodes, templates = [], constraints } = configuration;
+  const setLists = [
+    propertySets,
+    rscDefaultSets,
+    opDefaultSets,
+    ...Object.values(nodes).flatMap((node) => [node.attributeSets, node.utilizationSets]),
+    ...[...allResources(configuration), ...templates].flatMap(setListsOf),
+  ];
+  const sets = setLists.filter((list) => list !== undefined).flat();
+  const rules = [...sets.map(({ rule }) => rule), ...constraints.flatMap(rulesOf)];
+  return rules.flatMap(leafConditions).filter((condition) => condition.kind === "date");
+});
+
+function setListsOf(resource: Resource | Template): readonly (readonly AttributeSet[] | undefined)[] {
+  const lists = [resource.metaSets, resource.paramSets];
+  if (!("operations" in resource)) return lists;
+  lists.push(resource.utilizationSets);
+  for (const { metaSets, paramSets } of resource.operations) lists.push(metaSets, paramSets);
+  return lists;
+}
+
+function rulesOf(constraint: Constraint): readonly (Rule | undefined)[] {
+  if (constraint.kind === "location-rule") return [...constraint.rules, constraint.lifetime];
+  return constraint.kind === "colocation" ? [constraint.lifetime] : [];
+}
