@@ -6,8 +6,12 @@ import { resolveNodes } from "./nodes.js";
 import { type ClusterScope, resolvePrimitive, resolveResource } from "./resources.js";
 import { nextRuleChange } from "./rule-changes.js";
 import { primitivesIn, type ResourceSettings, type Settings } from "./settings.js";
+import { refuseRemote, supportedResources } from "./unsupported.js";
 
-/** Never fails: an invalid option value counts as its default. */
+/**
+ * An invalid option value counts as its default. Throws `UnsupportedConfigurationError` for bundles, remote nodes and
+ * guest nodes.
+ */
 export function resolve(input: ScheduleInput): Settings {
   const { configuration, now } = input;
   const options = clusterOptions(configuration, now);
@@ -20,6 +24,7 @@ export function resolve(input: ScheduleInput): Settings {
     operationDefaults: setsOf(configuration.opDefaults, configuration.opDefaultSets),
     unfencing: false,
   });
+  primitives.forEach(refuseRemote);
   return {
     now,
     options,
@@ -42,7 +47,7 @@ export function resolve(input: ScheduleInput): Settings {
  * they are resolved a second time.
  */
 function resolveResources(scope: ClusterScope): Pick<Settings, "resources" | "primitives"> & { scope: ClusterScope } {
-  const resources = scope.input.configuration.resources.map((resource) => resolveResource(resource, scope));
+  const resources = supportedResources(scope.input.configuration).map((resource) => resolveResource(resource, scope));
   const primitives = resources.flatMap(primitivesIn);
   const unfencing =
     scope.options["stonith-enabled"] &&
