@@ -1,0 +1,110 @@
+/** Answers "why not there?" for explanations, from the same problem that decided the placement. */
+import { Domains } from "./domains.js";
+import { append, at, reachable } from "./graphs.js";
+import { buildNetwork, type Option, STOPPED } from "./network.js";
+import type { Alternative, Assumption, Placement, Problem, Relation, Value, Variable } from "./problem.js";
+import { solve } from "./solve.js";
+
+/**
+ * Returns a function that lists the mandatory relations that forbid a value for a variable while all other variables
+ * stay as in `placement`. Dependents that the variable would leave behind are not considered. Each call is cheap.
+ */
+export function obstacleFinder<S>(
+  problem: Problem<S>,
+  placement: Placement,
+): (variable: number, value: Value) => Relation<S>[] {
+  const network = buildNetwork(problem);
+  const optionOf = (value: Value | undefined): Option =>
+    value ? { node: value.node, promoted: value.promoted, utility: 0n } : STOPPED;
+  const domains = new Domains(network, { steps: 0 }, ({ index }) => [optionOf(placement[index])]);
+  return (variable, value) => {
+    const vertex = at(network.vertices, variable);
+    const previous = domains.of(vertex);
+    const option = optionOf(value);
+    domains.set(vertex, [option]);
+    const violated = vertex.mandatory.filter((constraint) => !domains.allows(constraint, vertex, option));
+    domains.set(vertex, previous);
+    return [...new Set(violated.map(({ relation }) => relation as Relation<S>))];
+  };
+}
+
+/**
+ * Solves the problem again with the assumption as its highest priority. As always, a primary does not stop for its
+ * dependent, and does not move for one without influence: an assumption that needs either is a conflict.
+ */
+export function solveAssuming<S>(problem: Problem<S>, assumption: Assumption): Alternative<S> {
+  const upstream = upstreamProblem(problem, assumption);
+  const isConflict = (relations: readonly Relation<S>[]) =>
+    attempt({ ...upstream, relations }, assumption) === "impossible";
+  if (isConflict(upstream.relations)) return { kind: "conflict", relations: minimize(upstream.relations, isConflict) };
+  const placement = attempt(problem, assumption);
+  if (placement === "unknown") return { kind: "unknown" };
+  if (placement !== "impossible") return { kind: "possible", placement };
+  // Something else decides where a primary is held.
+  const holds = (relations: readonly Relation<S>[]) => attempt({ ...problem, relations }, assumption) === "impossible";
+  return { kind: "conflict", relations: minimize(problem.relations, holds) };
+}
+
+/** Adds a variable of the highest priority that can only run if the assumption holds. */
+function attempt(problem: Problem<unknown>, assumption: Assumption): Placement | "impossible" | "unknown" {
+  if (problem.nodeCount === 0) return "impossible";
+  const index = problem.variables.length;
+  const value = { node: assumption.node ?? 0, promoted: false, score: 0 };
+  const witness: Variable = {
+    resource: -1,
+    candidates: [value],
+    priority: Number.MAX_VALUE,
+    current: value,
+    fixed: false,
+    anchored: true,
+  };
+  const sides = { dependent: { variables: [index] }, primary: assumption, source: undefined };
+  const relation: Relation<unknown> =
+    assumption.node === undefined
+      ? { kind: "requirement", ...sides, minimum: 1 }
+      : { kind: "colocation", ...sides, score: Infinity, influence: true };
+  const assumed = new Set(assumption.variables);
+  const variables = problem.variables.map((variable, i) =>
+    assumed.has(i) ? { ...variable, anchored: false } : variable,
+  );
+  const { placement, exhausted } = solve({
+    ...problem,
+    variables: [...variables, witness],
+    relations: [...problem.relations, relation],
+  });
+  if (placement[index]) return placement.slice(0, index);
+  return exhausted.includes(index) ? "unknown" : "impossible";
+}
+
+/** The part of the problem that the assumed variables depend on. All other variables are stopped, unless fixed. */
+function upstreamProblem<S>(problem: Problem<S>, assumption: Assumption): Problem<S> {
+  const bySubject = new Map<number, Relation<S>[]>();
+  for (const relation of problem.relations)
+    for (const index of subjectsOf(relation)) append(bySubject, index, relation);
+  const relationsOf = (index: number) => bySubject.get(index) ?? [];
+  const upstream = reachable(assumption.variables, (index) =>
+    relationsOf(index).flatMap((relation) => ("primary" in relation ? relation.primary.variables : [])),
+  );
+  return {
+    ...problem,
+    variables: problem.variables.map((variable, i) => (upstream.has(i) ? variable : { ...variable, candidates: [] })),
+    relations: [...new Set([...upstream].flatMap(relationsOf))],
+  };
+}
+
+function subjectsOf(relation: Relation<unknown>): Iterable<number> {
+  if (relation.kind === "capacity") return relation.demands.keys();
+  return (relation.kind === "limit" ? relation.members : relation.dependent).variables;
+}
+
+/** Removes ever smaller runs of items, last ones first, as long as `holds` stays true for the rest. */
+function minimize<T>(items: readonly T[], holds: (items: readonly T[]) => boolean): readonly T[] {
+  let kept = items;
+  for (let size = kept.length; size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+    for (let end = kept.length; end > 0; end -= size) {
+      const rest = kept.slice(0, Math.max(0, end - size)).concat(kept.slice(end));
+      if (holds(rest)) kept = rest;
+    }
+  }
+  return kept;
+}

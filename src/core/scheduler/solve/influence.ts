@@ -1,0 +1,54 @@
+/**
+ * Colocations without influence (Pacemaker Explained, "Colocation Influence"). The problem is first solved without
+ * them. Then their running primaries are held where that put them, and the colocations are added.
+ */
+import { append, at, reachable } from "./graphs.js";
+import { sameValue } from "./network.js";
+import { isRunning } from "./objective.js";
+import type { Colocation, Placement, Problem, Relation } from "./problem.js";
+
+/**
+ * A primary that itself depends on such a colocation can only be held in a later round. Quorate rule: colocations
+ * further down a chain than this, or in a cycle, do have influence, because every round solves the problem again. For
+ * a chain of mandatory colocations, such as a group, that makes no difference: holding its head holds it all.
+ */
+const MAX_ROUNDS = 3;
+
+/** The problem with each such primary restricted to the value that `place` gives it without those colocations. */
+export function holdPrimaries<S>(problem: Problem<S>, place: (problem: Problem<S>) => Placement): Problem<S> {
+  const colocations = problem.relations.filter((relation) => relation.kind === "colocation");
+  const runningPrimaries = ({ primary }: Colocation<S>) =>
+    primary.variables.filter((index) => isRunning(at(problem.variables, index)));
+  let deferred = colocations.filter((c) => !c.influence && c.score !== 0 && runningPrimaries(c).length > 0);
+  let { variables } = problem;
+  for (let round = 0; round < MAX_ROUNDS && deferred.length > 0; round++) {
+    const waiting = downstreamOf(deferred, colocations);
+    const mustWait = ({ primary }: Colocation<S>) => primary.variables.some((index) => waiting.has(index));
+    const held = new Set(deferred.filter((colocation) => !mustWait(colocation)).flatMap(runningPrimaries));
+    if (held.size === 0) break;
+    const omitted = new Set<Relation<S>>(deferred);
+    const placement = place({ ...problem, variables, relations: problem.relations.filter((r) => !omitted.has(r)) });
+    variables = variables.map((variable, index) => {
+      const value = placement[index];
+      if (!value || !held.has(index)) return variable;
+      const candidates = variable.candidates.filter(
+        (c) => sameValue(c, value) || (c.node === value.node && !c.promoted),
+      );
+      return { ...variable, candidates };
+    });
+    deferred = deferred.filter(mustWait);
+  }
+  return { ...problem, variables };
+}
+
+/** The dependents of `some` colocations, and whatever is colocated with them in turn. */
+function downstreamOf<S>(some: readonly Colocation<S>[], all: readonly Colocation<S>[]): Set<number> {
+  const dependents = new Map<number, (readonly number[])[]>();
+  for (const { primary, dependent } of all) {
+    for (const index of primary.variables) append(dependents, index, dependent.variables);
+  }
+  return reachable(
+    some.flatMap(({ dependent }) => dependent.variables),
+    (index) => dependents.get(index)?.flat() ?? [],
+  );
+}

@@ -1,0 +1,66 @@
+/** Divides the network into blocks and components, and decides the order in which variables are placed. */
+import { append, at, connectedComponents, strongComponents } from "./graphs.js";
+import type { Network, Vertex } from "./network.js";
+
+/** Variables that are always searched together: those joined by mandatory colocations, or by the limits of a clone. */
+export type Block = readonly Vertex[];
+
+export interface Layout {
+  /** In placement order. */
+  readonly blocks: readonly Block[];
+  blockOf(vertex: Vertex): Block;
+  /** The variables of some blocks, primaries first. */
+  scopeOf(blocks: Iterable<Block>): Vertex[];
+  /** The sets of blocks that no constraint connects with each other, each in placement order. */
+  components(): Block[][];
+}
+
+export function layoutOf({ problem, vertices, constraints }: Network): Layout {
+  const primaries = new Map<Vertex, Vertex[]>();
+  for (const relation of problem.relations) {
+    if (relation.kind !== "colocation" || relation.score === 0) continue;
+    for (const dependent of relation.dependent.variables) {
+      for (const primary of relation.primary.variables)
+        append(primaries, at(vertices, dependent), at(vertices, primary));
+    }
+  }
+  const primariesOf = (vertex: Vertex) => primaries.get(vertex) ?? [];
+  const ordered = strongComponents(byImportance(vertices), primariesOf).flat();
+  const ranks = vertices.map(() => 0);
+  ordered.forEach((vertex, rank) => {
+    ranks[vertex.index] = rank;
+  });
+
+  const joining = constraints.filter(
+    ({ kind, partner, relation }) => (kind === "need" && partner) || relation.kind === "limit",
+  );
+  const unordered = connectedComponents(
+    ordered,
+    joining.map(({ subjects, counted }) => subjects.concat(counted)),
+  );
+  const owners = new Map<Vertex, Block>();
+  for (const block of unordered) for (const vertex of block) owners.set(vertex, block);
+  const blockOf = (vertex: Vertex) => owners.get(vertex) as Block;
+  const blocks = strongComponents<Block>(unordered, (block) => block.flatMap(primariesOf).map(blockOf)).flat();
+  return {
+    blocks,
+    blockOf,
+    scopeOf: (some) => [...some].flat().sort((a, b) => at(ranks, a.index) - at(ranks, b.index)),
+    components() {
+      const links = constraints.map(({ subjects, counted }) => subjects.concat(counted));
+      return connectedComponents(blocks.flat(), links).map((members) => [...new Set(members.map(blockOf))]);
+    },
+  };
+}
+
+/** Pacemaker Explained, "Order of Resource Assignment". */
+function byImportance(vertices: readonly Vertex[]): Vertex[] {
+  const keys = vertices.map((vertex) => {
+    const { candidates, current } = vertex.variable;
+    const here = candidates.find(({ node }) => node === current?.node)?.score ?? -Number.MAX_VALUE;
+    const best = candidates.reduce((highest, { score }) => Math.max(highest, score), -Number.MAX_VALUE);
+    return { vertex, here, best };
+  });
+  keys.sort((a, b) => b.vertex.priority - a.vertex.priority || b.here - a.here || b.best - a.best);
+  return keys.map(({ vertex }) => vertex);
+}

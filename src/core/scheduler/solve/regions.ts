@@ -1,0 +1,118 @@
+/**
+ * Makes a component optimal, and proves it, without searching it as a whole.
+ *
+ * The component is divided into regions, at first one per block. A region is proven if it could not do better even if
+ * everything outside made way for it. If all regions are proven, the placement is optimal. Otherwise a region is
+ * merged with those that are in its way, and searched again. So a constraint costs nothing until it causes a conflict,
+ * and a clone that hundreds of groups depend on does not turn them into one search.
+ */
+import { descending } from "./bound.js";
+import { at } from "./graphs.js";
+import type { Incumbent } from "./incumbent.js";
+import type { Block } from "./layout.js";
+import { type Constraint, matches, type Option, type Vertex } from "./network.js";
+import { search } from "./search.js";
+
+/** One search may use this share of the budget, so that a hard region does not starve the others. */
+const SEARCH_SHARE = 1 / 3;
+
+type Region = Block[];
+
+/** Improves a component within `budget` steps. Returns the blocks that are not proven optimal. */
+export function optimize(incumbent: Incumbent, component: readonly Block[], budget: number): Block[] {
+  const { layout, meter, placed } = incumbent;
+  const deadline = meter.steps + budget;
+  const allowance = () => Math.min(budget * SEARCH_SHARE, deadline - meter.steps);
+  const regions = new Map(component.map((block): [Block, Region] => [block, [block]]));
+  const ceilings = new Map<Region, bigint>();
+  const abandoned = new Set<Region>();
+  const isProven = (region: Region) => {
+    const ceiling = ceilings.get(region);
+    if (ceiling !== undefined) return placed.total(region.flat()) >= ceiling;
+    return region.every((block) => incumbent.isIdeal(block));
+  };
+  // An improvement can cost a proven region an advisory score, so all regions are checked again after each round.
+  for (;;) {
+    const unproven = [...new Set(regions.values())].filter((region) => !isProven(region));
+    const queue = new Set(unproven.filter((region) => !abandoned.has(region)));
+    if (queue.size === 0 || allowance() <= 0) return unproven.flat();
+    for (const region of queue) {
+      if (allowance() <= 0) break;
+      const scope = layout.scopeOf(region);
+      const obstacles = incumbent.improve(scope, allowance())
+        ? findObstacles(incumbent, scope, allowance())
+        : undefined;
+      if (!obstacles) abandoned.add(region);
+      else if (obstacles.length === 0) ceilings.set(region, placed.total(scope));
+      else {
+        const parts = new Set([region, ...obstacles.map((block) => regions.get(block) as Region)]);
+        const merged = ([] as Region).concat(...parts);
+        for (const part of parts) queue.delete(part);
+        for (const block of merged) regions.set(block, merged);
+        queue.add(merged);
+      }
+    }
+  }
+}
+
+/**
+ * Looks for options that would be better for `scope` if everything else made way, and returns the blocks that are in
+ * their way. The result is empty if there are no such options, and undefined if the budget did not suffice to tell.
+ */
+export function findObstacles(incumbent: Incumbent, scope: readonly Vertex[], budget: number): Block[] | undefined {
+  const { possible, placed, layout } = incumbent;
+  const floor = placed.total(scope);
+  const { options, exhausted } = search(possible, { scope, initial: possible, floor, first: true, budget });
+  if (!options) return exhausted ? undefined : [];
+  const obstacles = new Set(conflictsWith(incumbent, scope, options).map(layout.blockOf));
+  return obstacles.size > 0 ? [...obstacles] : undefined;
+}
+
+/** The variables outside `scope` that keep it from taking `options` at their full utility, or that would suffer. */
+function conflictsWith(incumbent: Incumbent, scope: readonly Vertex[], options: readonly Option[]): Vertex[] {
+  const { placed } = incumbent;
+  const inside = new Set(scope);
+  const dependents = [...new Set(scope.flatMap(({ countedBy }) => countedBy))]
+    .filter(({ kind }) => kind === "need" || kind === "prefer")
+    .flatMap((constraint) => constraint.subjects.map((vertex) => ({ constraint, vertex })))
+    .filter(({ constraint, vertex }) => !inside.has(vertex) && isSatisfied(incumbent, constraint, vertex));
+  const previous = scope.map((vertex) => placed.chosen(vertex));
+  placed.assign(scope, options);
+  const conflicts = dependents.filter((d) => !isSatisfied(incumbent, d.constraint, d.vertex)).map((d) => d.vertex);
+  const examined = new Set<number>();
+  for (const vertex of scope) {
+    for (const constraint of vertex.mandatory.concat(vertex.advisory)) {
+      if (isSatisfied(incumbent, constraint, vertex)) continue;
+      const nodeClass = at(constraint.classes, placed.chosen(vertex).node);
+      if (examined.has(constraint.offset + nodeClass)) continue;
+      examined.add(constraint.offset + nodeClass);
+      conflicts.push(...culprits(incumbent, constraint, nodeClass, inside));
+    }
+  }
+  placed.assign(scope, previous);
+  return conflicts;
+}
+
+function isSatisfied({ placed }: Incumbent, constraint: Constraint, subject: Vertex): boolean {
+  const option = placed.chosen(subject);
+  if (constraint.kind !== "prefer") return placed.allows(constraint, subject, option);
+  return !matches(option, constraint.subjectRole) || placed.count(constraint, option.node) > 0 === constraint.attracts;
+}
+
+/** The variables outside that could satisfy a constraint by entering or leaving a class of nodes. */
+function culprits(
+  incumbent: Incumbent,
+  constraint: Constraint,
+  nodeClass: number,
+  inside: ReadonlySet<Vertex>,
+): Vertex[] {
+  const { possible, placed, meter } = incumbent;
+  const domains = constraint.attracts ? possible : placed;
+  const counts = (option: Option) =>
+    constraint.classes[option.node] === nodeClass && matches(option, constraint.countedRole);
+  meter.steps += constraint.counted.length;
+  const found = constraint.counted.filter((v) => !v.variable.fixed && domains.of(v).some(counts) && !inside.has(v));
+  if (constraint.kind !== "quota") return found;
+  // A full node can hold many resources. Take the least valuable ones, and only enough to double the region.
+  return found.sort((a, b) => descending(placed.chosen(a).utility, placed.chosen(b).utility)).slice(-inside.size);
+}

@@ -1,0 +1,209 @@
+/** Depth-first branch and bound with propagation over some of the variables, while all others keep their domains. */
+import { Bound, descending } from "./bound.js";
+import type { Domain, Domains } from "./domains.js";
+import { append, at } from "./graphs.js";
+import { type Constraint, type Option, STOPPED, type Vertex } from "./network.js";
+import { compareNodes } from "./ties.js";
+
+export interface SearchRequest {
+  /** The variables to decide, primaries first. */
+  readonly scope: readonly Vertex[];
+  /** The domains that they start from. */
+  readonly initial: Domains;
+  /** Other variables whose utility counts. */
+  readonly observers?: readonly Vertex[];
+  /** Only a total utility above this is of interest. */
+  readonly floor?: bigint;
+  /** Return the first result instead of the best. */
+  readonly first?: boolean;
+  /** Steps that may be spent after the first descent, which is always completed. */
+  readonly budget: number;
+}
+
+export interface SearchResult {
+  /** The best options found, parallel to the scope. */
+  readonly options: readonly Option[] | undefined;
+  readonly exhausted: boolean;
+}
+
+/** A variable being branched on. */
+interface Branch {
+  readonly position: number;
+  /** The options not yet tried, best last. */
+  readonly untried: Option[];
+  readonly trailLength: number;
+  /** No result below this branch is better. */
+  readonly ceiling: bigint;
+}
+
+/** Searches, and leaves `domains` as they were. */
+export function search(domains: Domains, request: SearchRequest): SearchResult {
+  return new Search(domains, request).run();
+}
+
+/** The variables outside `scope` whose advisory colocations depend on it. */
+export function observersOf(scope: readonly Vertex[]): Vertex[] {
+  const observers = new Set<Vertex>();
+  for (const vertex of scope) {
+    for (const { kind, subjects } of vertex.countedBy) {
+      if (kind === "prefer") for (const subject of subjects) observers.add(subject);
+    }
+  }
+  for (const vertex of scope) observers.delete(vertex);
+  return [...observers];
+}
+
+/** The steps charged for a branch, in addition to the options that it looks at. */
+const BRANCH_STEPS = 20;
+
+class Search {
+  private readonly bound: Bound;
+  private readonly inScope: ReadonlySet<Vertex>;
+  private readonly subjectsInScope = new Map<Constraint, Vertex[]>();
+  private readonly pending = new Set<Constraint>();
+  /** The previous domains, for backtracking. */
+  private readonly trail: { vertex: Vertex; domain: Domain }[] = [];
+  private readonly branches: Branch[] = [];
+  private order: readonly Vertex[] = [];
+  private floor: bigint | undefined;
+  private best: Option[] | undefined;
+
+  constructor(
+    private readonly domains: Domains,
+    private readonly request: SearchRequest,
+  ) {
+    const { scope, observers = [] } = request;
+    this.bound = new Bound(domains, scope.concat(observers));
+    this.inScope = new Set(scope);
+    this.floor = request.floor;
+    for (const vertex of scope)
+      for (const constraint of vertex.mandatory) append(this.subjectsInScope, constraint, vertex);
+  }
+
+  run(): SearchResult {
+    const { scope, initial } = this.request;
+    for (const vertex of scope) this.change(vertex, initial.of(vertex));
+    for (const constraint of this.subjectsInScope.keys()) this.pending.add(constraint);
+    this.domains.onAffected = (constraint) => {
+      if (constraint.kind !== "prefer") this.pending.add(constraint);
+      else for (const subject of constraint.subjects) this.bound.invalidate(subject);
+    };
+    const exhausted = this.propagate() && !this.explore();
+    this.domains.onAffected = undefined;
+    this.undo(0);
+    return { options: this.best, exhausted };
+  }
+
+  /** Returns false if the budget ran out. */
+  private explore(): boolean {
+    const { meter } = this.domains;
+    let deadline = Infinity;
+    let descended = true;
+    this.order = this.branchingOrder();
+    this.descend(0, this.bound.value());
+    for (let branch = this.branches.at(-1); branch; branch = this.branches.at(-1)) {
+      if (this.best && this.request.first) break;
+      const option = this.isPromising(branch.ceiling) ? branch.untried.pop() : undefined;
+      if (!option) {
+        this.branches.pop();
+        continue;
+      }
+      if (!descended) {
+        deadline = Math.min(deadline, meter.steps + this.request.budget);
+        if (meter.steps >= deadline) return false;
+      }
+      meter.steps += BRANCH_STEPS;
+      const vertex = at(this.order, branch.position);
+      this.undo(branch.trailLength);
+      this.change(vertex, [option]);
+      // The bound already assumes that a child takes its best option. Computing it again at every level would make
+      // the first descent through a large tree quadratic.
+      const assumed = deadline === Infinity && this.bound.hasParent(vertex);
+      descended = this.propagate() && this.descend(branch.position + 1, assumed ? branch.ceiling : this.bound.value());
+    }
+    return true;
+  }
+
+  /** Opens a branch on the next undecided variable, or records a result. Returns whether it opened a branch. */
+  private descend(from: number, ceiling: bigint): boolean {
+    if (!this.isPromising(ceiling)) return false;
+    for (let position = from; position < this.order.length; position++) {
+      const vertex = at(this.order, position);
+      if (this.domains.of(vertex).length === 1) continue;
+      const untried = this.rankOptions(vertex).map(({ option }) => option);
+      this.branches.push({ position, untried: untried.reverse(), trailLength: this.trail.length, ceiling });
+      return true;
+    }
+    if (this.isPromising(this.bound.value())) {
+      this.floor = this.bound.value();
+      this.best = this.request.scope.map((vertex) => this.domains.chosen(vertex));
+    }
+    return false;
+  }
+
+  private isPromising(ceiling: bigint): boolean {
+    return this.floor === undefined || ceiling > this.floor;
+  }
+
+  /** The order of the scope, except that the instances of a clone with the best options come first. */
+  private branchingOrder(): Vertex[] {
+    const resources = new Map<unknown, Vertex[]>();
+    for (const vertex of this.request.scope) append(resources, vertex.variable.resource, vertex);
+    return [...resources.values()].flatMap((instances) => {
+      if (instances.length === 1) return instances;
+      const favorites = instances.map((vertex) => at(this.rankOptions(vertex), 0));
+      return favorites.sort((a, b) => this.compareChoices(a, b)).map(({ vertex }) => vertex);
+    });
+  }
+
+  private rankOptions(vertex: Vertex): Choice[] {
+    const estimates = this.bound.estimates(vertex);
+    this.domains.meter.steps += estimates.length;
+    return this.domains
+      .of(vertex)
+      .map((option, position) => ({ vertex, option, estimate: at(estimates, position) }))
+      .sort((a, b) => this.compareChoices(a, b));
+  }
+
+  private compareChoices(a: Choice, b: Choice): number {
+    if (a.estimate !== b.estimate) return descending(a.estimate, b.estimate);
+    if (a.option === STOPPED || b.option === STOPPED) return b.option.node - a.option.node;
+    return compareNodes(this.domains, a.vertex, a.option.node, b.option.node);
+  }
+
+  /** Removes the options that pending constraints forbid. Returns false if a variable has none left. */
+  private propagate(): boolean {
+    for (const constraint of this.pending) {
+      this.pending.delete(constraint);
+      // The other kinds are symmetric, so checking the scope also protects the variables outside it.
+      const subjects = constraint.kind === "need" ? constraint.subjects : this.subjectsInScope.get(constraint);
+      for (const subject of subjects ?? []) {
+        if (this.domains.of(subject).length > 1 && !this.inScope.has(subject)) continue;
+        const domain = this.domains.revise(constraint, subject);
+        if (domain?.length === 0) return false;
+        if (domain) this.change(subject, domain);
+      }
+    }
+    return true;
+  }
+
+  private change(vertex: Vertex, domain: Domain): void {
+    this.trail.push({ vertex, domain: this.domains.of(vertex) });
+    this.domains.set(vertex, domain);
+    this.bound.invalidate(vertex);
+  }
+
+  private undo(trailLength: number): void {
+    for (const { vertex, domain } of this.trail.splice(trailLength).reverse()) {
+      this.domains.set(vertex, domain);
+      this.bound.invalidate(vertex);
+    }
+    if (this.pending.size > 0) this.pending.clear();
+  }
+}
+
+interface Choice {
+  readonly vertex: Vertex;
+  readonly option: Option;
+  readonly estimate: bigint;
+}
