@@ -16,16 +16,13 @@ export type { Source, Term };
 export interface Model {
   readonly input: ScheduleInput;
   readonly settings: Settings;
+  /** Nodes that lost a ticket with `loss-policy=fence` are unclean here, in addition to what was observed. */
   readonly observation: Observation;
   readonly instances: readonly InstancePolicy[];
   readonly problem: Problem<Source>;
   readonly orders: readonly Order[];
   readonly serializations: readonly Serialization[];
   readonly clones: readonly CloneScope[];
-  /** Nodes to fence because they run a resource whose ticket was lost with `loss-policy=fence`. */
-  readonly ticketFencing: readonly { readonly node: number; readonly ticket: string }[];
-  /** The earliest wall clock time (ms) at which a time-dependent constraint changes. */
-  readonly recheckAt: number | undefined;
   /** The instances of a primitive, group or clone. Empty for an unknown id. */
   instancesOf(resource: ResourceId): readonly number[];
   /**
@@ -66,7 +63,7 @@ export interface Order {
   readonly then: OrderSide;
   /** A `then` action is blocked unless `needed` of the first instances are in, or reach, the state after their action. */
   readonly mandatory: boolean;
-  /** All of the first instances for a stop or demote; otherwise usually 1, or `clone-min`. */
+  /** 0 for a stop or demote: `then` is blocked only if a first instance needs that action and cannot perform it. */
   readonly needed: number;
   /** When the first side is started or promoted anew, `then` instances undo their action before and repeat it after. */
   readonly restarts: boolean;

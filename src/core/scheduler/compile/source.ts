@@ -6,7 +6,7 @@ import type { Score } from "../../model/score.js";
 /** Why a node cannot be given any resource. */
 export type Unavailability = "offline" | "unclean" | "pending" | "awaited" | "standby" | "maintenance" | "shutdown";
 
-export type CloneOption = "clone-max" | "clone-node-max" | "promoted-max" | "promoted-node-max" | "ordered";
+export type CloneOption = "clone-max" | "clone-node-max" | "promoted-max" | "promoted-node-max";
 
 /** Nodes are array indexes. A source without a node refers to the node of the term that carries it. */
 export type Source =
@@ -24,6 +24,10 @@ export type Source =
   /** The constraint `id` limits the resource to other nodes with `resource-discovery=exclusive`. */
   | { readonly kind: "exclusive-discovery"; readonly id: string }
   | { readonly kind: "stickiness" }
+  /** The other terms add up to a negative total, which rules the node out. */
+  | { readonly kind: "negative-score"; readonly total: Score }
+  /** A utilization attribute. */
+  | { readonly kind: "capacity"; readonly attribute: string }
   /** The score that the agent set. It is a ban on promotion when the score is missing or the total is negative. */
   | { readonly kind: "promotion-score" }
   | { readonly kind: "fail-count"; readonly count: number; readonly threshold: number }

@@ -1,0 +1,84 @@
+/** The relations that groups and clones imply among their own instances. */
+import { neighbours } from "../../cib/resource-set.js";
+import { INFINITY } from "../../model/score.js";
+import type { ObservedInstance } from "../observe/observation.js";
+import { type CloneSettings, type GroupSettings, primitivesIn } from "../resolve/settings.js";
+import type { Limit, Relation } from "../solve/problem.js";
+import { type Context, indexes, instancesIn, replicasOf } from "./context.js";
+import type { CloneScope, Order } from "./model.js";
+import { OPPOSITE } from "./orders.js";
+import type { CloneOption, Source } from "./source.js";
+
+/**
+ * Each member runs, and is promoted, only with the previous one (Pacemaker Explained, "Groups - A Syntactic Shortcut").
+ * Members have no influence from the first noncritical one on (Pacemaker Explained, "Colocation Influence").
+ */
+export function groupRelations(context: Context, group: GroupSettings): Relation<Source>[] {
+  const source: Source = { kind: "group", id: group.id };
+  const roles = group.clone?.promotable ? ([undefined, "promoted"] as const) : [undefined];
+  const relations: Relation<Source>[] = [];
+  for (const replica of replicasOf(context, group)) {
+    let influence = true;
+    for (const [previous, member] of neighbours(replica)) {
+      influence &&= previous.resource.critical && member.resource.critical;
+      for (const role of roles) {
+        const dependent = { variables: [member.index], role };
+        const primary = { variables: [previous.index], role };
+        if (group.colocated)
+          relations.push({ kind: "colocation", dependent, primary, score: INFINITY, influence, source });
+        else if (group.ordered) relations.push({ kind: "requirement", dependent, primary, minimum: 1, source });
+      }
+    }
+  }
+  return relations;
+}
+
+export function groupOrders(context: Context, group: GroupSettings): Order[] {
+  if (!group.ordered) return [];
+  const source: Source = { kind: "group", id: group.id };
+  const chain = (members: readonly ObservedInstance[], action: keyof typeof OPPOSITE, activates: boolean): Order[] =>
+    neighbours(members).map(([first, then]) => ({
+      first: { instances: [first.index], action },
+      then: { instances: [then.index], action },
+      mandatory: true,
+      needed: activates ? 1 : 0,
+      restarts: activates,
+      source,
+    }));
+  const actions = group.clone?.promotable ? (["start", "promote"] as const) : (["start"] as const);
+  return replicasOf(context, group).flatMap((replica) => {
+    // A member that is already stopped must not break the stop order of those around it.
+    const active = replica.filter((member) => member.active.length > 0).reverse();
+    return actions.flatMap((action) => [...chain(replica, action, true), ...chain(active, OPPOSITE[action], false)]);
+  });
+}
+
+/** Pacemaker Explained, "Clone Options". Limits that the instances cannot exceed are left out. */
+export function cloneLimits(context: Context, clone: CloneSettings): Limit<Source>[] {
+  return primitivesIn(clone).flatMap((primitive) => {
+    const variables = indexes(instancesIn(context, primitive));
+    const reachable = { total: variables.length, perNode: clone.unique ? variables.length : 1 };
+    const limit = (
+      option: CloneOption,
+      scope: keyof typeof reachable,
+      max: number,
+      role?: "promoted",
+    ): Limit<Source>[] => {
+      if (max >= reachable[scope] || (role && !clone.promotable)) return [];
+      return [
+        { kind: "limit", members: { variables, role }, [scope]: max, source: { kind: "clone", id: clone.id, option } },
+      ];
+    };
+    return [
+      ...limit("clone-max", "total", clone.cloneMax),
+      ...limit("clone-node-max", "perNode", clone.cloneNodeMax),
+      ...limit("promoted-max", "total", clone.promotedMax, "promoted"),
+      ...limit("promoted-node-max", "perNode", clone.promotedNodeMax, "promoted"),
+    ];
+  });
+}
+
+export function cloneScope(context: Context, clone: CloneSettings): CloneScope {
+  const { id, notify, promotable, ordered } = clone;
+  return { id, replicas: replicasOf(context, clone).map(indexes), notify, promotable, ordered };
+}

@@ -1,0 +1,126 @@
+/** Lowers colocation constraints and their sets (Pacemaker Explained, "Placing Resources Relative to other Resources"). */
+import type { ColocationConstraint, ColocationSetConstraint } from "../../cib/configuration.js";
+import { followedIn, followersIn, neighbours } from "../../cib/resource-set.js";
+import type { Role } from "../../model/role.js";
+import { INFINITY, type Score } from "../../model/score.js";
+import type { ObservedInstance } from "../observe/observation.js";
+import { ruleHolds } from "../resolve/rules.js";
+import { type PrimitiveSettings, primitivesIn, type ResourceSettings } from "../resolve/settings.js";
+import type { Colocation, Selector } from "../solve/problem.js";
+import {
+  type Context,
+  cloneOf,
+  type ExpandedSet,
+  expandSets,
+  indexes,
+  instancesIn,
+  leadingPrimitives,
+  overlap,
+  resourcesNamed,
+  trailingPrimitives,
+} from "./context.js";
+import type { Source } from "./source.js";
+
+/** Each of `dependents` is colocated with each of `primaries`. */
+interface Link {
+  readonly dependents: readonly ResourceSettings[];
+  readonly role: Role | undefined;
+  readonly primaries: readonly ResourceSettings[];
+  readonly withRole: Role | undefined;
+  readonly score: Score;
+}
+
+export function compileColocations(context: Context): Colocation<Source>[] {
+  return context.input.configuration.constraints.flatMap((constraint) => {
+    if (constraint.kind !== "colocation" && constraint.kind !== "colocation-set") return [];
+    const links = constraint.kind === "colocation" ? plainLinks(context, constraint) : setLinks(context, constraint);
+    return links.flatMap((link) => lower(context, constraint, link));
+  });
+}
+
+function plainLinks(context: Context, constraint: ColocationConstraint): Link[] {
+  const { lifetime, role, withRole, score } = constraint;
+  if (lifetime && !ruleHolds(lifetime, { now: context.settings.now })) return [];
+  const dependents = resourcesNamed(context, constraint.resource);
+  return [{ dependents, role, primaries: resourcesNamed(context, constraint.with), withRole, score }];
+}
+
+/** Pacemaker Explained, "Colocating Sets of Resources": a member follows the previous one, and a set the next set. */
+function setLinks(context: Context, { sets, score }: ColocationSetConstraint): Link[] {
+  const expanded = expandSets(context, sets);
+  const between = neighbours(expanded).map(([set, next]) => ({
+    dependents: followersIn(set),
+    role: set.role,
+    primaries: followedIn(next),
+    withRole: next.role,
+    score,
+  }));
+  return [...expanded.flatMap((set) => linksWithin(set, set.score ?? score)), ...between];
+}
+
+/** Being apart is not transitive, so with a negative score each member avoids all earlier ones. */
+function linksWithin({ members, role, sequential, ordering }: ExpandedSet, score: Score): Link[] {
+  if (sequential === false) return [];
+  const placed = ordering === "listed" ? members.toReversed() : members;
+  return placed.slice(1).map((member, previous) => ({
+    dependents: [member],
+    role,
+    primaries: placed.slice(score < 0 ? 0 : previous, previous + 1),
+    withRole: role,
+    score,
+  }));
+}
+
+function lower(
+  context: Context,
+  constraint: ColocationConstraint | ColocationSetConstraint,
+  link: Link,
+): Colocation<Source>[] {
+  const { score, role, withRole } = link;
+  // A stopped instance has no node to compare.
+  if (score === 0 || role === "Stopped" || withRole === "Stopped") return [];
+  const source: Source = { kind: "constraint", id: constraint.id };
+  const classes = nodeClasses(context, constraint.nodeAttribute);
+  return link.dependents.flatMap((resource) => {
+    const instances = leadingPrimitives(resource).flatMap((primitive) => instancesIn(context, primitive));
+    const dependent = select(resource, instances, role);
+    const influence = constraint.influence ?? resource.critical;
+    return link.primaries
+      .flatMap((primary) => (overlap(resource, primary) ? [] : targetsIn(primary, score)))
+      .map((target) => {
+        const primary = select(target, usableInstances(context, target, score), withRole);
+        return { kind: "colocation", dependent, primary, score, classes, influence, source };
+      });
+  });
+}
+
+/** A mandatory dependent needs the whole of a group, except for the disabled members of a cloned one. */
+function targetsIn(primary: ResourceSettings, score: Score): readonly PrimitiveSettings[] {
+  if (score < INFINITY) return leadingPrimitives(primary);
+  const members = primitivesIn(primary);
+  const disabled = cloneOf(primary) ? members.findIndex(({ targetRole }) => targetRole === "Stopped") : -1;
+  return disabled > 0 ? members.slice(disabled - 1, disabled) : trailingPrimitives(primary);
+}
+
+/** Quorate rule: dependents leave a replica that has failed and is blocked, because another replica can serve them. */
+function usableInstances(context: Context, primary: PrimitiveSettings, score: Score): readonly ObservedInstance[] {
+  const instances = instancesIn(context, primary);
+  return primary.clone && score > 0 ? instances.filter(({ blocked }) => !blocked) : instances;
+}
+
+const SELECTED_ROLES: Partial<Record<Role, Selector["role"]>> = { Promoted: "promoted", Unpromoted: "unpromoted" };
+
+/** Roles matter only for promotable clones (Pacemaker Explained, "Colocation Properties"). */
+function select(resource: ResourceSettings, instances: readonly ObservedInstance[], role: Role | undefined): Selector {
+  return {
+    variables: indexes(instances),
+    role: role && cloneOf(resource)?.promotable ? SELECTED_ROLES[role] : undefined,
+  };
+}
+
+/** Pacemaker Explained, "Colocation by Node Attribute". The nodes that lack the attribute form one class. */
+function nodeClasses({ settings }: Context, attribute: string | undefined): number[] | undefined {
+  if (attribute === undefined || attribute === "#uname") return undefined;
+  const values = settings.nodes.map(({ attributes }) => attributes[attribute]?.toLowerCase());
+  return values.map((value) => values.indexOf(value));
+}

@@ -1,0 +1,69 @@
+/** The compile stage: lowers the configuration and the observed state to the model that the later stages work on. */
+import type { ScheduleInput } from "../input.js";
+import type { Observation } from "../observe/observation.js";
+import type { Settings } from "../resolve/settings.js";
+import type { Capacity } from "../solve/problem.js";
+import { Candidates } from "./candidates.js";
+import { cloneLimits, cloneScope, groupOrders, groupRelations } from "./collectives.js";
+import { compileColocations } from "./colocations.js";
+import { append, type Context, groupIn, indexes, instancesIn } from "./context.js";
+import { compileInstances } from "./instances.js";
+import type { Model } from "./model.js";
+import { compileOrders } from "./orders.js";
+import { canFence } from "./policy.js";
+import type { Source } from "./source.js";
+import { compileTickets, withTicketFencing } from "./tickets.js";
+
+/** Constraints that name an unknown resource or node have no effect; validation reports them. */
+export function compile(input: ScheduleInput, settings: Settings, observation: Observation): Model {
+  const observed: Context = { input, settings, observation };
+  const tickets = compileTickets(observed);
+  const context = canFence(observed)
+    ? { input, settings, observation: withTicketFencing(observation, tickets) }
+    : observed;
+
+  const groups = settings.resources.flatMap((resource) => groupIn(resource) ?? []);
+  const clones = settings.resources.filter((resource) => resource.kind === "clone");
+  const instances = compileInstances(context, tickets);
+  const ordering = compileOrders(context);
+  const relations = [
+    ...groups.flatMap((group) => groupRelations(context, group)),
+    ...clones.flatMap((clone) => cloneLimits(context, clone)),
+    ...compileColocations(context),
+    ...ordering.relations,
+    ...capacities(context),
+  ];
+  const candidates = new Candidates(context.observation.nodes, instances, relations);
+  const strategy = settings.options["placement-strategy"];
+
+  return {
+    ...context,
+    instances,
+    problem: { nodeCount: settings.nodes.length, variables: candidates.variables(), relations, strategy },
+    orders: [...groups.flatMap((group) => groupOrders(context, group)), ...ordering.orders],
+    serializations: ordering.serializations,
+    clones: clones.map((clone) => cloneScope(context, clone)),
+    instancesOf(id) {
+      const resource = settings.resourcesById.get(id);
+      return resource ? indexes(instancesIn(context, resource)) : [];
+    },
+    termsOf: (instance, node, promoted) => candidates.terms(instance, node, promoted),
+  };
+}
+
+/** One relation per utilization attribute (Pacemaker Explained, "Placement Strategy"). */
+function capacities({ settings, observation }: Context): Capacity<Source>[] {
+  if (settings.options["placement-strategy"] === "default") return [];
+  // An attribute that nothing demands still counts when the balanced strategy compares free capacity.
+  const offered = settings.nodes.flatMap(({ capacity }) => Object.keys(capacity));
+  const demands = new Map<string, [instance: number, amount: number][]>(offered.map((attribute) => [attribute, []]));
+  for (const { index, resource } of observation.instances) {
+    for (const [attribute, amount] of Object.entries(resource.utilization)) append(demands, attribute, [index, amount]);
+  }
+  return [...demands].map(([attribute, amounts]) => ({
+    kind: "capacity",
+    available: settings.nodes.map(({ capacity }) => (Object.hasOwn(capacity, attribute) && capacity[attribute]) || 0),
+    demands: new Map(amounts),
+    source: { kind: "capacity", attribute },
+  }));
+}

@@ -1,0 +1,107 @@
+/** What every part of the compile stage reads, and how the names in a constraint map to resources and instances. */
+import type { ResourceSet } from "../../cib/configuration.js";
+import type { ScheduleInput } from "../input.js";
+import type { Observation, ObservedInstance } from "../observe/observation.js";
+import {
+  type CloneSettings,
+  type GroupSettings,
+  type PrimitiveSettings,
+  primitivesIn,
+  type ResourceSettings,
+  type Settings,
+} from "../resolve/settings.js";
+
+export interface Context {
+  readonly input: ScheduleInput;
+  readonly settings: Settings;
+  readonly observation: Observation;
+}
+
+/**
+ * The resources that a resource, template or tag id stands for (Pacemaker Explained, "Using Templates in Constraints";
+ * Pacemaker Explained, "Using Tags in Constraints and Resource Sets"). Empty for an unknown id.
+ */
+export function resourcesNamed({ input, settings }: Context, id: string): readonly ResourceSettings[] {
+  const resource = settings.resourcesById.get(id);
+  if (resource) return [resource];
+  const names = input.configuration.tags?.find((tag) => tag.id === id)?.members ?? [id];
+  return names.flatMap<ResourceSettings>(
+    (name) => settings.resourcesById.get(name) ?? settings.primitives.filter(({ template }) => template === name),
+  );
+}
+
+export interface ExpandedSet extends Omit<ResourceSet, "members"> {
+  readonly members: readonly ResourceSettings[];
+}
+
+/** Replaces templates and tags by their resources, and drops the sets that end up empty. */
+export function expandSets(context: Context, sets: readonly ResourceSet[]): ExpandedSet[] {
+  return sets
+    .map((set) => ({ ...set, members: [...new Set(set.members.flatMap((id) => resourcesNamed(context, id)))] }))
+    .filter(({ members }) => members.length > 0);
+}
+
+export function instancesIn(context: Context, resource: ResourceSettings): readonly ObservedInstance[] {
+  if (resource.kind === "primitive") return context.observation.instancesOf.get(resource.id) ?? [];
+  return primitivesIn(resource).flatMap((primitive) => instancesIn(context, primitive));
+}
+
+export function indexes(instances: readonly ObservedInstance[]): number[] {
+  return instances.map(({ index }) => index);
+}
+
+/** The instances of a resource by replica, each in start order. A resource outside a clone has one replica. */
+export function replicasOf(context: Context, resource: ResourceSettings): ObservedInstance[][] {
+  const members = primitivesIn(resource).map((primitive) => instancesIn(context, primitive));
+  return (members[0] ?? []).map((_, replica) => members.flatMap((instances) => instances[replica] ?? []));
+}
+
+/** The clone that the resource is or belongs to. */
+export function cloneOf(resource: ResourceSettings): CloneSettings | undefined {
+  return resource.kind === "clone" ? resource : resource.clone;
+}
+
+/** The group that the resource is or clones. */
+export function groupIn(resource: ResourceSettings): GroupSettings | undefined {
+  const inner = resource.kind === "clone" ? resource.child : resource;
+  return inner.kind === "group" ? inner : undefined;
+}
+
+/** The primitives that decide where a resource runs. The other members of a colocated group follow the first. */
+export function leadingPrimitives(resource: ResourceSettings): readonly PrimitiveSettings[] {
+  return groupIn(resource)?.colocated ? primitivesIn(resource).slice(0, 1) : primitivesIn(resource);
+}
+
+/** False for a primitive that follows an earlier member of its group. */
+export function leadsGroup(primitive: PrimitiveSettings): boolean {
+  return !primitive.group?.colocated || primitive.group.members[0] === primitive;
+}
+
+/** The primitives that are active only if the whole resource is. */
+export function trailingPrimitives(resource: ResourceSettings): readonly PrimitiveSettings[] {
+  return groupIn(resource)?.colocated ? primitivesIn(resource).slice(-1) : primitivesIn(resource);
+}
+
+/** Whether the two are the same resource, or one contains the other. */
+export function overlap(one: ResourceSettings, other: ResourceSettings): boolean {
+  return contains(one, other) || contains(other, one);
+}
+
+function contains(whole: ResourceSettings, part: ResourceSettings): boolean {
+  return whole === part || whole === cloneOf(part) || (part.kind === "primitive" && whole === part.group);
+}
+
+export function isPromoted(instance: ObservedInstance): boolean {
+  return instance.active.some(({ role }) => role === "Promoted");
+}
+
+export function isActiveOn(instance: ObservedInstance, node: number): boolean {
+  return instance.active.some((activity) => activity.node === node);
+}
+
+/** Adds a value to the list under a key. */
+export function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
+  const list = lists.get(key);
+  if (list) list.push(value);
+  else lists.set(key, [value]);
+}

@@ -1,0 +1,140 @@
+/** Collects, for each instance, its policy and every preference that does not involve another instance. */
+import { addScores, INFINITY, parseScore, type Score } from "../../model/score.js";
+import type { Activity, FailureBan, ObservedInstance } from "../observe/observation.js";
+import { primitivesIn } from "../resolve/settings.js";
+import { type Context, leadsGroup } from "./context.js";
+import { compileLocations, NO_LOCATIONS } from "./locations.js";
+import type { InstancePolicy } from "./model.js";
+import { belongsTo, fixedBy, multipleActivePolicy, restartOf } from "./policy.js";
+import { ban, type Preference, preferNode, promotionBan } from "./preference.js";
+import { quorumRestriction } from "./quorum.js";
+import type { Source } from "./source.js";
+import type { TicketRestriction, TicketRestrictions } from "./tickets.js";
+
+export interface CompiledInstance extends InstancePolicy {
+  readonly observed: ObservedInstance;
+  /** Where the instance counts as running for placement. */
+  readonly current: Activity | undefined;
+  readonly stickiness: Score;
+  readonly preferences: readonly Preference[];
+}
+
+export function compileInstances(context: Context, tickets: TicketRestrictions): CompiledInstance[] {
+  const locations = compileLocations(context);
+  const usesHealth = context.settings.nodes.some(({ health }) => health !== 0);
+  return context.observation.instances.map((observed) => {
+    const located = locations.get(observed.resource) ?? NO_LOCATIONS;
+    const restrictions = tickets.get(observed) ?? [];
+    const quorum = quorumRestriction(context, observed);
+    const moves = requestedMoves(context, observed);
+    const current = currentActivity(context, observed);
+    const stickiness = current && moves.length === 0 ? stickinessOf(context, observed) : 0;
+
+    const preferences = stateBans(context, observed).concat(
+      quorum.bans,
+      restrictions.map(ticketBan),
+      located.preferences,
+      moves,
+    );
+    if (stickiness > 0) preferences.push(preferNode({ kind: "stickiness" }, current?.node, stickiness));
+    if (usesHealth) preferences.push(nodeHealth(context, observed));
+    if (observed.resource.clone?.promotable) preferences.push(promotionScore(context, observed));
+    return {
+      fixed: fixedBy(context, observed) ?? restrictions.find(({ effect }) => effect === "freeze")?.source,
+      startBlocked: quorum.startBlocked,
+      restart: restartOf(context, observed),
+      undiscovered: located.undiscovered,
+      observed,
+      current,
+      stickiness,
+      preferences,
+    };
+  });
+}
+
+/** Of several nodes, the target of a migration that can be completed, or else the first on which all is well. */
+function currentActivity({ observation }: Context, { active, migration }: ObservedInstance): Activity | undefined {
+  if (active.length < 2) return active[0];
+  if (migration?.state === "partial") return active.find(({ node }) => node === migration.target);
+  const usable = active.filter(({ node }) => observation.nodes[node]?.available);
+  return usable.find(({ failure }) => !failure) ?? usable[0] ?? active[0];
+}
+
+/** Quorate rule: negative stickiness counts as 0, because it would move the resource in every transition. */
+function stickinessOf(context: Context, instance: ObservedInstance): Score {
+  const restartsAnyway = multipleActivePolicy(context, instance) === "stop_start";
+  return restartsAnyway ? 0 : Math.max(0, instance.resource.stickiness);
+}
+
+/** Pacemaker Explained, "Resource Meta-Attributes"; Pacemaker Explained, "Cluster Options". */
+function stateBans(context: Context, instance: ObservedInstance): Preference[] {
+  const { lockedTo } = instance;
+  const role = instance.resource.targetRole;
+  const bans: Preference[] = [];
+  if (instance.kind === "orphan") bans.push(ban({ kind: "orphan" }));
+  if (role === "Stopped") bans.push(ban({ kind: "target-role", role }));
+  if (role === "Unpromoted") bans.push(promotionBan({ kind: "target-role", role }));
+  if (context.settings.options["stop-all-resources"]) bans.push(ban({ kind: "stop-all-resources" }));
+  if (lockedTo !== undefined) bans.push(ban({ kind: "shutdown-lock", node: lockedTo }, (node) => node !== lockedTo));
+  if (multipleActivePolicy(context, instance) === "stop_only") {
+    bans.push(ban({ kind: "multiple-active", policy: "stop_only" }));
+  }
+  for (const failure of instance.bans) bans.push(failureBan(failure));
+  return bans;
+}
+
+/** Pacemaker Explained, "Failure Response". */
+function failureBan(failure: FailureBan): Preference {
+  const source: Source =
+    failure.kind === "threshold"
+      ? { kind: "fail-count", count: failure.count, threshold: failure.threshold }
+      : { kind: "failure", node: failure.node };
+  return ban(source, (node) => failure.everywhere || node === failure.node);
+}
+
+function ticketBan({ source, effect }: TicketRestriction): Preference {
+  return effect === "demote" ? promotionBan(source) : ban(source);
+}
+
+/** Quorate rule: a requested move acts as a location constraint and suspends stickiness until it is done. */
+function requestedMoves({ input, settings }: Context, instance: ObservedInstance): Preference[] {
+  const moves: Preference[] = [];
+  for (const wish of input.wishes) {
+    if (wish.kind !== "move" || !belongsTo(instance, wish.resource)) continue;
+    const source: Source = { kind: "move", resource: wish.resource };
+    if (wish.to !== undefined) moves.push(preferNode(source, settings.nodesByName.get(wish.to)?.index, INFINITY));
+    if (wish.from !== undefined) moves.push(preferNode(source, settings.nodesByName.get(wish.from)?.index, -INFINITY));
+  }
+  return moves;
+}
+
+/**
+ * Pacemaker Explained, "Node Health Strategy"; Pacemaker Explained, "Exempting a Resource from Health Restrictions".
+ * Like any location score, health counts once for a group.
+ */
+function nodeHealth({ settings }: Context, { resource }: ObservedInstance): Preference {
+  const leads = leadsGroup(resource);
+  const scoreOn = (node: number) => {
+    const health = settings.nodes[node]?.health ?? 0;
+    if (health === 0 || (health < 0 && resource.allowUnhealthyNodes)) return undefined;
+    return leads || health <= -INFINITY ? health : undefined;
+  };
+  return { source: { kind: "health" }, promotion: false, scoreOn };
+}
+
+/**
+ * The node attribute that `crm_attribute --promotion` sets (Pacemaker Explained, "Determining Which Instance is Promoted").
+ * A group is promoted as a whole, so its first member carries the sum.
+ */
+function promotionScore({ settings }: Context, { resource, number }: ObservedInstance): Preference {
+  const members = leadsGroup(resource) ? primitivesIn(resource.group?.colocated ? resource.group : resource) : [];
+  const scoreOn = (node: number) => {
+    const attributes = settings.nodes[node]?.attributes ?? {};
+    const scores = members.flatMap(({ id }) => {
+      const numbered = number === undefined ? undefined : attributes[`master-${id}:${number}`];
+      return parseScore(numbered ?? attributes[`master-${id}`] ?? "") ?? [];
+    });
+    return scores.length > 0 ? scores.reduce(addScores) : undefined;
+  };
+  return { source: { kind: "promotion-score" }, promotion: true, scoreOn };
+}

@@ -1,0 +1,129 @@
+/**
+ * Lowers location constraints to preferences of primitives (Pacemaker Explained, "Location Properties";
+ * Pacemaker Explained, "Using Rules to Determine Resource Location").
+ */
+import type { LocationConstraint, LocationRuleConstraint, ResourceDiscovery } from "../../cib/configuration.js";
+import { hasEnded } from "../../cib/pin-end.js";
+import { compilePattern } from "../../model/pattern.js";
+import type { Role } from "../../model/role.js";
+import { INFINITY, type Score } from "../../model/score.js";
+import { locationRuleScore, ruleHolds } from "../resolve/rules.js";
+import { type PrimitiveSettings, primitivesIn, type ResourceSettings } from "../resolve/settings.js";
+import { append, type Context, cloneOf, expandSets, leadingPrimitives, resourcesNamed } from "./context.js";
+import { ban, type Preference, preferNode } from "./preference.js";
+
+type AnyLocation = LocationConstraint | LocationRuleConstraint;
+
+export interface Locations {
+  readonly preferences: readonly Preference[];
+  /** The nodes on which `resource-discovery` forbids a probe. */
+  readonly undiscovered: ReadonlySet<number>;
+}
+
+export const NO_LOCATIONS: Locations = { preferences: [], undiscovered: new Set() };
+
+interface Location extends Preference {
+  readonly source: { readonly kind: "constraint"; readonly id: string };
+  readonly discovery: ResourceDiscovery | undefined;
+}
+
+/** A resource that a constraint applies to, with what its set or pattern adds. */
+interface Subject {
+  readonly resource: ResourceSettings;
+  readonly role?: Role;
+  readonly score?: Score;
+  readonly captures?: readonly (string | undefined)[];
+}
+
+export function compileLocations(context: Context): ReadonlyMap<PrimitiveSettings, Locations> {
+  const found = new Map<PrimitiveSettings, Location[]>();
+  for (const constraint of context.input.configuration.constraints) {
+    if (constraint.kind !== "location" && constraint.kind !== "location-rule") continue;
+    if (!inEffect(constraint, context.settings.now)) continue;
+    for (const subject of subjectsOf(context, constraint)) {
+      for (const location of evaluate(context, constraint, subject)) distribute(found, subject.resource, location);
+    }
+  }
+  return new Map(context.settings.primitives.map((each) => [each, withImpliedBans(context, found.get(each) ?? [])]));
+}
+
+function inEffect(constraint: AnyLocation, now: number): boolean {
+  if (constraint.kind === "location") return constraint.until === undefined || !hasEnded(constraint, now);
+  return !constraint.lifetime || ruleHolds(constraint.lifetime, { now });
+}
+
+function subjectsOf(context: Context, constraint: AnyLocation): Subject[] {
+  const named = (id: string) => resourcesNamed(context, id).map((resource) => ({ resource }));
+  if (constraint.kind === "location") return named(constraint.resource);
+  if (constraint.of.kind === "resource") return named(constraint.of.id);
+  if (constraint.of.kind === "pattern") return matching(context, constraint.of.pattern);
+  return expandSets(context, constraint.of.sets).flatMap(({ members, role, score }) =>
+    members.map((resource) => ({ resource, role, score })),
+  );
+}
+
+/** Pacemaker Explained, "Specifying locations using pattern matching". Only top-level resources are matched. */
+function matching({ settings }: Context, text: string): Subject[] {
+  const negated = text.startsWith("!");
+  const pattern = compilePattern(negated ? text.slice(1) : text);
+  if (!pattern) return [];
+  return settings.resources
+    .map((resource) => ({ resource, captures: pattern.exec(resource.id) ?? undefined }))
+    .filter(({ captures }) => (captures === undefined) === negated);
+}
+
+function evaluate({ settings }: Context, constraint: AnyLocation, subject: Subject): Location[] {
+  const { resource, captures } = subject;
+  const { id, discovery } = constraint;
+  const source = { kind: "constraint", id } as const;
+  if (constraint.kind === "location" || constraint.rules.length === 0) {
+    const node = settings.nodesByName.get(constraint.node ?? "")?.index;
+    const { scoreOn } = preferNode(source, node, subject.score ?? constraint.score ?? 0);
+    return [{ source, promotion: (subject.role ?? constraint.role) === "Promoted", scoreOn, discovery }];
+  }
+  return constraint.rules.map((rule) => {
+    const scores = settings.nodes.map((node) =>
+      locationRuleScore(rule, { now: settings.now, node, resource, captures }),
+    );
+    return {
+      source,
+      promotion: (rule.role ?? subject.role) === "Promoted",
+      scoreOn: (node) => scores[node],
+      discovery,
+    };
+  });
+}
+
+/** A group's score must count once, so later members only learn which nodes the constraint enables or bans. */
+function distribute(found: Map<PrimitiveSettings, Location[]>, resource: ResourceSettings, location: Location): void {
+  if (location.promotion && !cloneOf(resource)?.promotable) return;
+  const leading = new Set(leadingPrimitives(resource));
+  const scoreOn = (node: number) => {
+    const score = location.scoreOn(node);
+    return score === undefined || score <= -INFINITY ? score : 0;
+  };
+  for (const primitive of primitivesIn(resource)) {
+    append(found, primitive, leading.has(primitive) ? location : { ...location, scoreOn });
+  }
+}
+
+/** Adds the bans of an opt-in cluster and of exclusive discovery, which both depend on all of the constraints. */
+function withImpliedBans({ settings }: Context, locations: readonly Location[]): Locations {
+  const preferences: Preference[] = [...locations];
+  if (!settings.options["symmetric-cluster"]) {
+    const enabling = locations.filter(({ promotion }) => !promotion);
+    preferences.push(ban({ kind: "opt-in" }, (node) => !anyApplies(enabling, node)));
+  }
+  if (!locations.some(({ discovery }) => discovery)) return { preferences, undiscovered: NO_LOCATIONS.undiscovered };
+
+  const exclusive = locations.filter(({ discovery }) => discovery === "exclusive");
+  const never = locations.filter(({ discovery }) => discovery === "never");
+  const excluded = (node: number) => !anyApplies(exclusive, node);
+  if (exclusive[0]) preferences.push(ban({ kind: "exclusive-discovery", id: exclusive[0].source.id }, excluded));
+  const hidden = exclusive[0] ? excluded : (node: number) => anyApplies(never, node);
+  return { preferences, undiscovered: new Set([...settings.nodes.keys()].filter(hidden)) };
+}
+
+function anyApplies(locations: readonly Location[], node: number): boolean {
+  return locations.some((location) => location.scoreOn(node) !== undefined);
+}

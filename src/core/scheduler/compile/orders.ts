@@ -1,0 +1,222 @@
+/**
+ * Lowers order constraints and their sets (Pacemaker Explained, "Ordering Properties"). A mandatory order also
+ * restricts placement, so that the solver does not count on an instance that could never start.
+ */
+import type { OrderAction, OrderConstraint, OrderSetConstraint } from "../../cib/configuration.js";
+import { firstInOrder, lastInOrder, neighbours } from "../../cib/resource-set.js";
+import { INFINITY } from "../../model/score.js";
+import type { ObservedInstance } from "../observe/observation.js";
+import { primitivesIn, type ResourceSettings } from "../resolve/settings.js";
+import type { Relation, Selector } from "../solve/problem.js";
+import {
+  type Context,
+  cloneOf,
+  expandSets,
+  indexes,
+  instancesIn,
+  isPromoted,
+  leadingPrimitives,
+  resourcesNamed,
+  trailingPrimitives,
+} from "./context.js";
+import type { Order, Serialization } from "./model.js";
+import type { Source } from "./source.js";
+
+export const OPPOSITE = { start: "stop", stop: "start", promote: "demote", demote: "promote" } as const;
+
+interface Side {
+  readonly resources: readonly ResourceSettings[];
+  readonly action: OrderAction;
+  /** `require-all=false`: when this side comes first, one of its resources is enough. */
+  readonly any?: boolean;
+}
+
+/** An order between resources, in one direction. */
+interface Link {
+  readonly first: Side;
+  readonly then: Side;
+  readonly kind: OrderConstraint["orderKind"];
+  readonly symmetrical: boolean;
+  readonly interleaved?: boolean;
+  readonly source: Source;
+}
+
+/** At least `needed` of these instances must have performed the first action. */
+interface Prerequisite {
+  readonly instances: readonly ObservedInstance[];
+  readonly needed: number;
+  /** Any of the instances will do, so the restart of one does not disturb the dependents. */
+  readonly redundant: boolean;
+}
+
+export interface CompiledOrders {
+  readonly orders: readonly Order[];
+  readonly relations: readonly Relation<Source>[];
+  readonly serializations: readonly Serialization[];
+}
+
+export function compileOrders(context: Context): CompiledOrders {
+  const constraints = context.input.configuration.constraints.flatMap((constraint) =>
+    constraint.kind === "order" || constraint.kind === "order-set" ? constraint : [],
+  );
+  const links = constraints
+    .flatMap((each) => (each.kind === "order" ? plainLink(context, each) : setLinks(context, each)))
+    .filter(({ kind }) => kind !== "Serialize")
+    .flatMap(splitInterleaved)
+    .filter(({ first, then }) => first.resources.length > 0 && then.resources.length > 0)
+    .flatMap((link) => (link.symmetrical ? [link, reverse(link)] : link));
+  return {
+    orders: links.flatMap((link) => ordersOf(context, link)),
+    relations: links.flatMap((link) => relationsOf(context, link)),
+    serializations: constraints.flatMap((constraint) => serializationsOf(context, constraint)),
+  };
+}
+
+function plainLink(context: Context, constraint: OrderConstraint): Link {
+  const { id, orderKind: kind, symmetrical, firstAction, thenAction } = constraint;
+  const first = side(resourcesNamed(context, constraint.first), firstAction, constraint.requireAll === false);
+  const then = side(resourcesNamed(context, constraint.then), thenAction);
+  return { first, then, kind, symmetrical, source: { kind: "constraint", id } };
+}
+
+/** Pacemaker Explained, "Ordering Sets of Resources"; Pacemaker Explained, "Resource Set OR Logic". */
+function setLinks(context: Context, { id, orderKind, symmetrical, sets }: OrderSetConstraint): Link[] {
+  const source: Source = { kind: "constraint", id };
+  const link = (first: Side, then: Side, kind = orderKind): Link => ({ first, then, kind, symmetrical, source });
+  const expanded = expandSets(context, sets);
+  const within = expanded
+    .filter(({ sequential }) => sequential !== false)
+    .flatMap(({ members, action, kind }) =>
+      neighbours(members).map(([first, then]) => link(side([first], action), side([then], action), kind)),
+    );
+  const between = neighbours(expanded).map(([set, next]) => {
+    const any = set.requireAll === false;
+    return link(side(any ? set.members : lastInOrder(set), set.action, any), side(firstInOrder(next), next.action));
+  });
+  return [...within, ...between];
+}
+
+/** Only promotable clones have promote and demote actions to order. */
+function side(resources: readonly ResourceSettings[], action: OrderAction = "start", any = false): Side {
+  const changesRole = action === "promote" || action === "demote";
+  return { resources: changesRole ? resources.filter((each) => cloneOf(each)?.promotable) : resources, action, any };
+}
+
+/** Separates the pairs of clones that are ordered node by node (Pacemaker Explained, "Clone Options"). */
+function splitInterleaved(link: Link): Link[] {
+  const { first, then } = link;
+  const local = (resource: ResourceSettings) => !first.any && cloneOf(resource)?.cloneMin === 0;
+  const interleaves = (resource: ResourceSettings) => cloneOf(resource)?.interleave === true;
+  if (!then.resources.some(interleaves)) return [link];
+  const only = (whole: Side, test: typeof local, result: boolean): Side => ({
+    ...whole,
+    resources: whole.resources.filter((resource) => test(resource) === result),
+  });
+  return [
+    { ...link, first: only(first, local, true), then: only(then, interleaves, true), interleaved: true },
+    { ...link, first: only(first, local, true), then: only(then, interleaves, false) },
+    { ...link, first: only(first, local, false) },
+  ];
+}
+
+/** Pacemaker Explained, "Symmetric and asymmetric ordering". */
+function reverse(link: Link): Link {
+  const opposite = ({ resources, action }: Side): Side => ({ resources, action: OPPOSITE[action] });
+  return { ...link, first: opposite(link.then), then: opposite(link.first) };
+}
+
+function activates({ action }: Side): boolean {
+  return action === "start" || action === "promote";
+}
+
+function instancesOf(context: Context, resources: readonly ResourceSettings[]): ObservedInstance[] {
+  return [...new Set(resources.flatMap((resource) => instancesIn(context, resource)))];
+}
+
+/** All uncloned primitives are needed, but only one instance of a clone (Pacemaker Explained, "Clone Constraints"). */
+function prerequisites(context: Context, first: Side, members: typeof primitivesIn): Prerequisite[] {
+  if (!activates(first)) return [{ instances: instancesOf(context, first.resources), needed: 0, redundant: false }];
+  if (first.any) {
+    const instances = instancesOf(
+      context,
+      first.resources.flatMap((resource) => primitivesIn(resource).slice(-1)),
+    );
+    return [{ instances, needed: 1, redundant: true }];
+  }
+  const primitives = first.resources.flatMap((resource) => members(resource));
+  const uncloned = instancesOf(
+    context,
+    primitives.filter(({ clone }) => !clone),
+  );
+  const found: Prerequisite[] =
+    uncloned.length > 0 ? [{ instances: uncloned, needed: uncloned.length, redundant: false }] : [];
+  for (const primitive of primitives) {
+    if (!primitive.clone) continue;
+    const minimum = first.action === "start" ? primitive.clone.cloneMin : 0;
+    found.push({ instances: instancesIn(context, primitive), needed: Math.max(1, minimum), redundant: minimum > 0 });
+  }
+  return found;
+}
+
+function ordersOf(context: Context, link: Link): Order[] {
+  const { first, then, source } = link;
+  const mandatory = link.kind === "Mandatory";
+  const dependents = instancesOf(context, then.resources);
+  const nodes = link.interleaved ? [...context.settings.nodes.keys()] : [undefined];
+  return prerequisites(context, first, primitivesIn).flatMap(({ instances, needed, redundant }) =>
+    nodes.map((node) => ({
+      first: { instances: possibleOn(instances, node), action: first.action, node },
+      then: { instances: possibleOn(dependents, node), action: then.action, node },
+      mandatory,
+      needed,
+      restarts: mandatory && link.symmetrical && !redundant && activates(first) && activates(then),
+      source,
+    })),
+  );
+}
+
+function possibleOn(instances: readonly ObservedInstance[], node: number | undefined): number[] {
+  return indexes(node === undefined ? instances : instances.filter((instance) => (instance.node ?? node) === node));
+}
+
+/** Under an asymmetrical order an instance that has already performed its action no longer needs the first side. */
+function relationsOf(context: Context, link: Link): Relation<Source>[] {
+  const { first, then, source } = link;
+  if (link.kind !== "Mandatory" || !activates(first) || !activates(then)) return [];
+  const done = then.action === "promote" ? isPromoted : ({ active }: ObservedInstance) => active.length > 0;
+  const waiting = link.symmetrical
+    ? instancesOf(context, then.resources.flatMap(leadingPrimitives))
+    : instancesOf(context, then.resources).filter((instance) => !done(instance));
+  if (waiting.length === 0) return [];
+  const dependent = select(waiting, then);
+  return prerequisites(context, first, trailingPrimitives).map(({ instances, needed }) => {
+    const primary = select(instances, first);
+    return link.interleaved
+      ? { kind: "colocation", dependent, primary, score: INFINITY, influence: true, source }
+      : { kind: "requirement", dependent, primary, minimum: needed, source };
+  });
+}
+
+function select(instances: readonly ObservedInstance[], { action }: Side): Selector {
+  return { variables: indexes(instances), role: action === "promote" ? "promoted" : undefined };
+}
+
+/** The members of a sequential set exclude each other; an unordered set only excludes the other sets. */
+function serializationsOf(context: Context, constraint: OrderConstraint | OrderSetConstraint): Serialization[] {
+  const { id, orderKind } = constraint;
+  const serialize = (members: readonly (readonly ResourceSettings[])[]): Serialization => ({
+    members: members.map((resources) => indexes(instancesOf(context, resources))),
+    source: { kind: "constraint", id },
+  });
+  if (constraint.kind === "order") {
+    if (orderKind !== "Serialize") return [];
+    return [serialize([resourcesNamed(context, constraint.first), resourcesNamed(context, constraint.then)])];
+  }
+  const sets = expandSets(context, constraint.sets);
+  const within = sets
+    .filter(({ kind, sequential }) => (kind ?? orderKind) === "Serialize" && sequential !== false)
+    .map(({ members }) => serialize(members.map((member) => [member])));
+  return orderKind === "Serialize" && sets.length > 1
+    ? [...within, serialize(sets.map(({ members }) => members))]
+    : within;
+}

@@ -1,0 +1,84 @@
+/** Decides which instances the cluster must leave alone, and which it must restart. */
+import type { ResourceId } from "../../model/names.js";
+import { memoize } from "../../model/records.js";
+import type { ObservedInstance, ObservedNode } from "../observe/observation.js";
+import type { PrimitiveSettings } from "../resolve/settings.js";
+import type { Context } from "./context.js";
+import { lastStart } from "./history.js";
+import type { InstancePolicy } from "./model.js";
+import type { Source } from "./source.js";
+
+/** Facts about the whole cluster that the policy of each instance depends on. */
+const clusterFacts = memoize((context: Context) => ({
+  lacksFenceDevice: context.settings.options["stonith-enabled"] && !canFence(context),
+  blockedGroups: new Set(
+    context.observation.instances
+      .filter((instance) => multipleActivePolicy(context, instance) === "block")
+      .flatMap(({ resource: { group } }) => (group?.multipleActive === "block" ? group : [])),
+  ),
+}));
+
+/** Whether fencing is enabled and has a device or a watchdog to work with. */
+export function canFence({ input, settings }: Context): boolean {
+  const watchdog = input.haveWatchdog && settings.options["stonith-watchdog-timeout"] !== 0;
+  return settings.options["stonith-enabled"] && (watchdog || settings.primitives.some((each) => each.isFenceDevice));
+}
+
+/** Why no action may change the instance (Pacemaker Explained, "Resource Meta-Attributes"). */
+export function fixedBy(context: Context, instance: ObservedInstance): Source | undefined {
+  const { resource, active } = instance;
+  const { lacksFenceDevice, blockedGroups } = clusterFacts(context);
+  if (instance.blocked) {
+    return { kind: "failure", node: (active.find(({ failure }) => failure) ?? active[0])?.node ?? 0 };
+  }
+  if (!isManaged(context, instance)) return { kind: "unmanaged" };
+  for (const { node } of active) {
+    const source = fixedByNode(context.observation.nodes[node]);
+    if (source) return source;
+  }
+  if (multipleActivePolicy(context, instance) === "block" || (resource.group && blockedGroups.has(resource.group))) {
+    return { kind: "multiple-active", policy: "block" };
+  }
+  return lacksFenceDevice && resource.requires !== "lease" ? { kind: "no-fence-device" } : undefined;
+}
+
+/** `stop-orphan-resources` overrides `is-managed`, but not maintenance (Pacemaker Explained, "Cluster Options"). */
+function isManaged({ settings }: Context, { kind, resource }: ObservedInstance): boolean {
+  return kind === "orphan" ? settings.options["stop-orphan-resources"] && !resource.maintenance : resource.managed;
+}
+
+function fixedByNode(node: ObservedNode | undefined): Source | undefined {
+  if (!node || node.fence) return undefined;
+  if (node.maintenance) return { kind: "unmanaged" };
+  // Quorate rule: a node whose daemon is expected back keeps its resources, because nothing can stop them meanwhile.
+  if (node.presence === "awaited" || node.presence === "pending") return { kind: "node", state: node.presence };
+  return undefined;
+}
+
+/** The instance's `multiple-active` setting, if it applies now. */
+export function multipleActivePolicy(
+  { observation }: Context,
+  { resource, active, migration }: ObservedInstance,
+): PrimitiveSettings["multipleActive"] | undefined {
+  if (active.length <= (migration ? 2 : 1)) return undefined;
+  // A resource that does not wait for fencing is expected to run elsewhere while its old node is still unclean.
+  const awaitsFencing = resource.requires === "fencing" || resource.requires === "unfencing";
+  const counted = active.filter(({ node }) => awaitsFencing || !observation.nodes[node]?.unclean);
+  return counted.length > 1 ? resource.multipleActive : undefined;
+}
+
+export function restartOf(context: Context, instance: ObservedInstance): InstancePolicy["restart"] {
+  if (multipleActivePolicy(context, instance) === "stop_start") return "multiple-active";
+  for (const wish of context.input.wishes) {
+    if (wish.kind !== "restart" || !belongsTo(instance, wish.resource)) continue;
+    for (const { node } of instance.active) {
+      const requestedAt = wish.after[context.settings.nodes[node]?.name ?? ""];
+      if (requestedAt !== undefined && lastStart(context, instance, node) <= requestedAt) return "requested";
+    }
+  }
+  return undefined;
+}
+
+export function belongsTo({ resource }: ObservedInstance, id: ResourceId): boolean {
+  return resource.id === id || resource.group?.id === id || resource.clone?.id === id;
+}

@@ -1,0 +1,61 @@
+/** Lowers the dependencies on tickets that this site may not use (Pacemaker Explained, "Configuring Ticket Dependencies"). */
+import type { TicketConstraint } from "../../cib/configuration.js";
+import type { Observation, ObservedInstance } from "../observe/observation.js";
+import { append, type Context, cloneOf, expandSets, instancesIn, isPromoted } from "./context.js";
+import type { Source } from "./source.js";
+
+export interface TicketRestriction {
+  readonly source: Extract<Source, { kind: "ticket" }>;
+  /** `fence` also stops the instance. `demote` forbids only the promoted role. */
+  readonly effect: "stop" | "demote" | "freeze" | "fence";
+}
+
+export type TicketRestrictions = ReadonlyMap<ObservedInstance, readonly TicketRestriction[]>;
+
+export function compileTickets(context: Context): TicketRestrictions {
+  const restrictions = new Map<ObservedInstance, TicketRestriction[]>();
+  for (const constraint of context.input.configuration.constraints) {
+    if (constraint.kind !== "ticket") continue;
+    const { id, ticket } = constraint;
+    const state = context.input.tickets[ticket];
+    if (state?.granted && !state.standby) continue;
+    for (const { instances, promotedOnly } of dependentsOf(context, constraint)) {
+      const usesTicket = promotedOnly ? isPromoted : (instance: ObservedInstance) => instance.active.length > 0;
+      // Standby releases a ticket gracefully, so the loss policy applies only if it was revoked while in use.
+      const policy = !state?.granted && instances.some(usesTicket) ? (constraint.lossPolicy ?? "stop") : "demote";
+      for (const instance of instances) {
+        const onlyLeavesRole = policy === "demote" || (policy === "fence" && !usesTicket(instance));
+        const leaveRole = promotedOnly ? "demote" : "stop";
+        const effect = onlyLeavesRole ? leaveRole : policy;
+        append(restrictions, instance, { source: { kind: "ticket", id, ticket }, effect });
+      }
+    }
+  }
+  return restrictions;
+}
+
+function dependentsOf(context: Context, { id, resource, role, sets }: TicketConstraint) {
+  return expandSets(context, resource === undefined ? (sets ?? []) : [{ id, members: [resource], role }]).flatMap(
+    (set) =>
+      set.members.map((member) => ({
+        instances: instancesIn(context, member),
+        promotedOnly: set.role === "Promoted" && cloneOf(member)?.promotable === true,
+      })),
+  );
+}
+
+/** Marks the nodes that `loss-policy=fence` applies to as unclean (Pacemaker Explained, "Dead Man Dependency"). */
+export function withTicketFencing(observation: Observation, restrictions: TicketRestrictions): Observation {
+  const lost = new Map<number, string>();
+  for (const [instance, list] of restrictions) {
+    const ticket = list.find(({ effect }) => effect === "fence")?.source.ticket;
+    if (ticket !== undefined) for (const { node } of instance.active) lost.set(node, ticket);
+  }
+  if (lost.size === 0) return observation;
+  const nodes = observation.nodes.map((node) => {
+    const ticket = lost.get(node.index);
+    if (ticket === undefined || node.unclean) return node;
+    return { ...node, unclean: { kind: "ticket", ticket } as const, fence: true, available: false };
+  });
+  return { ...observation, nodes };
+}
