@@ -40,6 +40,7 @@ export type Presence = "online" | "pending" | "awaited" | "offline";
 export type UncleanCause =
   | { readonly kind: "lost" | "unseen" | "daemon-lost" | "pending-timeout" | "rejected" | "requested" | "no-quorum" }
   | { readonly kind: "failure"; readonly resource: ResourceId; readonly operation: string }
+  | { readonly kind: "ticket"; readonly ticket: string }
   | { readonly kind: "active-while-offline"; readonly resource: ResourceId };
 
 export interface ObservedNode {
