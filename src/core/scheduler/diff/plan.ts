@@ -1,12 +1,16 @@
 /**
  * The plan: the steps that take each instance from its observed state to its placement, and the nodes to fence.
- * It says what is done and why, but not in which order. Nodes and instances are array indexes.
+ * Nodes and instances are array indexes.
  */
 import type { Millis } from "../../model/duration.js";
+import type { Source } from "../compile/source.js";
 
 export interface Plan {
   /** Life cycle steps, blocked ones included, by instance index. Each list is in life cycle order. */
   readonly steps: readonly (readonly Step[])[];
+  readonly dependencies: readonly Dependency[];
+  /** The clone instance number of each instance that has one, by instance index. */
+  readonly numbers: readonly (number | undefined)[];
   readonly probes: readonly Probe[];
   readonly monitors: readonly MonitorChange[];
   readonly fencing: readonly Fencing[];
@@ -51,13 +55,32 @@ export type Blocker =
   | { readonly kind: "unreachable"; readonly node: number }
   /** `node` may still hold the address until its lease expires. */
   | { readonly kind: "lease"; readonly node: number }
-  | { readonly kind: "no-quorum" }
+  /** The instance may keep running, but may not be started or promoted, for example without quorum. */
+  | { readonly kind: "policy"; readonly source: Source }
+  /** An anti-colocation, a limit or a capacity needs `instance` to make room, and it cannot. */
+  | { readonly kind: "occupied"; readonly instance: number }
   /** The mandatory order `model.orders[order]` waits for an action of `instance` that will not happen. */
   | { readonly kind: "order"; readonly order: number; readonly instance?: number }
   /** A mandatory colocation ties it to `instance`, which does not reach its placement. */
   | { readonly kind: "colocation"; readonly instance: number }
   /** The mandatory orders with these indexes form a cycle. */
   | { readonly kind: "cycle"; readonly orders: readonly number[] };
+
+/** The `later` steps depend on the `earlier` ones. */
+export interface Dependency {
+  readonly earlier: readonly Step[];
+  readonly later: readonly Step[];
+  /**
+   * Whether the later steps wait for the earlier ones. `mandatory` dependencies between unblocked steps have no cycle.
+   * A `preferred` ordering is dropped if it would close one.
+   */
+  readonly ordering: "mandatory" | "preferred" | "none";
+  /** How many earlier steps may be blocked before the later ones are. If negative, they are blocked anyway. */
+  readonly tolerance: number;
+  readonly origin:
+    | { readonly kind: "life-cycle" } | { readonly kind: "colocation" | "occupied" }
+    | { readonly kind: "order"; readonly order: number };
+}
 
 /** A one-time monitor that finds out whether the instance is active on the node. */
 export interface Probe {
@@ -79,4 +102,6 @@ export interface Fencing {
   /** `on` is unfencing. */
   readonly action: "reboot" | "off" | "on";
   readonly reason: string;
+  /** `priority-fencing-delay`, if it applies to this node. */
+  readonly delayMs?: Millis;
 }

@@ -1,0 +1,73 @@
+/** Finds the steps that cannot run in this transition: directly, through a dependency, or because of an order cycle. */
+import { append, at } from "../../model/collections.js";
+import { findCycles, shortestPath } from "../../model/digraph.js";
+import type { Model } from "../compile/model.js";
+import { safetyBlocker } from "./fencing.js";
+import { isActivation } from "./lookup.js";
+import type { Blocker, Dependency, Step } from "./plan.js";
+
+export function findBlocked(model: Model, steps: readonly Step[], dependencies: readonly Dependency[]): Map<Step, Blocker> {
+  const blocked = new Map<Step, Blocker>();
+  for (const step of steps) {
+    const blocker = policyBlocker(model, step) ?? safetyBlocker(model, step);
+    if (blocker) blocked.set(step, blocker);
+  }
+  for (const { later, tolerance, origin } of dependencies) {
+    if (tolerance >= 0 || origin.kind !== "order") continue;
+    const [instance] = at(model.orders, origin.order).first.instances;
+    for (const step of later) block(blocked, [step], instance === undefined || instance === step.instance ? origin : { ...origin, instance });
+  }
+  propagate(blocked, dependencies);
+  blockCycles(blocked, steps, dependencies);
+  propagate(blocked, dependencies);
+  return blocked;
+}
+
+function policyBlocker(model: Model, { instance, operation }: Step): Blocker | undefined {
+  const source = at(model.instances, instance).startBlocked;
+  return source && isActivation(operation) && operation !== "reload" ? { kind: "policy", source } : undefined;
+}
+
+/** The first blocker of a step is kept, because it is the closest to the root cause. */
+function block(blocked: Map<Step, Blocker>, steps: readonly Step[], blocker: Blocker): void {
+  for (const step of steps) if (!blocked.has(step)) blocked.set(step, blocker);
+}
+
+function propagate(blocked: Map<Step, Blocker>, dependencies: readonly Dependency[]): void {
+  if (blocked.size === 0) return;
+  const waiting = new Map<Step, { dependency: Dependency; tolerance: number }[]>();
+  for (const dependency of dependencies) {
+    const counter = { dependency, tolerance: dependency.tolerance };
+    for (const step of dependency.earlier) append(waiting, step, counter);
+  }
+  // A Map also iterates over what is added meanwhile.
+  for (const [step, blocker] of blocked) {
+    for (const counter of waiting.get(step) ?? []) {
+      if (--counter.tolerance !== -1) continue;
+      const { later, origin } = counter.dependency;
+      block(blocked, later, origin.kind === "life-cycle" ? blocker : { ...origin, instance: step.instance });
+    }
+  }
+}
+
+/** Quorate rule: no execution can satisfy a cycle of mandatory orders, so its steps are blocked and the rest go ahead. */
+function blockCycles(blocked: Map<Step, Blocker>, all: readonly Step[], dependencies: readonly Dependency[]): void {
+  const mandatory = dependencies.filter(({ ordering }) => ordering === "mandatory");
+  const steps = all.filter((step) => !blocked.has(step));
+  // The vertices are the dependencies, followed by the steps.
+  const vertices = new Map(steps.map((step, index) => [step, mandatory.length + index]));
+  const verticesOf = (list: readonly Step[]) => list.flatMap((step) => vertices.get(step) ?? []);
+  const edges = [...mandatory.map(({ later }) => verticesOf(later)), ...steps.map((): number[] => [])];
+  mandatory.forEach(({ earlier }, index) => {
+    for (const vertex of verticesOf(earlier)) at(edges, vertex).push(index);
+  });
+  for (const component of findCycles(edges)) {
+    const start = at(component, 0);
+    const orders = (shortestPath(edges, start, start) ?? []).flatMap((vertex) => {
+      const origin = mandatory[vertex]?.origin;
+      return origin?.kind === "order" ? [origin.order] : [];
+    });
+    const members = component.flatMap((vertex) => steps[vertex - mandatory.length] ?? []);
+    block(blocked, members, { kind: "cycle", orders: orders.sort((a, b) => a - b) });
+  }
+}

@@ -1,0 +1,137 @@
+/**
+ * Which nodes are fenced or unfenced, and what an unreachable node means for a step: it is implied, it waits for
+ * fencing, or it is blocked. See `requires` in Pacemaker Explained, "Resource Meta-Attributes".
+ */
+import { at } from "../../model/collections.js";
+import { memoize } from "../../model/records.js";
+import type { Model } from "../compile/model.js";
+import type { ObservedInstance, ObservedNode } from "../observe/observation.js";
+import { activityOn, instanceAt, isActivation } from "./lookup.js";
+import type { Blocker, Fencing, Step } from "./plan.js";
+
+export function planFencing(model: Model): Fencing[] {
+  const action = model.settings.options["stonith-action"] === "reboot" ? "reboot" : "off";
+  return model.observation.nodes.flatMap((node): Fencing[] => {
+    const reason = fencingReason(model, node);
+    if (reason) return [{ node: node.index, action, reason, ...priorityDelay(model, node) }];
+    return node.unfence ? [{ node: node.index, action: "on", reason: UNFENCING_REASONS[node.unfence.cause] }] : [];
+  });
+}
+
+const UNFENCING_REASONS = {
+  "never-unfenced": "it has not been unfenced since it joined",
+  "device-changed": "the definition of a fence device has changed",
+} as const;
+
+/** Undefined unless this transition fences the node. */
+function fencingReason(model: Model, { index, fence, unclean }: ObservedNode): string | undefined {
+  if (fence && unclean) return describeUnclean(unclean);
+  const lost = model.ticketFencing.find(({ node }) => node === index);
+  return lost && `it runs a resource that needs the lost ticket ${lost.ticket}`;
+}
+
+function isFenced(model: Model, { index, fence }: ObservedNode): boolean {
+  return fence || model.ticketFencing.some(({ node }) => node === index);
+}
+
+/** See `priority-fencing-delay` in Pacemaker Explained, "Cluster Options". */
+function priorityDelay({ settings, observation }: Model, target: ObservedNode): Pick<Fencing, "delayMs"> {
+  const delayMs = settings.options["priority-fencing-delay"];
+  const online = observation.nodes.filter(({ presence }) => presence === "online");
+  if (delayMs === 0 || online.includes(target) || online.length > observation.nodes.length / 2) return {};
+  const priorities = observation.nodes.map(({ index }) => nodePriority(observation, index));
+  const own = at(priorities, target.index);
+  return own === Math.max(...priorities) && own > Math.min(...priorities) ? { delayMs } : {};
+}
+
+/** Whether the instance may be probed or started on the node only after it is unfenced (Pacemaker Explained, "Unfencing"). */
+export function needsUnfencing(model: Model, { resource }: ObservedInstance, node: number): boolean {
+  const { unfence } = at(model.observation.nodes, node);
+  return unfence !== undefined && (resource.requires === "unfencing" || resource.isFenceDevice);
+}
+
+/** Whether a stop or demote on the node is left to fencing instead of being executed by the agent. */
+export function isStopImplied(model: Model, instance: ObservedInstance, index: number): boolean {
+  const node = at(model.observation.nodes, index);
+  if (node.presence !== "online") return true;
+  if (node.unclean && activityOn(instance, index)?.failure?.record.operation === "stop") return true;
+  // Quorate rule: a partition that fences itself for lack of quorum stops its resources anyway, as fencing may fail.
+  return isFenced(model, node) && node.unclean?.kind !== "no-quorum";
+}
+
+/** Whether the step is an implied stop that nothing has to confirm, because the instance does not require fencing. */
+export function isAbandoned(model: Model, step: Step): boolean {
+  if (!step.implied) return false;
+  const instance = instanceAt(model, step.instance);
+  const { presence } = at(model.observation.nodes, step.node);
+  return instance.resource.isFenceDevice || (presence === "offline" && !requiresFencing(model, instance));
+}
+
+function requiresFencing({ input }: Model, { resource: { requires } }: ObservedInstance): boolean {
+  return requires === "fencing" || requires === "unfencing" || (requires === "lease" && input.leases !== "over");
+}
+
+/** A node that cannot be trusted to report or stop its resources. */
+interface Suspect {
+  readonly node: ObservedNode;
+  readonly fenced: boolean;
+  /** The history ids of the resources whose state it had reported. */
+  readonly reported: ReadonlySet<string>;
+}
+
+const suspectsOf = memoize((model: Model): Suspect[] =>
+  model.observation.nodes.flatMap((node) => {
+    const state = model.input.states.find(({ name }) => name === node.name);
+    const fenced = isFenced(model, node);
+    const isDown = node.presence === "offline" && state?.expected === "down";
+    if (!fenced && !node.unclean && (node.presence === "online" || isDown)) return [];
+    return [{ node, fenced, reported: new Set(state?.histories.map(({ resource }) => resource)) }];
+  }),
+);
+
+/** The nodes whose fencing the step waits for. */
+export function awaitedFencing(model: Model, step: Step): number[] {
+  if (step.implied) return isAbandoned(model, step) ? [] : [step.node];
+  if (!isActivation(step.operation) || step.operation === "reload") return [];
+  const waitsForAll = requiresFencing(model, instanceAt(model, step.instance));
+  return suspectsOf(model)
+    .filter((suspect) => suspect.fenced && (waitsForAll || mayRunUnnoticed(model, step, suspect)))
+    .map(({ node }) => node.index);
+}
+
+/** Why a node that is neither reachable nor fenced rules out the step. */
+export function safetyBlocker(model: Model, step: Step): Blocker | undefined {
+  if (step.implied) {
+    const node = at(model.observation.nodes, step.node);
+    return isFenced(model, node) || isAbandoned(model, step) ? undefined : blockerOf(model, step, node);
+  }
+  if (step.operation !== "start" && step.operation !== "promote") return undefined;
+  const suspect = suspectsOf(model).find((each) => !each.fenced && mayRunUnnoticed(model, step, each));
+  return suspect && blockerOf(model, step, suspect.node);
+}
+
+function blockerOf(model: Model, step: Step, { index, presence, unclean }: ObservedNode): Blocker {
+  const isLeased = instanceAt(model, step.instance).resource.requires === "lease" && model.input.leases === "running";
+  if (isLeased && presence === "offline") return { kind: "lease", node: index };
+  return { kind: unclean && presence !== "awaited" ? "unfenced" : "unreachable", node: index };
+}
+
+/** Quorate rule: what could be active on a suspect node without our knowledge is not started or promoted elsewhere. */
+function mayRunUnnoticed(model: Model, step: Step, { node, reported }: Suspect): boolean {
+  const instance = instanceAt(model, step.instance);
+  const { requires, isFenceDevice } = instance.resource;
+  if (isFenceDevice || requires === "nothing" || isHeldByPartition(model, instance, step)) return false;
+  if (at(model.instances, step.instance).undiscovered.has(node.index)) return false;
+  if (node.presence === "awaited") return true;
+  if (requires === "lease" && node.presence === "offline") return model.input.leases === "running";
+  if (!node.unclean) return false;
+  return requiresFencing(model, instance) || !reported.has(instance.historyId);
+}
+
+/** Whether the role that the step leads to is held on a reachable node now, or is not exclusive at all. */
+function isHeldByPartition(model: Model, instance: ObservedInstance, { operation }: Step): boolean {
+  const isOnline = ({ node }: { node: number }) => at(model.observation.nodes, node).presence === "online";
+  if (operation !== "promote") return instance.kind === "anonymous" || instance.active.some(isOnline);
+  const replicas = model.observation.instancesOf.get(instance.resource.id) ?? [];
+  return replicas.some(({ active }) => active.some((activity) => activity.role === "Promoted" && isOnline(activity)));
+}

@@ -1,0 +1,117 @@
+/** The path of one instance through the OCF life cycle, from its observed state to its placement. */
+import { at } from "../../model/collections.js";
+import type { Model } from "../compile/model.js";
+import type { Activity, ObservedInstance } from "../observe/observation.js";
+import type { Value } from "../solve/problem.js";
+import { isStopImplied, needsUnfencing } from "./fencing.js";
+import { activityOn } from "./lookup.js";
+import type { Cause, Step, StepOperation } from "./plan.js";
+
+/** What other instances impose on an instance, beyond its placement. */
+export interface Demands {
+  /** It must stop and start again, even if it stays on its node. */
+  readonly restart?: Cause;
+  /** It must be demoted and promoted again, even if it stays promoted. */
+  readonly repromote?: Cause;
+  /** If it moves, it must stop and start instead of migrating. */
+  readonly noMigration?: true;
+}
+
+interface Change {
+  readonly model: Model;
+  readonly instance: ObservedInstance;
+  readonly target: Value | undefined;
+  readonly demands: Demands;
+}
+
+const PLACEMENT: Cause = { kind: "placement" };
+const UNFINISHED_MIGRATION: Cause = { kind: "unfinished-migration" };
+
+/** The steps of one instance in execution order. None of them is marked as blocked yet. */
+export function lifeCycleSteps(change: Change): Step[] {
+  const { model, instance } = change;
+  if (at(model.instances, instance.index).fixed) return [];
+  const dangling = instance.danglingSources.map((node) => step(change, "stop", node, UNFINISHED_MIGRATION));
+  return [...dangling, ...(migrationSteps(change) ?? ordinarySteps(change))];
+}
+
+function step({ model, instance }: Change, operation: StepOperation, node: number, cause: Cause): Step {
+  const implied = (operation === "stop" || operation === "demote") && isStopImplied(model, instance, node);
+  return { instance: instance.index, node, operation, cause, ...(implied ? { implied } : {}) };
+}
+
+/** Undefined unless the instance moves and can do so live (Pacemaker Explained, "Migrating Resources"). */
+function migrationSteps(change: Change): Step[] | undefined {
+  const { model, instance, target, demands } = change;
+  const { active, migration } = instance;
+  const [source] = active;
+  if (!instance.resource.allowMigrate || !source || !target || source.node === target.node) return undefined;
+  if (demands.noMigration || at(model.instances, instance.index).restart) return undefined;
+  if (!active.every((activity) => isFitToMigrate(model, activity))) return undefined;
+  const resumes = migration?.state === "partial" && migration.target === target.node && active.length === 2;
+  if (!resumes && (migration || active.length > 1)) return undefined;
+  const cause = resumes ? UNFINISHED_MIGRATION : PLACEMENT;
+  return [
+    ...(resumes ? [] : [step(change, "migrate_to", source.node, cause)]),
+    step(change, "migrate_from", target.node, cause),
+    step(change, "stop", source.node, cause),
+  ];
+}
+
+/** Quorate rule: a changed definition rules out a migration, which would record it as applied without applying it. */
+function isFitToMigrate(model: Model, { node, role, failure, pending, drift }: Activity): boolean {
+  const { presence, unclean } = at(model.observation.nodes, node);
+  const isSteady = pending === undefined || pending.startsWith("migrate_");
+  return presence === "online" && !unclean && role === "Started" && !failure && isSteady && drift !== "restart";
+}
+
+function ordinarySteps(change: Change): Step[] {
+  const { instance, target } = change;
+  const onTarget = activityOn(instance, target?.node);
+  const restart = restartCause(change, onTarget);
+  const kept = restart ? undefined : onTarget;
+  const cause: Cause = restart ?? (kept ? { kind: "multiple-active" } : PLACEMENT);
+  const leaving = instance.active.filter((activity) => activity !== kept);
+  const steps = [
+    ...leaving.filter(({ role }) => role === "Promoted").map(({ node }) => step(change, "demote", node, cause)),
+    ...leaving.map(({ node }) => step(change, "stop", node, cause)),
+  ];
+  if (!target) return steps;
+  if (kept) return [...steps, ...stepsInPlace(change, kept, target)];
+  steps.push(step(change, "start", target.node, cause));
+  if (target.promoted) steps.push(step(change, "promote", target.node, cause));
+  return steps;
+}
+
+/** Why the instance must stop everywhere, including the node on which it is placed. */
+function restartCause({ model, instance, demands }: Change, onTarget: Activity | undefined): Cause | undefined {
+  const { restart } = at(model.instances, instance.index);
+  const failed = (onTarget && !restart && !instance.migration ? [onTarget] : instance.active).find(
+    ({ failure }) => failure && failure.recovery !== "demote",
+  );
+  if (failed) return { kind: "failure", node: failed.node };
+  if (instance.migration) return UNFINISHED_MIGRATION;
+  if (restart) return { kind: restart };
+  if (!onTarget) return undefined;
+  if (onTarget.drift === "restart") return { kind: "parameters-changed" };
+  const { node } = onTarget;
+  if (!instance.resource.isFenceDevice && needsUnfencing(model, instance, node)) return { kind: "unfencing", node };
+  return demands.restart;
+}
+
+/**
+ * The steps of an instance that stays on its node. A pending start or promote is planned again so that other steps can
+ * wait for it. After a pending stop, the next transition decides.
+ */
+function stepsInPlace(change: Change, { node, role, pending, failure, drift }: Activity, target: Value): Step[] {
+  if (pending === "stop") return [];
+  const steps: Step[] = [];
+  const add = (operation: StepOperation, cause: Cause) => steps.push(step(change, operation, node, cause));
+  const repromote: Cause | undefined = failure ? { kind: "failure", node } : change.demands.repromote;
+  const isPromoted = role === "Promoted";
+  if (drift === "reload" && pending !== "start") add("reload", { kind: "parameters-changed" });
+  if (pending === "start") add("start", PLACEMENT);
+  if (isPromoted && (repromote || !target.promoted)) add("demote", repromote ?? PLACEMENT);
+  if (target.promoted && (repromote || !isPromoted || pending === "promote")) add("promote", repromote ?? PLACEMENT);
+  return steps;
+}

@@ -1,0 +1,49 @@
+/** Small queries on the model and on lists of steps, shared by the diff and sequence stages. */
+import type { OrderAction } from "../../cib/configuration.js";
+import { at } from "../../model/collections.js";
+import type { Model, OrderSide } from "../compile/model.js";
+import type { Activity, ObservedInstance } from "../observe/observation.js";
+import type { Step, StepOperation } from "./plan.js";
+
+/** The steps of each instance, by instance index. */
+export type Steps = readonly (readonly Step[])[];
+
+export function instanceAt(model: Model, index: number): ObservedInstance {
+  return at(model.observation.instances, index);
+}
+
+export function activityOn(instance: ObservedInstance, node: number | undefined): Activity | undefined {
+  return instance.active.find((activity) => activity.node === node);
+}
+
+/** Whether the operation raises the role of an instance, rather than lowering it. */
+export function isActivation(operation: StepOperation | OrderAction): boolean {
+  return operation !== "stop" && operation !== "demote";
+}
+
+export function stepsOf(steps: Steps, instances: readonly number[], ...operations: StepOperation[]): Step[] {
+  const found: Step[] = [];
+  for (const instance of instances) {
+    for (const step of at(steps, instance)) if (operations.includes(step.operation)) found.push(step);
+  }
+  return found;
+}
+
+export function isOnSide(side: OrderSide, { node }: { readonly node: number }): boolean {
+  return side.node === undefined || side.node === node;
+}
+
+/** The steps that perform the action of one side of an order. A live migration counts as a start. */
+export function stepsOfSide(steps: Steps, side: OrderSide): Step[] {
+  const operations: StepOperation[] = side.action === "start" ? ["start", "migrate_from"] : [side.action];
+  return stepsOf(steps, side.instances, ...operations).filter((step) => isOnSide(side, step));
+}
+
+export function isMigrating(steps: Steps, instance: number): boolean {
+  return at(steps, instance).some(({ operation }) => operation === "migrate_from");
+}
+
+/** The step with which an activation begins: `migrate_to` for a live migration, otherwise the step itself. */
+export function beginningOf(steps: Steps, step: Step): Step {
+  return step.operation === "migrate_from" ? (stepsOf(steps, [step.instance], "migrate_to")[0] ?? step) : step;
+}

@@ -1,0 +1,75 @@
+/** Probes and recurring operations (Pacemaker Explained, "Monitoring Resources for Failure"). */
+import { at } from "../../model/collections.js";
+import type { Role } from "../../model/role.js";
+import type { Model } from "../compile/model.js";
+import type { ObservedInstance } from "../observe/observation.js";
+import type { OperationSettings } from "../resolve/settings.js";
+import { activityOn, type Steps } from "./lookup.js";
+import type { MonitorChange, Probe, Step, StepOperation } from "./plan.js";
+
+/** `usable` holds the nodes that can execute operations. A pending probe is planned again so that steps can wait for it. */
+export function planProbes(model: Model, usable: ReadonlySet<number>): Probe[] {
+  if (!model.settings.options["enable-startup-probes"]) return [];
+  return model.observation.instances.flatMap(({ index, kind, unprobed, probing }) => {
+    if (kind === "orphan") return [];
+    const { undiscovered } = at(model.instances, index);
+    return [...unprobed, ...probing]
+      .filter((node) => usable.has(node) && !undiscovered.has(node))
+      .map((node) => ({ instance: index, node }));
+  });
+}
+
+/** The recurring operations to start and cancel, so that each node monitors the role that its instances end up in. */
+export function planMonitors(model: Model, steps: Steps, usable: ReadonlySet<number>): MonitorChange[] {
+  return model.observation.instances.flatMap((instance) => {
+    const own = at(steps, instance.index);
+    const isMonitoredEverywhere = instance.resource.recurring.some((each) => appliesTo(each, instance, "Stopped"));
+    const involved = [...instance.active, ...instance.monitors, ...own].map(({ node }) => node);
+    return [...(isMonitoredEverywhere ? usable : new Set(involved))]
+      .filter((node) => usable.has(node))
+      .flatMap((node) => changesOn(model, instance, node, own.filter((step) => step.node === node && !step.blocked)));
+  });
+}
+
+const ROLE_AFTER: Partial<Record<StepOperation, Role>> = {
+  stop: "Stopped",
+  start: "Started",
+  migrate_from: "Started",
+  demote: "Unpromoted",
+  promote: "Promoted",
+};
+
+function appliesTo({ role: monitored }: OperationSettings, instance: ObservedInstance, role: Role): boolean {
+  if (role === "Stopped") return monitored === role && instance.kind === "primitive";
+  if (role === "Promoted") return monitored === role;
+  return monitored !== "Stopped" && monitored !== "Promoted";
+}
+
+function changesOn(model: Model, instance: ObservedInstance, node: number, steps: readonly Step[]): MonitorChange[] {
+  const { recurring, maintenance } = instance.resource;
+  const activity = activityOn(instance, node);
+  const role = steps.reduce<Role>((before, step) => ROLE_AFTER[step.operation] ?? before, activity?.role ?? "Stopped");
+  const isPaused = maintenance || at(model.observation.nodes, node).maintenance;
+  const wanted = isPaused ? [] : recurring.filter((operation) => appliesTo(operation, instance, role));
+  // The executor cancels all recurring operations when it stops an instance.
+  const isStopping = steps.some(({ operation }) => operation === "stop");
+  const armed = isStopping ? [] : instance.monitors.filter((monitor) => monitor.node === node);
+  const mayCancelRemoved = isPaused || model.settings.options["stop-orphan-actions"];
+  const obsolete = armed
+    .filter((monitor) => !wanted.some((each) => isSame(each, monitor)))
+    .filter((monitor) => mayCancelRemoved || recurring.some((each) => isSame(each, monitor)));
+  // Without a step, a failed instance or one with a pending operation has no role that a monitor could expect.
+  const isSettled = !activity?.failure && !activity?.pending && !instance.blocked && !instance.migration;
+  const missing = wanted.filter(
+    (each) => steps.length > 0 || (isSettled && !armed.some((monitor) => !monitor.stale && isSame(each, monitor))),
+  );
+  const where = { instance: instance.index, node };
+  return [
+    ...missing.map(({ name, interval }) => ({ change: "start" as const, ...where, operation: name, interval })),
+    ...obsolete.map(({ operation, interval }) => ({ change: "cancel" as const, ...where, operation, interval })),
+  ];
+}
+
+function isSame({ name, interval }: OperationSettings, monitor: { operation: string; interval: number }): boolean {
+  return name === monitor.operation && interval === monitor.interval;
+}

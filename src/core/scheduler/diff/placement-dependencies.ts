@@ -1,0 +1,107 @@
+/**
+ * Dependencies that keep the relations of the placement true while the transition runs. The solver only guarantees them
+ * for the final state, and only if no step is blocked.
+ */
+import { groupBy } from "../../model/collections.js";
+import type { Model, Source } from "../compile/model.js";
+import { type Capacity, type Colocation, type Limit, MANDATORY_SCORE, type Placement, type Selector } from "../solve/problem.js";
+import { beginningOf, instanceAt, type Steps, stepsOf } from "./lookup.js";
+import type { Dependency, Step } from "./plan.js";
+
+interface Context {
+  readonly model: Model;
+  readonly placement: Placement;
+  readonly steps: Steps;
+}
+
+export function placementDependencies(context: Context): Dependency[] {
+  return context.model.problem.relations.flatMap((relation) => {
+    if (relation.kind === "limit") return limit(context, relation);
+    if (relation.kind === "capacity") return capacity(context, relation);
+    if (relation.kind !== "colocation" || Math.abs(relation.score) < MANDATORY_SCORE) return [];
+    return relation.score > 0 ? colocation(context, relation) : antiColocation(context, relation);
+  });
+}
+
+/** The steps after which an instance matches the selector. */
+function arrivals({ steps, placement }: Context, { variables, role }: Selector): Step[] {
+  if (role === "promoted") return stepsOf(steps, variables, "promote");
+  if (role === undefined) return stepsOf(steps, variables, "start", "migrate_from");
+  return stepsOf(steps, variables, "start", "demote").filter(({ instance }) => placement[instance]?.promoted === false);
+}
+
+/** The steps after which an instance no longer matches the selector. */
+function departures({ steps }: Context, { variables, role }: Selector): Step[] {
+  if (role === "unpromoted") return stepsOf(steps, variables, "stop", "promote");
+  return stepsOf(steps, variables, role === "promoted" ? "demote" : "stop");
+}
+
+/** The node of each instance that matches the selector in the final placement. */
+function placedNodes({ placement }: Context, { variables, role }: Selector): number[] {
+  return variables.flatMap((index) => {
+    const value = placement[index];
+    return value && (role === undefined || value.promoted === (role === "promoted")) ? [value.node] : [];
+  });
+}
+
+/** A dependent does not start where its primary cannot (Pacemaker Explained, "Mandatory Placement"). */
+function colocation(context: Context, { dependent, primary, classes }: Colocation<Source>): Dependency[] {
+  const arriving = arrivals(context, dependent).filter(({ operation }) => operation !== "demote");
+  if (arriving.length === 0) return [];
+  const classOf = (node: number) => classes?.[node] ?? node;
+  const primaries = groupBy(arrivals(context, primary), ({ node }) => classOf(node));
+  const placed = groupBy(placedNodes(context, primary), classOf);
+  return [...groupBy(arriving, ({ node }) => classOf(node))].map(([key, later]) => ({
+    earlier: primaries.get(key) ?? [],
+    later,
+    ordering: "none",
+    tolerance: (placed.get(key)?.length ?? 1) - 1,
+    origin: { kind: "colocation" },
+  }));
+}
+
+/** Quorate rule: instances that must not share a node do not share it during the transition either. */
+function antiColocation(context: Context, { dependent, primary, classes }: Colocation<Source>): Dependency[] {
+  return [
+    ...makeRoom(context, departures(context, primary), arrivals(context, dependent), classes),
+    ...makeRoom(context, departures(context, dependent), arrivals(context, primary), classes),
+  ];
+}
+
+/** Quorate rule: instances leave a node before others take up its capacity. */
+function capacity(context: Context, { demands }: Capacity<Source>): Dependency[] {
+  const consumers = { variables: [...demands].flatMap(([index, demand]) => (demand > 0 ? [index] : [])) };
+  return makeRoom(context, departures(context, consumers), arrivals(context, consumers));
+}
+
+/** On each node, or each class of nodes, the arriving steps wait for the departing ones. */
+function makeRoom({ steps }: Context, departing: Step[], arriving: Step[], classes?: readonly number[]): Dependency[] {
+  if (departing.length === 0) return [];
+  const classOf = ({ node }: Step) => classes?.[node] ?? node;
+  const departingFrom = groupBy(departing, classOf);
+  return [...groupBy(arriving, classOf)].map(([key, later]) => ({
+    earlier: departingFrom.get(key) ?? [],
+    later: later.map((step) => beginningOf(steps, step)),
+    ordering: "preferred",
+    tolerance: 0,
+    origin: { kind: "occupied" },
+  }));
+}
+
+/** `clone-max`, `promoted-max` and their limits per node hold throughout (Pacemaker Explained, "Clone Options"). */
+function limit(context: Context, { members, total, perNode }: Limit<Source>): Dependency[] {
+  const { model, placement } = context;
+  const earlier = departures(context, members);
+  if (earlier.length === 0) return [];
+  const origin = { kind: "occupied" } as const;
+  const arriving = arrivals(context, members);
+  if (members.role === "promoted") return [{ earlier, later: arriving, ordering: "mandatory", tolerance: 0, origin }];
+  const acrossNodes: Dependency = {
+    earlier: earlier.filter(({ instance }) => !placement[instance]),
+    later: arriving.filter(({ instance }) => instanceAt(model, instance).active.length === 0),
+    ordering: "preferred",
+    tolerance: Math.max(0, (total ?? Infinity) - placedNodes(context, members).length),
+    origin,
+  };
+  return [acrossNodes, ...(perNode === undefined ? [] : makeRoom(context, earlier, arriving))];
+}

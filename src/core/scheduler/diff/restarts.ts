@@ -1,0 +1,94 @@
+/**
+ * Plans the steps of all instances and propagates restarts along mandatory orders: an instance may not be active while
+ * one that it depends on is not (Pacemaker Explained, "Symmetric and asymmetric ordering").
+ */
+import { append, at } from "../../model/collections.js";
+import type { Model, Order } from "../compile/model.js";
+import type { Placement } from "../solve/problem.js";
+import { type Demands, lifeCycleSteps } from "./life-cycle.js";
+import { activityOn, instanceAt, isActivation, isMigrating, isOnSide, type Steps } from "./lookup.js";
+import { stepsOf, stepsOfSide } from "./lookup.js";
+import { countSatisfied } from "./order-dependencies.js";
+import type { Step } from "./plan.js";
+
+/** What happens to the first side of an order. */
+interface Disruption {
+  /** The steps after which dependents begin anew. */
+  readonly triggers: readonly Step[];
+  /** Fewer instances than the order needs stay in their state throughout the transition. */
+  readonly isOutage: boolean;
+  /** Instances both stop and start, so the source and the target of a migration are never served at the same time. */
+  readonly preventsMigration: boolean;
+}
+
+/** `unmigratable` lists the instances that must stop and start if they move. */
+export function planSteps(model: Model, placement: Placement, unmigratable: ReadonlySet<number>): Steps {
+  const demands = placement.map((_, index): Demands => (unmigratable.has(index) ? { noMigration: true } : {}));
+  const plan = (index: number) =>
+    lifeCycleSteps({ model, instance: instanceAt(model, index), target: placement[index], demands: at(demands, index) });
+  const steps = placement.map((_, index) => plan(index));
+  const ordersAfter = restartingOrders(model);
+  const queue = new Set(steps.flatMap((own, index) => (own.length > 0 && ordersAfter.get(index)) || []));
+  // A Set also iterates over what is added meanwhile. Demands only grow, so the loop ends.
+  for (const index of queue) {
+    queue.delete(index);
+    const order = at(model.orders, index);
+    const disruption = disruptionOf(model, steps, order);
+    if (!disruption) continue;
+    for (const dependent of order.then.instances) {
+      const demand = newDemand(model, { placement, steps, disruption }, index, dependent);
+      if (!demand || Object.keys(demand).every((key) => key in at(demands, dependent))) continue;
+      demands[dependent] = { ...demands[dependent], ...demand };
+      steps[dependent] = plan(dependent);
+      for (const next of ordersAfter.get(dependent) ?? []) queue.add(next);
+    }
+  }
+  return steps;
+}
+
+/** The indexes of the orders that propagate restarts, by first instance. */
+function restartingOrders(model: Model): Map<number, number[]> {
+  const orders = new Map<number, number[]>();
+  model.orders.forEach(({ restarts, first, then }, index) => {
+    if (!restarts || !isActivation(then.action)) return;
+    for (const instance of first.instances) append(orders, instance, index);
+  });
+  return orders;
+}
+
+function disruptionOf(model: Model, steps: Steps, { first, needed }: Order): Disruption | undefined {
+  const actions = stepsOfSide(steps, first);
+  const undone = stepsOf(steps, first.instances, first.action === "promote" ? "demote" : "stop");
+  // Dependents also restart after `multiple-active=stop_unexpected` (Pacemaker Explained, "Resource Meta-Attributes").
+  const triggers = [...actions, ...undone.filter(({ cause }) => cause.kind === "multiple-active")];
+  if (triggers.length === 0) return undefined;
+  return {
+    triggers,
+    isOutage: countSatisfied(model, steps, first) < needed,
+    preventsMigration:
+      isActivation(first.action) && undone.length > 0 && actions.some(({ operation }) => operation !== "migrate_from"),
+  };
+}
+
+function newDemand(
+  model: Model,
+  { placement, steps, disruption }: { placement: Placement; steps: Steps; disruption: Disruption },
+  order: number,
+  dependent: number,
+): Demands | undefined {
+  if (isMigrating(steps, dependent)) return disruption.preventsMigration ? { noMigration: true } : undefined;
+  const { then } = at(model.orders, order);
+  const instance = instanceAt(model, dependent);
+  const activity = activityOn(instance, placement[dependent]?.node);
+  if (!activity || !isOnSide(then, activity)) return undefined;
+  const trigger = disruption.triggers.find((step) => {
+    if (step.operation === "migrate_from" && instance.resource.allowMigrate) return false;
+    // Quorate rule: while enough instances of a clone remain, only the local one restarts a dependent that is no clone.
+    const isRemoteReplica = instanceAt(model, step.instance).resource.clone && step.node !== activity.node;
+    return disruption.isOutage || !isRemoteReplica || instance.resource.clone !== undefined;
+  });
+  if (!trigger) return undefined;
+  const cause = { kind: "order", order, instance: trigger.instance, operation: trigger.operation } as const;
+  if (then.action === "start") return { restart: cause };
+  return activity.role === "Promoted" ? { repromote: cause } : undefined;
+}
