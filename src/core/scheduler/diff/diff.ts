@@ -13,17 +13,17 @@ import { planSteps } from "./restarts.js";
 
 export function diff(model: Model, { placement }: Solution): Plan {
   const { steps, dependencies } = planLifeCycles(model, placement);
-  const fencing = planFencing(model);
+
   const healthy = model.observation.nodes.filter(({ presence, unclean }) => presence === "online" && !unclean);
   const usable = new Set(healthy.map(({ index }) => index));
-  for (const { node, action } of fencing) if (action !== "on") usable.delete(node);
+
   return {
     steps,
     dependencies,
     numbers: instanceNumbers(model, placement),
     probes: planProbes(model, usable),
     monitors: planMonitors(model, steps, usable),
-    fencing,
+    fencing: planFencing(model),
   };
 }
 

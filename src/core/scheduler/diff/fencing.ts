@@ -12,8 +12,9 @@ import type { Blocker, Fencing, Step } from "./plan.js";
 export function planFencing(model: Model): Fencing[] {
   const action = model.settings.options["stonith-action"] === "reboot" ? "reboot" : "off";
   return model.observation.nodes.flatMap((node): Fencing[] => {
-    const reason = fencingReason(model, node);
-    if (reason) return [{ node: node.index, action, reason, ...priorityDelay(model, node) }];
+    if (node.fence && node.unclean) {
+      return [{ node: node.index, action, reason: describeUnclean(node.unclean), ...priorityDelay(model, node) }];
+    }
     return node.unfence ? [{ node: node.index, action: "on", reason: UNFENCING_REASONS[node.unfence.cause] }] : [];
   });
 }
@@ -22,17 +23,6 @@ const UNFENCING_REASONS = {
   "never-unfenced": "it has not been unfenced since it joined",
   "device-changed": "the definition of a fence device has changed",
 } as const;
-
-/** Undefined unless this transition fences the node. */
-function fencingReason(model: Model, { index, fence, unclean }: ObservedNode): string | undefined {
-  if (fence && unclean) return describeUnclean(unclean);
-  const lost = model.ticketFencing.find(({ node }) => node === index);
-  return lost && `it runs a resource that needs the lost ticket ${lost.ticket}`;
-}
-
-function isFenced(model: Model, { index, fence }: ObservedNode): boolean {
-  return fence || model.ticketFencing.some(({ node }) => node === index);
-}
 
 /** See `priority-fencing-delay` in Pacemaker Explained, "Cluster Options". */
 function priorityDelay({ settings, observation }: Model, target: ObservedNode): Pick<Fencing, "delayMs"> {
@@ -56,7 +46,7 @@ export function isStopImplied(model: Model, instance: ObservedInstance, index: n
   if (node.presence !== "online") return true;
   if (node.unclean && activityOn(instance, index)?.failure?.record.operation === "stop") return true;
   // Quorate rule: a partition that fences itself for lack of quorum stops its resources anyway, as fencing may fail.
-  return isFenced(model, node) && node.unclean?.kind !== "no-quorum";
+  return node.fence && node.unclean?.kind !== "no-quorum";
 }
 
 /** Whether the step is an implied stop that nothing has to confirm, because the instance does not require fencing. */
@@ -74,7 +64,7 @@ function requiresFencing({ input }: Model, { resource: { requires } }: ObservedI
 /** A node that cannot be trusted to report or stop its resources. */
 interface Suspect {
   readonly node: ObservedNode;
-  readonly fenced: boolean;
+
   /** The history ids of the resources whose state it had reported. */
   readonly reported: ReadonlySet<string>;
 }
@@ -82,10 +72,10 @@ interface Suspect {
 const suspectsOf = memoize((model: Model): Suspect[] =>
   model.observation.nodes.flatMap((node) => {
     const state = model.input.states.find(({ name }) => name === node.name);
-    const fenced = isFenced(model, node);
+
     const isDown = node.presence === "offline" && state?.expected === "down";
-    if (!fenced && !node.unclean && (node.presence === "online" || isDown)) return [];
-    return [{ node, fenced, reported: new Set(state?.histories.map(({ resource }) => resource)) }];
+    if (!node.unclean && (node.presence === "online" || isDown)) return [];
+    return [{ node, reported: new Set(state?.histories.map(({ resource }) => resource)) }];
   }),
 );
 
@@ -95,7 +85,7 @@ export function awaitedFencing(model: Model, step: Step): number[] {
   if (!isActivation(step.operation) || step.operation === "reload") return [];
   const waitsForAll = requiresFencing(model, instanceAt(model, step.instance));
   return suspectsOf(model)
-    .filter((suspect) => suspect.fenced && (waitsForAll || mayRunUnnoticed(model, step, suspect)))
+    .filter((suspect) => suspect.node.fence && (waitsForAll || mayRunUnnoticed(model, step, suspect)))
     .map(({ node }) => node.index);
 }
 
@@ -103,10 +93,10 @@ export function awaitedFencing(model: Model, step: Step): number[] {
 export function safetyBlocker(model: Model, step: Step): Blocker | undefined {
   if (step.implied) {
     const node = at(model.observation.nodes, step.node);
-    return isFenced(model, node) || isAbandoned(model, step) ? undefined : blockerOf(model, step, node);
+    return node.fence || isAbandoned(model, step) ? undefined : blockerOf(model, step, node);
   }
   if (step.operation !== "start" && step.operation !== "promote") return undefined;
-  const suspect = suspectsOf(model).find((each) => !each.fenced && mayRunUnnoticed(model, step, each));
+  const suspect = suspectsOf(model).find((each) => !each.node.fence && mayRunUnnoticed(model, step, each));
   return suspect && blockerOf(model, step, suspect.node);
 }
 

@@ -6,8 +6,16 @@ import { append, at } from "../../model/collections.js";
 import type { Model, Order } from "../compile/model.js";
 import type { Placement } from "../solve/problem.js";
 import { type Demands, lifeCycleSteps } from "./life-cycle.js";
-import { activityOn, instanceAt, isActivation, isMigrating, isOnSide, type Steps } from "./lookup.js";
-import { stepsOf, stepsOfSide } from "./lookup.js";
+import {
+  activityOn,
+  instanceAt,
+  isActivation,
+  isMigrating,
+  isOnSide,
+  type Steps,
+  stepsOf,
+  stepsOfSide,
+} from "./lookup.js";
 import { countSatisfied } from "./order-dependencies.js";
 import type { Step } from "./plan.js";
 
@@ -25,7 +33,12 @@ interface Disruption {
 export function planSteps(model: Model, placement: Placement, unmigratable: ReadonlySet<number>): Steps {
   const demands = placement.map((_, index): Demands => (unmigratable.has(index) ? { noMigration: true } : {}));
   const plan = (index: number) =>
-    lifeCycleSteps({ model, instance: instanceAt(model, index), target: placement[index], demands: at(demands, index) });
+    lifeCycleSteps({
+      model,
+      instance: instanceAt(model, index),
+      target: placement[index],
+      demands: at(demands, index),
+    });
   const steps = placement.map((_, index) => plan(index));
   const ordersAfter = restartingOrders(model);
   const queue = new Set(steps.flatMap((own, index) => (own.length > 0 && ordersAfter.get(index)) || []));
@@ -60,7 +73,7 @@ function disruptionOf(model: Model, steps: Steps, { first, needed }: Order): Dis
   const actions = stepsOfSide(steps, first);
   const undone = stepsOf(steps, first.instances, first.action === "promote" ? "demote" : "stop");
   // Dependents also restart after `multiple-active=stop_unexpected` (Pacemaker Explained, "Resource Meta-Attributes").
-  const triggers = [...actions, ...undone.filter(({ cause }) => cause.kind === "multiple-active")];
+  const triggers = [...actions, ...undone.filter(({ cause, implied }) => !implied && cause.kind === "multiple-active")];
   if (triggers.length === 0) return undefined;
   return {
     triggers,

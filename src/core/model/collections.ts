@@ -1,0 +1,23 @@
+/** Helpers for arrays and maps. */
+import { InvariantViolation } from "./invariant.js";
+
+/** The element at an index that is known to be valid. */
+export function at<T>(list: ArrayLike<T>, index: number): T {
+  const element = list[index];
+  if (element === undefined) throw new InvariantViolation("an index is in range", { index, length: list.length });
+  return element;
+}
+
+/** Adds a value to the list under a key. */
+export function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
+  const list = lists.get(key);
+  if (list) list.push(value);
+  else lists.set(key, [value]);
+}
+
+/** Like `Map.groupBy`, which Node.js 20 lacks. */
+export function groupBy<K, V>(values: Iterable<V>, keyOf: (value: V) => K): Map<K, V[]> {
+  const groups = new Map<K, V[]>();
+  for (const value of values) append(groups, keyOf(value), value);
+  return groups;
+}

@@ -1,0 +1,86 @@
+/** Turns the entries of a plan into the actions that the DC sends to nodes. */
+import type { Values } from "../../cib/configuration.js";
+import { at } from "../../model/collections.js";
+import type { Millis } from "../../model/duration.js";
+import { type ExitCode, OcfRc } from "../../model/ocf.js";
+import type { Model } from "../compile/model.js";
+import { activityOn, instanceAt, isActivation } from "../diff/lookup.js";
+import { instanceLabel } from "../diff/numbers.js";
+import type { Fencing, MonitorChange, Plan, Probe, Step } from "../diff/plan.js";
+import type { FenceAction, ResourceAction } from "../graph.js";
+import { operationDigest } from "../resolve/digest.js";
+import { type AgentCall, agentEnvironment } from "./agent-environment.js";
+import type { Draft } from "./graph-builder.js";
+
+interface Call extends Pick<AgentCall, "expectedRc" | "migration" | "notification"> {
+  readonly instance: number;
+  readonly node: number;
+  readonly operation: string;
+  readonly interval?: Millis;
+}
+
+export function resourceAction(model: Model, plan: Plan, call: Call): Draft<ResourceAction> {
+  const { interval = 0, expectedRc = OcfRc.ok, migration, notification } = call;
+  const { resource: primitive, historyId } = instanceAt(model, call.instance);
+  const node = at(model.settings.nodes, call.node);
+  const operation = primitive.operation(call.operation, interval);
+  const instanceNumber = plan.numbers[call.instance] ?? (primitive.clone && 0);
+  return {
+    kind: "resource",
+    node: node.name,
+    instance: instanceLabel(model, plan, call.instance),
+    resource: historyId,
+    agent: primitive.agent,
+    operation: call.operation,
+    interval,
+    timeoutMs: operation.timeout,
+    expectedRc,
+    params: agentEnvironment({ primitive, operation, node, expectedRc, instanceNumber, migration, notification }),
+    digest: operationDigest(operation, node),
+  };
+}
+
+/** An implied step becomes a barrier, so that orderings still pass through it. */
+export function stepAction(model: Model, plan: Plan, step: Step, notification: Values | undefined): Draft {
+  const { instance, node } = step;
+  if (step.implied) {
+    return { kind: "pseudo", task: `implied ${step.operation} of ${instanceLabel(model, plan, instance)}` };
+  }
+  const operation = step.operation === "reload" ? "reload-agent" : step.operation;
+  const migration = operation.startsWith("migrate_") ? migrationOf(model, plan, instance) : undefined;
+  const action = resourceAction(model, plan, { instance, node, operation, migration, notification });
+  // After a change of the agent, the one that started the instance must stop it.
+  const running = isActivation(step.operation) ? undefined : activityOn(instanceAt(model, instance), node);
+  return running ? { ...action, agent: running.agent } : action;
+}
+
+/** The steps of a migration end with `migrate_from` on the target and `stop` on the source. */
+function migrationOf(model: Model, plan: Plan, instance: number): AgentCall["migration"] {
+  const nodes = at(plan.steps, instance)
+    .slice(-2)
+    .map(({ node }) => at(model.settings.nodes, node).name);
+  return { target: at(nodes, 0), source: at(nodes, 1) };
+}
+
+/** A probe expects what the plan assumed, so that any other result aborts the transition. */
+export function probeAction(model: Model, plan: Plan, { instance, node }: Probe): Draft {
+  const expectedRc = expectedIn(activityOn(instanceAt(model, instance), node)?.role ?? "Stopped");
+  return resourceAction(model, plan, { instance, node, operation: "monitor", expectedRc });
+}
+
+export function monitorAction(model: Model, plan: Plan, monitor: MonitorChange): Draft {
+  if (monitor.change === "cancel") return { ...resourceAction(model, plan, monitor), operation: "cancel" };
+  const { role } = instanceAt(model, monitor.instance).resource.operation(monitor.operation, monitor.interval);
+  return resourceAction(model, plan, { ...monitor, expectedRc: expectedIn(role) });
+}
+
+function expectedIn(role: string | undefined): ExitCode {
+  if (role === "Stopped") return OcfRc.notRunning;
+  return role === "Promoted" ? OcfRc.runningPromoted : OcfRc.ok;
+}
+
+export function fenceAction(model: Model, fencing: Fencing): Draft<FenceAction> {
+  const { name, unfence } = at(model.observation.nodes, fencing.node);
+  const digests = fencing.action === "on" && unfence ? { digests: unfence.digests } : {};
+  return { kind: "fence", ...fencing, node: name, ...digests };
+}

@@ -1,0 +1,124 @@
+/** The order of steps within a clone, and its notifications (Pacemaker Administration, "Clone Notifications"). */
+import type { Values } from "../../cib/configuration.js";
+import { at, groupBy } from "../../model/collections.js";
+import type { CloneScope, Model } from "../compile/model.js";
+import { instanceAt, isActivation, stepsOf } from "../diff/lookup.js";
+import { instanceLabel } from "../diff/numbers.js";
+import type { Plan, Step, StepOperation } from "../diff/plan.js";
+import { resourceAction } from "./actions.js";
+import type { Vertex } from "./graph-builder.js";
+import { type NotifiedInstance, notificationVariables, notifyVariables } from "./notification-variables.js";
+import type { Transition } from "./transition.js";
+
+/** Agents interpret the notification variables on the assumption that a clone's steps run in these phases. */
+const PHASES = ["demote", "stop", "start", "promote"] as const;
+
+export function orderClonePhases(transition: Transition): void {
+  const { model, graph, steps } = transition;
+  for (const { replicas, ordered } of model.clones) {
+    const lists = PHASES.flatMap((phase) => {
+      const byReplica = replicas.map((replica) => transition.vertices(stepsOf(steps, replica, phase)));
+      // See `ordered` in Pacemaker Explained, "Clone Options".
+      if (!ordered) return [byReplica.flat()];
+      return isActivation(phase) ? byReplica : byReplica.reverse();
+    });
+    graph.preferChain(lists);
+  }
+}
+
+/** Each phase is announced to the instances that are active before it, and confirmed to those that are active after. */
+export function addNotifications(transition: Transition): void {
+  for (const clone of transition.model.clones) if (clone.notify) notifyClone(transition, clone);
+}
+
+type Recipient = Pick<Step, "instance" | "node">;
+
+function notifyClone(transition: Transition, clone: CloneScope): void {
+  const { model, graph } = transition;
+  const instances = clone.replicas.flat();
+  let recipients = instances.flatMap((instance) => recipientsOf(model, instance));
+  let previous = transition.vertices(transition.probesOf(instances));
+  for (const phase of PHASES) {
+    const steps = stepsOf(transition.steps, instances, phase);
+    if (steps.length === 0) continue;
+    const vertices = transition.vertices(steps);
+    const before = recipients.map((recipient) => notify(transition, recipient, "pre", phase));
+    if (phase === "start") recipients = [...recipients, ...steps];
+    if (phase === "stop") recipients = recipients.filter((each) => !steps.some((step) => isSame(step, each)));
+    const after = recipients.map((recipient) => notify(transition, recipient, "post", phase));
+    const done = graph.barrier(`${clone.id} notified of ${phase}`, [...vertices, ...after]);
+    graph.require(previous, before);
+    graph.require([...before, ...vertices], after);
+    graph.prefer([...previous, ...before], vertices);
+    for (const step of steps) transition.notified.set(step, done);
+    previous = [done];
+  }
+}
+
+function isSame(a: Recipient, b: Recipient): boolean {
+  return a.instance === b.instance && a.node === b.node;
+}
+
+function recipientsOf(model: Model, instance: number): Recipient[] {
+  if (at(model.instances, instance).fixed) return [];
+  return instanceAt(model, instance).active.flatMap(({ node, pending }) => {
+    const { presence, unclean } = at(model.observation.nodes, node);
+    return presence === "online" && !unclean && pending !== "start" && pending !== "stop" ? [{ instance, node }] : [];
+  });
+}
+
+/** A confirmation is sent even if the transition is aborted, because no later transition would send it. */
+function notify(transition: Transition, { instance, node }: Recipient, type: "pre" | "post", phase: string): Vertex {
+  const { model, plan, graph, variables } = transition;
+  const notification = notifyVariables(variables.get(instance) ?? {}, type, phase);
+  const action = resourceAction(model, plan, { instance, node, operation: "notify", notification });
+  return graph.add(type === "post" ? { ...action, urgent: true } : action);
+}
+
+/** The notification variables of each instance whose clone has notifications and changes in this transition. */
+export function variablesByInstance(model: Model, plan: Plan): Map<number, Values> {
+  const variables = new Map<number, Values>();
+  const allNodes = model.settings.nodes.map(({ name }) => name);
+  for (const clone of model.clones) {
+    const members = clone.replicas.flat();
+    if (!clone.notify || members.every((index) => at(plan.steps, index).length === 0)) continue;
+    const candidates = members.flatMap((index) => at(model.problem.variables, index).candidates);
+    const shared = notificationVariables({
+      promotable: clone.promotable,
+      instances: notifiedInstances(model, plan, clone),
+      availableNodes: allNodes.filter((_, index) => candidates.some(({ node }) => node === index)),
+      allNodes,
+    });
+    for (const index of members) variables.set(index, shared);
+  }
+  return variables;
+}
+
+/** Agents know instances by number, up to `clone-max`. A replica that stops and the one that replaces it share theirs. */
+function notifiedInstances(model: Model, plan: Plan, { replicas }: CloneScope): NotifiedInstance[] {
+  const byLabel = groupBy(
+    replicas.flat().filter((index) => plan.numbers[index] !== undefined),
+    (index) => instanceLabel(model, plan, index),
+  );
+  const labels = (replicas[0] ?? []).flatMap((index) => {
+    const { id, clone } = instanceAt(model, index).resource;
+    return Array.from({ length: Math.min(clone?.cloneMax ?? 0, replicas.length) }, (_, number) => `${id}:${number}`);
+  });
+  const nameOf = ({ node }: { node: number }) => at(model.settings.nodes, node).name;
+  return [...new Set([...labels, ...byLabel.keys()])].map((label) => {
+    const instances = byLabel.get(label) ?? [];
+    const nodesOf = (operation: StepOperation) =>
+      stepsOf(plan.steps, instances, operation)
+        .filter(({ blocked }) => !blocked)
+        .map(nameOf);
+    const active = instances.flatMap((index) => instanceAt(model, index).active);
+    return {
+      label,
+      current: active.map((activity) => ({ node: nameOf(activity), promoted: activity.role === "Promoted" })),
+      start: nodesOf("start")[0],
+      promote: nodesOf("promote")[0],
+      stop: nodesOf("stop"),
+      demote: nodesOf("demote"),
+    };
+  });
+}

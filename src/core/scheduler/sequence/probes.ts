@@ -1,0 +1,63 @@
+/**
+ * Which steps wait for which probes. The plan assumes that probes find nothing. One that finds something aborts the
+ * transition, so a step that waits for it never acts on a wrong assumption.
+ */
+import { at, groupBy } from "../../model/collections.js";
+import { findCycles } from "../../model/digraph.js";
+import type { Model } from "../compile/model.js";
+import { isActivation } from "../diff/lookup.js";
+import type { Step } from "../diff/plan.js";
+import type { Transition } from "./transition.js";
+
+/** Nothing starts before all nodes have been probed for it (Pacemaker Explained, "Monitoring Resources for Failure"). */
+export function orderOwnProbes(transition: Transition): void {
+  if (transition.plan.probes.length === 0) return;
+  for (const replicas of groupBy(transition.model.observation.instances, ({ resource }) => resource).values()) {
+    const instances = replicas.map(({ index }) => index);
+    const probes = transition.probesOf(instances);
+    for (const step of transition.executedSteps(instances)) {
+      if (isActivation(step.operation)) continue;
+      transition.prefer(
+        probes.filter(({ node }) => node === step.node),
+        [step],
+      );
+    }
+    transition.require(
+      probes,
+      transition.executedSteps(instances).filter(({ operation }) => isActivation(operation)),
+    );
+  }
+}
+
+/**
+ * Quorate rule: a step waits for the probes of all related instances, whose results could make it unnecessary or wrong.
+ * Recovery does not wait, because a slow probe would prolong the outage.
+ */
+export function orderRelatedProbes(transition: Transition): void {
+  const { model, plan, steps } = transition;
+  if (plan.probes.length === 0) return;
+  const isRecovery = ({ cause, implied }: Step) => implied || cause.kind === "failure";
+  for (const instances of relatedInstances(model)) {
+    if (instances.some((instance) => at(steps, instance).some(isRecovery))) continue;
+    transition.prefer(transition.probesOf(instances), transition.executedSteps(instances));
+  }
+}
+
+/** Partitions the instances into the sets that clones, orders and colocations connect. */
+function relatedInstances({ instances, clones, orders, problem }: Model): number[][] {
+  const links = [
+    ...clones.map(({ replicas }) => replicas.flat()),
+    ...orders.map(({ first, then }) => [...first.instances, ...then.instances]),
+    ...problem.relations.map((each) =>
+      "primary" in each ? [...each.primary.variables, ...each.dependent.variables] : [],
+    ),
+  ];
+  // Each link becomes a ring, so connected instances form a strongly connected component.
+  const edges = instances.map((): number[] => []);
+  for (const link of links) {
+    for (const [position, instance] of link.entries()) at(edges, instance).push(at(link, (position + 1) % link.length));
+  }
+  const components = findCycles(edges);
+  const linked = new Set(components.flat());
+  return [...components, ...instances.flatMap((_, index) => (linked.has(index) ? [] : [[index]]))];
+}

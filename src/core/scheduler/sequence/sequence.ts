@@ -1,0 +1,168 @@
+/** The sequence stage: arranges the plan as a graph in which each action waits only for those that must precede it. */
+import { at, groupBy } from "../../model/collections.js";
+import type { Model, OrderSide } from "../compile/model.js";
+import { awaitedFencing, isAbandoned, needsUnfencing } from "../diff/fencing.js";
+import { beginningOf, instanceAt, isActivation, stepsOfSide } from "../diff/lookup.js";
+import type { Plan, Probe, Step } from "../diff/plan.js";
+import type { TransitionGraph } from "../graph.js";
+import { monitorAction } from "./actions.js";
+import { addNotifications, orderClonePhases, variablesByInstance } from "./clones.js";
+import type { Vertex } from "./graph-builder.js";
+import { orderOwnProbes, orderRelatedProbes } from "./probes.js";
+import { Transition } from "./transition.js";
+
+/** The precedence rules. Where preferred orderings contradict each other, those of the earlier rule win. */
+const RULES: readonly ((transition: Transition) => void)[] = [
+  orderFencing,
+  orderUnfencing,
+  orderOwnProbes,
+  addNotifications,
+  orderClonePhases,
+  orderDependencies,
+  orderAcrossStoppedInstances,
+  orderAfterNotifications,
+  addMonitors,
+  addCleanups,
+  orderSerializations,
+  orderRelatedProbes,
+];
+
+export function sequence(model: Model, plan: Plan): TransitionGraph {
+  const transition = new Transition(model, plan, variablesByInstance(model, plan));
+  for (const rule of RULES) rule(transition);
+  const { "batch-limit": atOnce, "migration-limit": migrationsAtOnce } = model.settings.options;
+  return {
+    actions: transition.graph.build(),
+    ...(atOnce > 0 ? { atOnce } : {}),
+    ...(migrationsAtOnce > 0 ? { migrationsAtOnce } : {}),
+  };
+}
+
+/** Quorate rule: the DC is fenced last, because that ends the transition. */
+function orderFencing(transition: Transition): void {
+  const { model, plan, graph, steps } = transition;
+  const fencing = plan.fencing.filter(({ action }) => action !== "on");
+  if (fencing.length === 0) return;
+  const dc = fencing.filter(({ node }) => at(model.settings.nodes, node).name === model.input.dc);
+  const others = transition.vertices(fencing.filter((each) => !dc.includes(each)));
+  const batches = model.settings.options["concurrent-fencing"] ? [others] : others.map((vertex) => [vertex]);
+  graph.preferChain([...batches, transition.vertices(dc)]);
+  for (const step of steps.flat()) {
+    const nodes = awaitedFencing(model, step);
+    transition.require(
+      fencing.filter(({ node }) => nodes.includes(node)),
+      [step],
+    );
+  }
+}
+
+/** Pacemaker Explained, "Unfencing". Instances that used the previous access stop before it is renewed. */
+function orderUnfencing(transition: Transition): void {
+  const { model, plan, steps } = transition;
+  for (const unfencing of plan.fencing.filter(({ action }) => action === "on")) {
+    const isAffected = ({ instance, node }: Probe | Step) =>
+      node === unfencing.node && needsUnfencing(model, instanceAt(model, instance), node);
+    const affected = steps.flat().filter(isAffected);
+    transition.require([unfencing], plan.probes.filter(isAffected));
+    transition.require(
+      [unfencing],
+      affected.filter(({ operation }) => isActivation(operation)).map((step) => beginningOf(steps, step)),
+    );
+    transition.prefer(
+      affected.filter(({ operation }) => operation === "stop"),
+      [unfencing],
+    );
+  }
+}
+
+/** Making room comes before optional orders, because it upholds a mandatory relation. */
+function orderDependencies(transition: Transition): void {
+  const { dependencies } = transition.plan;
+  const makingRoom = dependencies.filter(({ origin }) => origin.kind === "occupied");
+  const others = dependencies.filter(({ origin }) => origin.kind !== "occupied");
+  for (const { earlier, later, ordering } of [...makingRoom, ...others]) {
+    if (ordering === "mandatory") transition.require(earlier, later);
+    if (ordering === "preferred") transition.prefer(earlier, later);
+  }
+}
+
+/** Quorate rule: in a chain of orders such as a group, a stopped member does not lift the order between the others. */
+function orderAcrossStoppedInstances(transition: Transition): void {
+  const { model, graph, steps } = transition;
+  if (steps.every((own) => own.length === 0)) return;
+  const placeholders = new Map<string, Vertex>();
+  const placeholdersOf = (side: OrderSide): Vertex[] => {
+    const isSkipped = (index: number) =>
+      instanceAt(model, index).active.length === 0 && stepsOfSide(steps, { ...side, instances: [index] }).length === 0;
+    if (!side.instances.every(isSkipped)) return [];
+    return side.instances.map((index) => {
+      const key = `${side.action} ${index}`;
+      const vertex = placeholders.get(key) ?? graph.barrier("barrier");
+      placeholders.set(key, vertex);
+      return vertex;
+    });
+  };
+  const verticesOf = (side: OrderSide) =>
+    transition.vertices(stepsOfSide(steps, side).filter((step) => !isAbandoned(model, step)));
+  for (const { first, then } of model.orders) {
+    const [earlier, later] = [placeholdersOf(first), placeholdersOf(then)];
+    if (earlier.length + later.length === 0) continue;
+    graph.prefer([...earlier, ...verticesOf(first)], [...later, ...verticesOf(then)]);
+  }
+}
+
+/** For other resources, a step of a clone is complete only when its instances have been notified. */
+function orderAfterNotifications(transition: Transition): void {
+  const { model, plan, graph, notified } = transition;
+  if (notified.size === 0) return;
+  for (const { earlier, later, origin } of plan.dependencies) {
+    if (origin.kind !== "order" || at(model.orders, origin.order).source.kind !== "constraint") continue;
+    graph.prefer([...new Set(earlier.flatMap((step) => notified.get(step) ?? []))], transition.vertices(later));
+  }
+}
+
+/** A monitor is cancelled before the role changes, and started once the role is reached and announced. */
+function addMonitors(transition: Transition): void {
+  const { model, plan, graph, notified } = transition;
+  for (const monitor of plan.monitors) {
+    const vertex = graph.add(monitorAction(model, plan, monitor));
+    const steps = transition.executedSteps([monitor.instance]);
+    if (monitor.change === "cancel") {
+      graph.require([vertex], transition.vertices(steps));
+      continue;
+    }
+    const probes = transition.probesOf([monitor.instance]).filter(({ node }) => node === monitor.node);
+    graph.require(transition.vertices([...probes, ...steps]), [vertex]);
+    graph.require(
+      steps.flatMap((step) => notified.get(step) ?? []),
+      [vertex],
+    );
+  }
+}
+
+/**
+ * Failures are forgotten before anything new is recorded. History is forgotten only after the stop, because until then it
+ * is the evidence that the resource is active.
+ */
+function addCleanups(transition: Transition): void {
+  const { model, plan, graph } = transition;
+  if (model.observation.cleanups.length === 0) return;
+  const byHistoryId = groupBy(model.observation.instances, ({ historyId }) => historyId);
+  for (const { node, resource, what } of model.observation.cleanups) {
+    const instances = (byHistoryId.get(resource) ?? []).map(({ index }) => index);
+    const steps = instances.flatMap((index) => at(plan.steps, index)).filter((step) => step.node === node);
+    const stops = steps.filter(({ operation }) => what === "history" && !isActivation(operation));
+    if (stops.some(({ blocked }) => blocked)) continue;
+    const probes = transition.probesOf(instances).filter((probe) => probe.node === node);
+    const vertex = graph.add({ kind: "forget", node: at(model.settings.nodes, node).name, resource, what });
+    graph.require(transition.vertices(stops), [vertex]);
+    graph.prefer([vertex], transition.vertices([...probes, ...steps.filter((step) => !stops.includes(step))]));
+  }
+}
+
+/** See `Serialize` in Pacemaker Explained, "Ordering Properties". */
+function orderSerializations(transition: Transition): void {
+  for (const { members } of transition.model.serializations) {
+    transition.graph.serialize(members.map((instances) => transition.vertices(transition.executedSteps(instances))));
+  }
+}
