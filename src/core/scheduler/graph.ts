@@ -1,7 +1,4 @@
-/**
- * What the scheduler answers: a graph of actions, each with the actions that must be done before it, and for a person
- * the summary of what changes and why.
- */
+/** The output of the scheduler: a graph of actions for the DC to execute, and the lines that summarize it. */
 import type { AgentName, Values } from "../cib/configuration.js";
 import type { FencingAction } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
@@ -12,9 +9,9 @@ import type { Reason } from "./reason.js";
 export interface TransitionGraph {
   /** Acyclic; ids are unique, and small. */
   readonly actions: readonly Action[];
-  /** `batch-limit`: operations of agents at the same time; absent: any number. */
+  /** `batch-limit`: the maximum number of concurrent agent operations. Absent means unlimited. */
   readonly atOnce?: number;
-  /** `migration-limit`: migrations that a node takes part in at the same time; absent: any number. */
+  /** `migration-limit`: the maximum number of concurrent migrations per node. Absent means unlimited. */
   readonly migrationsAtOnce?: number;
 }
 
@@ -24,7 +21,7 @@ interface ActionBase {
   readonly id: number;
   /** Actions that must have succeeded before this one may start. */
   readonly after: readonly number[];
-  /** Also begun when everything else is not begun any more: it tells of what was done. */
+  /** Runs even after the transition is aborted. Set on notifications of completed steps. */
   readonly urgent?: true;
 }
 
@@ -34,7 +31,7 @@ export interface ResourceAction extends ActionBase {
   readonly node: NodeName;
   /** The instance, as in `api:1`, for people. */
   readonly instance: string;
-  /** The instance as its node knows it (see OperationRecord). */
+  /** The id in the node's operation history (see OperationRecord). */
   readonly resource: ResourceId;
   readonly agent: AgentName;
   /** `start`, `stop`, `monitor`, `promote`, `demote`, `cancel` (of a recurring monitor)... */
@@ -47,10 +44,10 @@ export interface ResourceAction extends ActionBase {
   readonly digest: string;
 }
 
-/** A point in the order of things at which nothing is done: a group's start, "all stopped". */
+/** A barrier: it does nothing, and lets many actions wait for many others. */
 export interface PseudoAction extends ActionBase {
   readonly kind: "pseudo";
-  /** As in `g-web_start_0`. */
+  /** A label for logs and drawings. */
   readonly task: string;
 }
 
@@ -59,19 +56,19 @@ export interface FenceAction extends ActionBase {
   readonly node: NodeName;
   readonly action: FencingAction;
   readonly reason: string;
-  /** It runs what is more important, on the other side of a split: it is given this time (`priority-fencing-delay`). */
+  /** `priority-fencing-delay`, if the node runs the resources with the highest priority. */
   readonly delayMs?: Millis;
-  /** Of unfencing: of the devices and their parameters, for the node to remember. */
+  /** For unfencing: digests of the devices' definitions, which the node stores. */
   readonly digests?: { readonly all: string; readonly secure: string };
 }
 
-/** The DC strikes from the status what means nothing any more. */
+/** Deletes obsolete entries from the status. The DC executes it itself. */
 export interface ForgetAction extends ActionBase {
   readonly kind: "forget";
   readonly node: NodeName;
   /** As in OperationRecord. */
   readonly resource: ResourceId;
-  /** `failures`: its fail counts there and the failure kept; `history`: all that is known of it there. */
+  /** `failures`: the fail counts and the last failure. `history`: those and all operation records. */
   readonly what: "failures" | "history";
 }
 
@@ -101,19 +98,4 @@ export interface SummaryLine {
   readonly to?: NodeName;
   /** Empty beyond the lines that are told. */
   readonly because: readonly Reason[];
-}
-
-export interface Schedule {
-  readonly graph: TransitionGraph;
-  readonly summary: readonly SummaryLine[];
-  /** What is not done because it would be undone again, and done again, without end. */
-  readonly heldBack: readonly SummaryLine[];
-  /** Where each instance will be, or nowhere: by instance. */
-  readonly placements: Readonly<Record<string, Placement>>;
-  /** Wall clock at which the answer can change by itself (a failure-timeout ends, a pin runs out). */
-  readonly recheckAt?: number;
-}
-
-export interface Placement {
-  readonly node?: NodeName;
 }

@@ -5,7 +5,8 @@
 import { at } from "../../model/collections.js";
 import { memoize } from "../../model/records.js";
 import type { Model } from "../compile/model.js";
-import type { ObservedInstance, ObservedNode } from "../observe/observation.js";
+import { describeUnclean } from "../observe/nodes.js";
+import type { Observation, ObservedInstance, ObservedNode } from "../observe/observation.js";
 import { activityOn, instanceAt, isActivation } from "./lookup.js";
 import type { Blocker, Fencing, Step } from "./plan.js";
 
@@ -34,7 +35,16 @@ function priorityDelay({ settings, observation }: Model, target: ObservedNode): 
   return own === Math.max(...priorities) && own > Math.min(...priorities) ? { delayMs } : {};
 }
 
-/** Whether the instance may be probed or started on the node only after it is unfenced (Pacemaker Explained, "Unfencing"). */
+/** The total priority of the instances on a node. A promoted instance with a priority counts one more. */
+export function nodePriority({ instances }: Observation, node: number): number {
+  return instances.reduce((total, instance) => {
+    const { priority } = instance.resource;
+    const role = activityOn(instance, node)?.role;
+    return role && priority !== 0 ? total + priority + Number(role === "Promoted") : total;
+  }, 0);
+}
+
+/** Whether the node must be unfenced before the instance is probed or started (Pacemaker Explained, "Unfencing"). */
 export function needsUnfencing(model: Model, { resource }: ObservedInstance, node: number): boolean {
   const { unfence } = at(model.observation.nodes, node);
   return unfence !== undefined && (resource.requires === "unfencing" || resource.isFenceDevice);
