@@ -1532,8 +1532,7 @@ export namespace quorate {
         primitive?: (quorate.Primitive.$Properties|null);
         group?: (quorate.Group.$Properties|null);
         clone?: (quorate.Clone.$Properties|null);
-        bundle?: (quorate.Bundle.$Properties|null);
-        kind?: ("primitive"|"group"|"clone"|"bundle");
+        kind?: ("primitive"|"group"|"clone");
         static encode(message: quorate.Resource.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Resource & quorate.Resource.$Shape;
     }
@@ -1543,18 +1542,16 @@ export namespace quorate {
             primitive?: (quorate.Primitive.$Properties|null);
             group?: (quorate.Group.$Properties|null);
             clone?: (quorate.Clone.$Properties|null);
-            bundle?: (quorate.Bundle.$Properties|null);
-            kind?: ("primitive"|"group"|"clone"|"bundle");
+            kind?: ("primitive"|"group"|"clone");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
           primitive?: quorate.Primitive.$Shape|null;
           group?: quorate.Group.$Shape|null;
           clone?: quorate.Clone.$Shape|null;
-          bundle?: quorate.Bundle.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; primitive?: null; group?: null; clone?: null; bundle?: null }|{ kind?: "primitive"; primitive: quorate.Primitive.$Shape; group?: null; clone?: null; bundle?: null }|{ kind?: "group"; primitive?: null; group: quorate.Group.$Shape; clone?: null; bundle?: null }|{ kind?: "clone"; primitive?: null; group?: null; clone: quorate.Clone.$Shape; bundle?: null }|{ kind?: "bundle"; primitive?: null; group?: null; clone?: null; bundle: quorate.Bundle.$Shape })
+          ({ kind?: undefined; primitive?: null; group?: null; clone?: null }|{ kind?: "primitive"; primitive: quorate.Primitive.$Shape; group?: null; clone?: null }|{ kind?: "group"; primitive?: null; group: quorate.Group.$Shape; clone?: null }|{ kind?: "clone"; primitive?: null; group?: null; clone: quorate.Clone.$Shape })
         );
     }
 
@@ -1688,121 +1685,6 @@ export namespace quorate {
           metaSets?: quorate.AttributeSets.$Shape|null;
           $unknowns?: Uint8Array[];
         };
-    }
-
-    interface IBundle extends quorate.Bundle.$Properties {
-    }
-
-    class Bundle {
-        constructor(properties?: quorate.Bundle.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        meta: quorate.TextEntry.$Properties[];
-        metaSets?: (quorate.AttributeSets.$Properties|null);
-        description?: (string|null);
-        container?: (quorate.BundleContainer.$Properties|null);
-        network?: (quorate.BundleNetwork.$Properties|null);
-        storage: quorate.BundleMapping.$Properties[];
-        child?: (quorate.Primitive.$Properties|null);
-        static encode(message: quorate.Bundle.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Bundle & quorate.Bundle.$Shape;
-    }
-
-    namespace Bundle {
-        interface $Properties {
-            id?: (string|null);
-            meta?: (quorate.TextEntry.$Properties[]|null);
-            metaSets?: (quorate.AttributeSets.$Properties|null);
-            description?: (string|null);
-            container?: (quorate.BundleContainer.$Properties|null);
-            network?: (quorate.BundleNetwork.$Properties|null);
-            storage?: (quorate.BundleMapping.$Properties[]|null);
-            child?: (quorate.Primitive.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          id?: string|null;
-          meta?: quorate.TextEntry.$Shape[]|null;
-          metaSets?: quorate.AttributeSets.$Shape|null;
-          description?: string|null;
-          container?: quorate.BundleContainer.$Shape|null;
-          network?: quorate.BundleNetwork.$Shape|null;
-          storage?: quorate.BundleMapping.$Shape[]|null;
-          child?: quorate.Primitive.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    enum ContainerTechnology {
-        CONTAINER_TECHNOLOGY_UNSPECIFIED = 0,
-        CONTAINER_TECHNOLOGY_DOCKER = 1,
-        CONTAINER_TECHNOLOGY_PODMAN = 2,
-        CONTAINER_TECHNOLOGY_RKT = 3
-    }
-
-    interface IBundleContainer extends quorate.BundleContainer.$Properties {
-    }
-
-    class BundleContainer {
-        constructor(properties?: quorate.BundleContainer.$Properties);
-        $unknowns?: Uint8Array[];
-        technology: quorate.ContainerTechnology;
-        image: string;
-        options: quorate.TextEntry.$Properties[];
-        static encode(message: quorate.BundleContainer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.BundleContainer & quorate.BundleContainer.$Shape;
-    }
-
-    namespace BundleContainer {
-        interface $Properties {
-            technology?: (quorate.ContainerTechnology|null);
-            image?: (string|null);
-            options?: (quorate.TextEntry.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.BundleContainer.$Properties;
-    }
-
-    interface IBundleNetwork extends quorate.BundleNetwork.$Properties {
-    }
-
-    class BundleNetwork {
-        constructor(properties?: quorate.BundleNetwork.$Properties);
-        $unknowns?: Uint8Array[];
-        options: quorate.TextEntry.$Properties[];
-        ports: quorate.BundleMapping.$Properties[];
-        static encode(message: quorate.BundleNetwork.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.BundleNetwork & quorate.BundleNetwork.$Shape;
-    }
-
-    namespace BundleNetwork {
-        interface $Properties {
-            options?: (quorate.TextEntry.$Properties[]|null);
-            ports?: (quorate.BundleMapping.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.BundleNetwork.$Properties;
-    }
-
-    interface IBundleMapping extends quorate.BundleMapping.$Properties {
-    }
-
-    class BundleMapping {
-        constructor(properties?: quorate.BundleMapping.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        options: quorate.TextEntry.$Properties[];
-        static encode(message: quorate.BundleMapping.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.BundleMapping & quorate.BundleMapping.$Shape;
-    }
-
-    namespace BundleMapping {
-        interface $Properties {
-            id?: (string|null);
-            options?: (quorate.TextEntry.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.BundleMapping.$Properties;
     }
 
     interface ICloneChild extends quorate.CloneChild.$Properties {

@@ -4,7 +4,6 @@
  * Resources, constraints and options stay in the order in which they are; nodes are sorted.
  */
 import {
-  type Bundle,
   type Configuration,
   type FencingLevel,
   formatAgent,
@@ -12,7 +11,6 @@ import {
   type OperationConfig,
   type Primitive,
   type Resource,
-  type StorageMapping,
   type Template,
   targetName,
   type Values,
@@ -74,8 +72,6 @@ function resourceTree(resource: Resource): Tree {
       const clone = new Map([[resource.child.id, resourceTree(resource.child)]]);
       return sections({ clone, params: optionsTree(resource.params, resource.paramSets), meta, description });
     }
-    case "bundle":
-      return sections({ bundle: bundleTree(resource), meta, description });
     default:
       return assertNever(resource);
   }
@@ -92,22 +88,6 @@ function bodyTree(body: Primitive | Template): Tree {
     utilization: optionsTree(body.utilization, body.utilizationSets),
     op: operationsTree(body.operations),
   });
-}
-
-/** A network without options is one all the same. */
-function bundleTree({ container, network, storage, child }: Bundle): Tree {
-  const { technology, image, options } = container;
-  const ports = mappingsTree(network?.ports ?? []);
-  return new Map<string, Tree>([
-    [technology, valuesTree({ image, ...options })],
-    ...(network ? [["network", new Map([...valuesTree(network.options), ...sections({ ports })])] as const] : []),
-    ...sections({ storage: mappingsTree(storage) }),
-    ...(child ? [["primitive", new Map([[child.id, bodyTree(child)]])] as const] : []),
-  ]);
-}
-
-function mappingsTree(mappings: readonly StorageMapping[]): ReadonlyMap<string, Tree> {
-  return new Map(mappings.map(({ id, options }) => [id, valuesTree(options)]));
 }
 
 /** By name, unless that would change their order. */

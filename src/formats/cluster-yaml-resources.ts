@@ -1,25 +1,22 @@
 /**
- * Resources in the cluster document: primitives, templates, groups, clones, bundles.
+ * Resources in the cluster document: primitives, templates, groups, clones.
  *
  *     db: { template: t-db, params: { port: 5432 }, utilization: { memory: 4096 } }
  *     cl-api: { clone: { api: { agent: ocf:heartbeat:nginx } }, meta: { interleave: true } }
- *     box: { bundle: { podman: { image: db, replicas: 3 }, network: { control-port: 3121 }, primitive: { inner: ... } } }
  */
+
 import {
   type AgentName,
-  type Bundle,
-  type BundleContainer,
-  type BundleNetwork,
   type Clone,
   type Group,
   type OperationConfig,
   type Primitive,
   parseAgent,
   type Resource,
-  type StorageMapping,
   type Template,
 } from "../core/cib/configuration.js";
 import type { Path } from "../core/cib/path.js";
+import { bundleRefusal } from "../core/cib/unsupported.js";
 import { parseDuration } from "../core/model/duration.js";
 import { agentComplaint, UNREADABLE_AGENT } from "./agent-text.js";
 import type { OptionsReader } from "./cluster-yaml-options.js";
@@ -27,8 +24,6 @@ import { defined } from "./defined.js";
 import { quoted } from "./problem.js";
 import type { YamlFields } from "./yaml-fields.js";
 import { readText, type YamlEntry, type YamlItem } from "./yaml-item.js";
-
-const TECHNOLOGIES = ["docker", "podman", "rkt"] as const;
 
 const WRAPPING_KEYS = ["params", "meta", "description"] as const;
 type Wrapping = { readonly [K in (typeof WRAPPING_KEYS)[number]]?: YamlItem };
@@ -46,8 +41,10 @@ export class YamlResources {
     const keys = entry.value.kind === "mapping" ? entry.value.entries.map(({ key }) => key) : [];
     if (keys.includes("clone")) return this.clone(entry, path);
     if (keys.includes("group")) return this.group(entry, path);
-    if (keys.includes("bundle")) return this.bundle(entry, path);
-    return this.primitive(entry, path);
+    if (!keys.includes("bundle")) return this.primitive(entry, path);
+    this.fields.report(entry.at, bundleRefusal(entry.key));
+    // A placeholder, so that references to the bundle cause no further errors.
+    return { kind: "group", id: entry.key, members: [], meta: {} };
   }
 
   private primitive(entry: YamlEntry, path: Path): Primitive {
@@ -85,7 +82,7 @@ export class YamlResources {
   /** That there is no such template is for validation. */
   private agent(entry: YamlEntry, { agent: item, template }: { agent?: YamlItem; template?: YamlItem }): AgentName {
     if (!item) {
-      const message = `resource ${entry.key} needs an agent, a template, a group, a clone or a bundle`;
+      const message = `resource ${entry.key} needs an agent, a template, a group or a clone`;
       if (!template) this.fields.report(entry.at, message);
       return template ? { class: "ocf", provider: "heartbeat", type: "unknown" } : UNREADABLE_AGENT;
     }
@@ -136,62 +133,6 @@ export class YamlResources {
   private cloned(entry: YamlEntry, path: Path): Clone["child"] {
     const isGroup = entry.value.kind === "mapping" && entry.value.entries.some(({ key }) => key === "group");
     return isGroup ? this.group(entry, path) : this.primitive(entry, path);
-  }
-
-  // ---- bundles ----
-
-  private bundle(entry: YamlEntry, path: Path): Bundle {
-    const { fields } = this;
-    const found = fields.record(entry.value, `bundle ${entry.key}`, path, ["bundle", "meta", "description"]);
-    const item = found.bundle ?? entry.value;
-    const keys = [...TECHNOLOGIES, "network", "storage", "primitive"] as const;
-    const parts = fields.record(item, `bundle ${entry.key}`, [...path, "bundle"], keys);
-    const [inner, second] = fields.named(parts.primitive, "primitive", path);
-    if (second) fields.report(second.at, `bundle ${entry.key} must hold at most one resource`);
-    const { meta, metaSets, description } = this.wrapping(found, path);
-    return {
-      kind: "bundle",
-      id: entry.key,
-      meta,
-      ...defined({ metaSets, description }),
-      container: this.container(entry, parts, path),
-      ...defined({
-        network: parts.network && this.network(parts.network, [...path, "network"]),
-        child: inner && this.primitive(inner, [...path, inner.key]),
-      }),
-      storage: this.mappings(parts.storage, "storage", [...path, "storage"]),
-    };
-  }
-
-  private container(
-    entry: YamlEntry,
-    parts: { [K in (typeof TECHNOLOGIES)[number]]?: YamlItem },
-    path: Path,
-  ): BundleContainer {
-    const technology = TECHNOLOGIES.find((name) => parts[name]) ?? "podman";
-    const { image, ...options } = this.fields.values(parts[technology], technology, [...path, technology]);
-    if (image === undefined) {
-      const message = `bundle ${entry.key} needs a container: ${TECHNOLOGIES.join(", ")} with an image`;
-      this.fields.report(parts[technology]?.at ?? entry.at, message);
-    }
-    return { technology, image: image ?? "", options };
-  }
-
-  private network(item: YamlItem, path: Path): BundleNetwork {
-    const entries = this.fields.named(item, "network", path);
-    const ports = entries.find(({ key }) => key === "ports");
-    const others = entries.filter((entry) => entry !== ports);
-    return {
-      options: this.fields.values({ kind: "mapping", entries: others, at: item.at }, "network", path),
-      ports: this.mappings(ports?.value, "ports", [...path, "ports"]),
-    };
-  }
-
-  private mappings(item: YamlItem | undefined, what: string, path: Path): readonly StorageMapping[] {
-    return this.fields.named(item, what, path).map(({ key, value }) => ({
-      id: key,
-      options: this.fields.values(value, key, [...path, key]),
-    }));
   }
 
   // ---- operations ----

@@ -5,15 +5,7 @@
  * Only when all lines are read do the references become a tree. A resource is in one place; what a new group leaves
  * out of an older one of the same id stays, at the top level, so that no definition is ever lost without a word.
  */
-import type {
-  Bundle,
-  Clone,
-  Configuration,
-  Constraint,
-  Group,
-  Primitive,
-  Resource,
-} from "../core/cib/configuration.js";
+import type { Clone, Configuration, Constraint, Group, Primitive, Resource } from "../core/cib/configuration.js";
 import type { Path } from "../core/cib/path.js";
 import { nearestName } from "../core/model/nearest-name.js";
 import type { Places } from "./places.js";
@@ -34,8 +26,7 @@ export interface Note {
 export type DraftResource =
   | Primitive
   | (Omit<Group, "members"> & { readonly members: readonly Reference[] })
-  | (Omit<Clone, "child"> & { readonly child: Reference })
-  | (Omit<Bundle, "child"> & { readonly child?: Reference });
+  | (Omit<Clone, "child"> & { readonly child: Reference });
 
 interface Definition {
   readonly draft: DraftResource;
@@ -72,12 +63,6 @@ export class CrmDraft {
         define({ ...resource, child: { id: resource.child.id, at: START } });
         this.take(resource.child);
         break;
-      case "bundle": {
-        const { child, ...bundle } = resource;
-        define(child ? { ...bundle, child: { id: child.id, at: START } } : bundle);
-        if (child) this.take(child);
-        break;
-      }
     }
   }
 
@@ -131,8 +116,7 @@ export class CrmDraft {
     if (taken !== undefined) return { message: `${id} is in ${taken} already, and cannot be in ${parent.id}, too` };
     if (parent.kind !== "clone" && child.kind !== "primitive")
       return { message: `${id} is a ${child.kind}: a ${parent.kind} holds primitives only` };
-    if (child.kind === "clone" || child.kind === "bundle")
-      return { message: `${id} is a ${child.kind}: a clone holds a primitive or a group` };
+    if (child.kind === "clone") return { message: `${id} is a ${child.kind}: a clone holds a primitive or a group` };
     return undefined;
   }
 
@@ -160,11 +144,6 @@ export class CrmDraft {
         if (!child) this.standIn([...path, stand.id], draft.child);
         return { ...draft, child: child?.kind === "primitive" || child?.kind === "group" ? child : stand };
       }
-      case "bundle": {
-        const { child, ...bundle } = draft;
-        const [inner] = child ? held([child]) : [];
-        return inner?.kind === "primitive" ? { ...bundle, child: inner } : bundle;
-      }
     }
   }
 
@@ -182,7 +161,5 @@ function referencesOf(draft: DraftResource): readonly Reference[] {
       return draft.members;
     case "clone":
       return [draft.child];
-    case "bundle":
-      return draft.child ? [draft.child] : [];
   }
 }

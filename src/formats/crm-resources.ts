@@ -1,11 +1,10 @@
-/** Resources in crm lines: primitive, rsc_template, group, clone (and ms), bundle. */
+/** Resources in crm lines: primitive, rsc_template, group, clone (and ms). */
 import {
   type Clone,
   type OperationConfig,
   type Primitive,
   parseAgent,
   type Resource,
-  type StorageMapping,
   type Template,
   type Values,
 } from "../core/cib/configuration.js";
@@ -14,14 +13,13 @@ import { parseDuration } from "../core/model/duration.js";
 import { agentComplaint, UNREADABLE_AGENT } from "./agent-text.js";
 import type { CrmDraft, Note, Reference } from "./crm-draft.js";
 import { notesOf, readOptions, readUtilization } from "./crm-options.js";
-import { isKeyword, isThere, readPairs, readSections, readValues, type Section, sectionsOf } from "./crm-pairs.js";
+import { isKeyword, isThere, readPairs, readSections, readValues, sectionsOf } from "./crm-pairs.js";
 import type { Word } from "./crm-words.js";
 import { defined } from "./defined.js";
 import type { Places } from "./places.js";
 import { quoted, type Report } from "./problem.js";
 
 const BODY_KEYWORDS = ["params", "meta", "utilization"];
-const TECHNOLOGIES = ["docker", "podman", "rkt"] as const;
 
 export class CrmResources {
   private readonly byId: Map<string, Template>;
@@ -200,54 +198,6 @@ export class CrmResources {
     };
     return { parts, notes: [...params.notes, ...meta.notes] };
   }
-
-  // ---- bundles ----
-
-  /**
-   * `ID docker|podman|rkt NAME=VALUE... [network NAME=VALUE... [port-mapping NAME=VALUE...]...]
-   * [storage [storage-mapping NAME=VALUE...]...] [primitive RSC] [meta ...]`
-   */
-  bundle(first: Word, words: readonly Word[]): void {
-    const [id, ...rest] = words;
-    if (!isThere(id, first, "an id", this.report)) return;
-    const { description, others } = this.description(rest);
-    const keywords = [...TECHNOLOGIES, "network", "port-mapping", "storage", "storage-mapping", "primitive", "meta"];
-    const sections = readSections(others, "", keywords);
-    for (const { at } of sectionsOf(sections, "")) this.report(at, `a container (${TECHNOLOGIES.join(", ")}) is due`);
-    const container = sections.find(({ keyword }) => TECHNOLOGIES.some((name) => name === keyword));
-    const { image, ...options } = this.valuesOf(container);
-    if (image === undefined) this.report(id.at, `bundle ${id.text} needs a container with an image`);
-    const technology = TECHNOLOGIES.find((name) => name === container?.keyword) ?? "podman";
-    const network = sections.find(({ keyword }) => keyword === "network");
-    const child = sections.find(({ keyword }) => keyword === "primitive")?.words[0];
-    const meta = readOptions(sectionsOf(sections, "meta"), ["meta"], this.report);
-    const bundle = {
-      kind: "bundle",
-      id: id.text,
-      meta: meta.plain,
-      ...defined({ metaSets: meta.sets }),
-      ...description,
-      container: { technology, image: image ?? "", options },
-      ...(network
-        ? { network: { options: this.valuesOf(network), ports: this.mappings(sections, "port-mapping") } }
-        : {}),
-      storage: this.mappings(sections, "storage-mapping"),
-      ...(child ? { child: reference(child) } : {}),
-    } as const;
-    this.draft.define(bundle, id.at, meta.notes);
-  }
-
-  private valuesOf(section: Section | undefined): Values {
-    return readValues(readPairs(section?.words ?? [], this.report), this.report);
-  }
-
-  private mappings(sections: readonly Section[], keyword: string): readonly StorageMapping[] {
-    return sectionsOf(sections, keyword).map((section) => {
-      const { id = "", ...options } = this.valuesOf(section);
-      if (!id) this.report(section.at, `${keyword} needs an id`);
-      return { id, options };
-    });
-  }
 }
 
 function reference(word: Word): Reference {
@@ -271,7 +221,5 @@ function withAgents(resource: Resource, templates: ReadonlyMap<string, Template>
       return child(resource);
     case "clone":
       return { ...resource, child: child(resource.child) };
-    case "bundle":
-      return resource.child ? { ...resource, child: primitive(resource.child) } : resource;
   }
 }

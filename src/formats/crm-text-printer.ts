@@ -5,7 +5,6 @@
 import {
   type AttributeSet,
   allResources,
-  type Bundle,
   type Clone,
   type Configuration,
   type Constraint,
@@ -68,7 +67,6 @@ export function crmStatements(
     ...nodes.map((name) => ({ id: name, lines: nodeLines(name, nodeIds, configuration) })),
     ...byId(configuration.templates ?? []).map((each) => ({ id: each.id, lines: bodyLines("rsc_template", each) })),
     ...resourcesOf("primitive"),
-    ...resourcesOf("bundle"),
     ...resourcesOf("group"),
     ...resourcesOf("clone"),
     ...byId(configuration.tags ?? []).map(({ id, members }) => ({ id, lines: [["tag", id, ...members].join(" ")] })),
@@ -107,7 +105,6 @@ function nodeLines(
 // ---- resources ----
 
 function resourceLines(resource: Resource): readonly string[] {
-  const described = `${resource.id}${description(resource)}`;
   switch (resource.kind) {
     case "primitive":
       return bodyLines("primitive", resource);
@@ -115,8 +112,6 @@ function resourceLines(resource: Resource): readonly string[] {
       return [`group ${resource.id} ${members(resource)}${description(resource)}`, ...wrapping(resource)];
     case "clone":
       return [`clone ${resource.id} ${reference(resource.child.id)}${description(resource)}`, ...wrapping(resource)];
-    case "bundle":
-      return [`bundle ${described}`, ...bundleSections(resource)];
     default:
       return assertNever(resource);
   }
@@ -154,21 +149,6 @@ function operationLine({ name, interval, options, paramSets, metaSets }: Operati
     ...optionSections("op_meta", undefined, metaSets),
   ];
   return ["op", name, ...all, ...sets].join(" ");
-}
-
-function bundleSections({ container, network, storage, child, meta, metaSets }: Bundle): string[] {
-  const { technology, image, options } = container;
-  return [
-    [technology, ...printedValues({ image, ...options })].join(" "),
-    ...(network ? [["network", ...printedValues(network.options)].join(" ")] : []),
-    ...(network?.ports ?? []).map(({ id, options: port }) =>
-      ["port-mapping", ...printedValues({ id, ...port })].join(" "),
-    ),
-    ...(storage.length > 0 ? ["storage"] : []),
-    ...storage.map(({ id, options: mapping }) => ["storage-mapping", ...printedValues({ id, ...mapping })].join(" ")),
-    ...(child ? [`primitive ${reference(child.id)}`] : []),
-    ...optionSections("meta", meta, metaSets),
-  ];
 }
 
 function members(group: Group): string {

@@ -12,6 +12,7 @@
  * clones can name resources that the text does not define. Resources that are in force keep their order, which breaks
  * ties between them: the printed order, by id, is for people.
  */
+
 import {
   type AclRole,
   type AclTarget,
@@ -24,6 +25,7 @@ import {
   targetName,
 } from "../core/cib/configuration.js";
 import type { Path } from "../core/cib/path.js";
+import { bundleRefusal } from "../core/cib/unsupported.js";
 import { nearestName } from "../core/model/nearest-name.js";
 import { parseScore } from "../core/model/score.js";
 import { type ConfigurationContext, type ConfigurationResult, judged } from "./configuration-result.js";
@@ -224,7 +226,7 @@ class CrmReader {
         this.resources.primitive(first, words);
         break;
       case "bundle":
-        this.resources.bundle(first, words);
+        this.report(first.at, bundleRefusal(words[0]?.text ?? ""));
         break;
       case "tag":
         this.tag(first, words);

@@ -7,9 +7,6 @@ import type {
   AlertRecipient,
   AlertSubject,
   AttributeSet,
-  Bundle,
-  BundleContainer,
-  BundleNetwork,
   Clone,
   Condition,
   Configuration,
@@ -26,7 +23,6 @@ import type {
   ResourceDiscovery,
   ResourceSet,
   Rule,
-  StorageMapping,
   Tag,
   Template,
   Values,
@@ -184,23 +180,6 @@ const clone: Fields<Omit<Clone, "kind">> = {
   description: optional(text),
 };
 
-const mapping = record<StorageMapping>({ id: text, options: values });
-
-const bundle: Fields<Omit<Bundle, "kind">> = {
-  id: text,
-  meta: values,
-  metaSets: attributeSets,
-  description: optional(text),
-  container: record<BundleContainer>({
-    technology: choice({ docker: 1, podman: 2, rkt: 3 }),
-    image: text,
-    options: values,
-  }),
-  network: optional(record<BundleNetwork>({ options: values, ports: list(mapping) })),
-  storage: list(mapping),
-  child: optional(lone<Primitive>("primitive", primitive)),
-};
-
 // ---- constraints ----
 
 const orderAction = choice<OrderAction>({ start: 1, stop: 2, promote: 3, demote: 4 });
@@ -316,7 +295,7 @@ export const configuration = record<Configuration>({
       type: optional(choice({ member: 1, remote: 2 })),
     }),
   ),
-  resources: list(union<Resource>({ primitive, group, clone, bundle })),
+  resources: list(union<Resource>({ primitive, group, clone })),
   constraints: list(constraint),
   fencingTopology: list(
     record<FencingLevel>({

@@ -226,7 +226,7 @@ $ crm_resource -D -r haproxy -t group
 ! crm_resource: haproxy is a primitive, not a group
 exit 64
 $ crm_resource -D -r haproxy -t primitve
-! crm_resource: 'primitve' is no type: primitive, group, clone, master, bundle
+! crm_resource: 'primitve' is no type: primitive, group, clone, master
 exit 64
 $ crm_resource -D -r cl-api -t clone
 ! crm_resource: cl-api: still used by location l-ban, colocation c-web: name these, too, or add --force

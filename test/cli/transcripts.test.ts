@@ -309,13 +309,14 @@ test("what a Pacemaker cluster ran is taken over, or what is not supported of it
 $ crm configure import -
 ! ERROR: configure.import: stdin:4:3: shutdown-lock is not supported yet
 ! ERROR: configure.import: stdin:6:34: unknown node "lb9" (did you mean "lb1"?)
-! ERROR: configure.import: stdin:8:3: bundle web: bundles are not supported yet
+! ERROR: configure.import: stdin:8:3: bundle web: bundles are not supported; run the container with ocf:heartbeat:podman instead
+! ERROR: configure.import: stdin:14:35: unknown resource "web"
 exit 78
 $ crm -F configure import - --apply
 ! WARNING: stdin:4:3: left out: shutdown-lock is not supported yet
 ! WARNING: stdin:6:34: left out: unknown node "lb9"
 ! WARNING: stdin:7:1: there is no fence device: what runs on a lost node is not recovered until someone confirms it is off
-! WARNING: stdin:8:3: left out: bundle web: bundles are not supported yet
+! WARNING: stdin:8:3: left out: bundle web: bundles are not supported; run the container with ocf:heartbeat:podman instead
 ! WARNING: stdin:14:35: left out: unknown resource "web"
 ! ERROR: configure.import: the configuration has changed since: it was 1.4 and is 1.5; load it again
 > {"kind":"replace-configuration","comment":"crm configure import - --apply","resources":1}

@@ -11,7 +11,6 @@ const KINDS: Readonly<Record<string, Resource["kind"]>> = {
   group: "group",
   clone: "clone",
   master: "clone",
-  bundle: "bundle",
 };
 
 export async function deleteResource({ session, given, resource, line }: Asked): Promise<number> {

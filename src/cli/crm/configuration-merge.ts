@@ -131,8 +131,6 @@ function withinResource(resource: Resource, added: Primitive | Group): Resource 
       return added.kind === "primitive" ? withinGroup(resource, added) : resource;
     case "clone":
       return withinClone(resource, added);
-    case "bundle":
-      return added.kind === "primitive" && resource.child?.id === added.id ? { ...resource, child: added } : resource;
   }
 }
 

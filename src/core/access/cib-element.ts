@@ -9,7 +9,7 @@ export interface CibElement {
 
 /** Named by ids of our model, which stay with them when others come and go; all else is counted. */
 const NAMED: ReadonlySet<string> = new Set([
-  ...["primitive", "template", "group", "clone", "bundle", "op", "port-mapping", "storage-mapping", "fencing-level"],
+  ...["primitive", "template", "group", "clone", "op", "fencing-level"],
   ...["rsc_location", "rsc_colocation", "rsc_order", "rsc_ticket", "resource_set", "resource_ref", "tag", "obj_ref"],
   ...["rule", "expression", "date_expression", "rsc_expression", "op_expression", "alert", "recipient"],
   ...["acl_role", "acl_target", "role"],

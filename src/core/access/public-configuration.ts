@@ -57,7 +57,7 @@ export const publicConfiguration = memoize((configuration: Configuration): Confi
     properties: properties(configuration.properties),
     ...(propertySets && { propertySets: filterSets(propertySets, properties) }),
     nodes: mapValues(nodes, (node) => publicNode(node, publicAttributes(configuration))),
-    resources: resources.flatMap(publicResource),
+    resources: resources.map(publicResource),
     ...(templates && { templates: templates.map((each) => ({ kind: each.kind, ...publicBody(each) })) }),
     rscDefaults: meta(configuration.rscDefaults),
     ...(rscDefaultSets && { rscDefaultSets: filterSets(rscDefaultSets, meta) }),
@@ -98,11 +98,9 @@ function publicNode(node: NodeConfig, filter: Filter): NodeConfig {
   };
 }
 
-function publicResource(resource: Resource): readonly Resource[] {
-  // Validation refuses bundles, so a running cluster has none.
-  if (resource.kind === "bundle") return [];
-  if (resource.kind !== "clone") return [publicChild(resource)];
-  return [{ kind: "clone", ...publicOptions(resource, []), child: publicChild(resource.child) }];
+function publicResource(resource: Resource): Resource {
+  if (resource.kind !== "clone") return publicChild(resource);
+  return { kind: "clone", ...publicOptions(resource, []), child: publicChild(resource.child) };
 }
 
 function publicChild(resource: Primitive | Group): Primitive | Group {

@@ -236,39 +236,7 @@ export interface Clone extends Partial<Options> {
   readonly meta: Values;
 }
 
-/** Copies of a container, each perhaps with an address and a resource inside (Pacemaker Explained, "Bundles"). */
-export interface Bundle {
-  readonly kind: "bundle";
-  readonly id: ResourceId;
-  readonly meta: Values;
-  readonly metaSets?: readonly AttributeSet[];
-  readonly description?: string;
-  readonly container: BundleContainer;
-  readonly network?: BundleNetwork;
-  readonly storage: readonly StorageMapping[];
-  readonly child?: Primitive;
-}
-
-export interface BundleContainer {
-  readonly technology: "docker" | "podman" | "rkt";
-  readonly image: string;
-  /** As written: `replicas`, `replicas-per-host`, `promoted-max` (or `masters`), `network`, `options`, `run-command`. */
-  readonly options: Values;
-}
-
-export interface BundleNetwork {
-  /** As written: `ip-range-start`, `control-port`, `host-interface`, `host-netmask`, `add-host`. */
-  readonly options: Values;
-  readonly ports: readonly { readonly id: string; readonly options: Values }[];
-}
-
-export interface StorageMapping {
-  readonly id: string;
-  /** As written: `source-dir` or `source-dir-root`, `target-dir`, `options`. */
-  readonly options: Values;
-}
-
-export type Resource = Primitive | Group | Clone | Bundle;
+export type Resource = Primitive | Group | Clone;
 
 export type ResourceDiscovery = "always" | "never" | "exclusive";
 
@@ -425,8 +393,6 @@ export function primitivesOf(resource: Resource): readonly Primitive[] {
       return resource.members;
     case "clone":
       return primitivesOf(resource.child);
-    case "bundle":
-      return resource.child ? [resource.child] : [];
   }
 }
 
@@ -443,8 +409,6 @@ function withDescendants(resource: Resource): readonly Resource[] {
       return [resource, ...resource.members];
     case "clone":
       return [resource, ...withDescendants(resource.child)];
-    case "bundle":
-      return resource.child ? [resource, resource.child] : [resource];
   }
 }
 

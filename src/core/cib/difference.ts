@@ -121,7 +121,6 @@ function headline(resource: Resource | Template): string {
       return `${resource.kind} ${resource.id} (${formatAgent(resource.agent)})`;
     case "group":
     case "clone":
-    case "bundle":
       return `${resource.kind} ${resource.id} (${below(resource)})`;
     default:
       return assertNever(resource);
@@ -129,13 +128,12 @@ function headline(resource: Resource | Template): string {
 }
 
 function below(resource: Exclude<Resource, Primitive>): string {
-  return resource.kind === "group" ? resource.members.map(({ id }) => id).join(" ") : (resource.child?.id ?? "");
+  return resource.kind === "group" ? resource.members.map(({ id }) => id).join(" ") : resource.child.id;
 }
 
 function resourceFacts(resource: Resource | Template, words: LongWords): Facts {
   const { id, description } = resource;
-  const params =
-    resource.kind === "bundle" ? [] : setFacts(words, `${id}: params`, resource.params, resource.paramSets);
+  const params = setFacts(words, `${id}: params`, resource.params, resource.paramSets);
   return new Map([
     ...(description === undefined ? [] : ([[`${id}: description`, description]] as const)),
     ...setFacts(words, `${id}: meta`, resource.meta, resource.metaSets),
@@ -147,10 +145,7 @@ function resourceFacts(resource: Resource | Template, words: LongWords): Facts {
 function ownFacts(resource: Resource | Template, words: LongWords): readonly (readonly [string, string])[] {
   const { id, kind } = resource;
   if (kind === "primitive" || kind === "template") return bodyFacts(resource, words);
-  const holds = [`${id}: holds`, below(resource)] as const;
-  if (kind !== "bundle") return [holds];
-  const { container, network, storage } = resource;
-  return [holds, [`${id}: container`, JSON.stringify({ container, network, storage })]];
+  return [[`${id}: holds`, below(resource)]];
 }
 
 function bodyFacts(body: Primitive | Template, words: LongWords): readonly (readonly [string, string])[] {

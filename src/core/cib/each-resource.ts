@@ -29,7 +29,5 @@ function withBelow(resource: Resource, change: ResourceChange): Resource {
       return { ...resource, members: resource.members.map((member) => changedTree(member, change)) };
     case "clone":
       return { ...resource, child: changedTree(resource.child, change) };
-    case "bundle":
-      return resource.child ? { ...resource, child: changedTree(resource.child, change) } : resource;
   }
 }

@@ -140,8 +140,6 @@ function resourceWithout(resource: Resource, path: Path): Resource | undefined {
       const child = resource.child.id === part ? resourceWithout(resource.child, rest) : undefined;
       return child?.kind === "primitive" || child?.kind === "group" ? { ...resource, child } : undefined;
     }
-    case "bundle":
-      return undefined;
   }
 }
 

@@ -20,8 +20,6 @@ function childrenOf(resource: Resource): readonly Clone["child"][] {
       return resource.members;
     case "clone":
       return [resource.child];
-    case "bundle":
-      return resource.child ? [resource.child] : [];
   }
 }
 

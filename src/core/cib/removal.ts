@@ -82,7 +82,7 @@ function withoutEmptyLists(configuration: Configuration): Configuration {
 function remaining(resource: Resource, gone: ReadonlySet<string>, emptied: string[]): readonly Resource[] {
   const left = below(resource).flatMap((child) => remaining(child, gone, emptied));
   if (gone.has(resource.id)) return left;
-  if (resource.kind === "primitive" || resource.kind === "bundle") return [resource];
+  if (resource.kind === "primitive") return [resource];
   if (left.length === 0) {
     emptied.push(resource.id);
     return [];

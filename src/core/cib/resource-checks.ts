@@ -58,9 +58,6 @@ export function checkResource(issues: Issues, path: Path, resource: Resource, kn
       checkParams(issues, path, resource);
       checkBelow(issues, path, resource.child, resource.id, known);
       break;
-    case "bundle":
-      issues.unsupported(path, `bundle ${resource.id}: bundles are not supported yet`);
-      break;
     default:
       assertNever(resource);
   }

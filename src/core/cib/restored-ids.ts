@@ -90,11 +90,6 @@ function restoredResource(resource: Resource, known: ReadonlyMap<string, Resourc
         ...restoredSets(resource, before?.kind === "clone" ? before : {}, ["paramSets", "metaSets"]),
         child: restoredResource(resource.child, known) as typeof resource.child,
       };
-    case "bundle": {
-      const sets = restoredSets(resource, before?.kind === "bundle" ? before : {}, ["metaSets"]);
-      const child = resource.child && (restoredResource(resource.child, known) as Primitive);
-      return { ...resource, ...sets, ...(child ? { child } : {}) };
-    }
   }
 }
 

@@ -50,8 +50,6 @@ function inResource(resource: Resource, replace: Replace): Resource {
       return inGroup(resource, replace);
     case "clone":
       return { ...inParams(resource, replace), child: inChild(resource.child, replace) };
-    case "bundle":
-      return resource.child ? { ...resource, child: inParams(resource.child, replace) } : resource;
   }
 }
 

@@ -33,3 +33,8 @@ export function whyUnsupported(place: Place, name: string, value: string): strin
 function isHarmless(value: string, harmless: readonly string[]): boolean {
   return harmless.includes(value) || harmless.includes(String(parseBoolean(value)));
 }
+
+/** The configuration model cannot hold a bundle, so the readers refuse it with this message. */
+export function bundleRefusal(id: string): string {
+  return `bundle ${id}: bundles are not supported; run the container with ocf:heartbeat:podman instead`;
+}

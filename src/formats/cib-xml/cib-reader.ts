@@ -5,13 +5,15 @@
  * newest (cib-upgrade.ts), as Pacemaker itself does before it schedules. Total: a text that is no CIB, or that says what
  * cannot be read, is answered with problems and their places, and never with half a configuration.
  */
+
 import type { Configuration, Values } from "../../core/cib/configuration.js";
+import { bundleRefusal } from "../../core/cib/unsupported.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { parseTime } from "../../core/model/iso8601.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { NodeStateInput, ScheduleInput, TicketState } from "../../core/scheduler/input.js";
 import type { Places } from "../places.js";
-import type { Problem } from "../problem.js";
+import type { Problem, Report } from "../problem.js";
 import { AttributeReader } from "./attribute-values.js";
 import { ConfigurationReader, nameOf } from "./cib-configuration.js";
 import { notePlaces } from "./cib-places.js";
@@ -50,16 +52,29 @@ export interface CibReading {
   readonly places?: Places;
   /** False: it will not be written again, so it need not be kept how it was written. */
   readonly notes?: boolean;
+  /** If given, bundles are reported here and skipped. Otherwise a CIB that contains one is refused. */
+  readonly reportBundle?: Report;
 }
 
-export function readCib(text: string, fileName: string, { places, notes = true }: CibReading = {}): CibDocument {
+export function readCib(
+  text: string,
+  fileName: string,
+  { places, notes = true, reportBundle }: CibReading = {},
+): CibDocument {
   const problems = new CibProblems(text, fileName);
   const root = readRoot(text, problems);
   if (!root) return { ...NOTHING, problems: problems.list, problemKind: "data" };
   const cib = upgraded(root);
   const section = childOf(cib, "configuration");
   if (places && section) notePlaces(section, places, problems);
-  const document = readDocument(cib, problems, notes);
+  const bundles = childrenOf(childOf(section, "resources"), "bundle");
+  for (const bundle of bundles) {
+    const message = bundleRefusal(bundle.attributes.id ?? "");
+    if (reportBundle) reportBundle(problems.place(bundle), message);
+    else problems.mistake(bundle, message);
+  }
+  // Notes preserve whatever the model omits, so they would write a skipped bundle back.
+  const document = readDocument(cib, problems, notes && bundles.length === 0);
   const { list, warnings } = problems;
   if (list.length > 0) return { ...NOTHING, problems: list, problemKind: "configuration", warnings };
   return { ...document, problems: [], warnings };

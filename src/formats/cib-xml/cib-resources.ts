@@ -1,27 +1,22 @@
-/** The resources section: primitives, templates, groups, clones and bundles. */
+/** The resources section: primitives, templates, groups and clones. */
 import type {
   AgentClass,
   AgentName,
-  Bundle,
-  BundleContainer,
-  BundleNetwork,
   Clone,
   Group,
   OperationConfig,
   Primitive,
   Resource,
   Template,
-  Values,
 } from "../../core/cib/configuration.js";
 import { defined } from "../defined.js";
 import { quoted } from "../problem.js";
 import type { AttributeReader } from "./attribute-values.js";
 import type { CibProblems } from "./cib-problems.js";
 import type { SetReader } from "./cib-sets.js";
-import { childOf, childrenOf, type XmlElement } from "./xml-element.js";
+import { childrenOf, type XmlElement } from "./xml-element.js";
 
 const CLASSES: readonly AgentClass[] = ["ocf", "stonith", "systemd", "lsb", "service"];
-const TECHNOLOGIES = ["docker", "podman", "rkt"] as const;
 
 export interface ResourcesSection {
   readonly resources: readonly Resource[];
@@ -41,7 +36,7 @@ export class ResourceReader {
     const templates: Template[] = [];
     for (const child of section?.children ?? []) {
       if (child.tag === "template") templates.push(this.template(child));
-      else resources.push(...this.resource(child, ["primitive", "group", "clone", "bundle"]));
+      else resources.push(...this.resource(child, ["primitive", "group", "clone"]));
     }
     return { resources, templates };
   }
@@ -55,8 +50,6 @@ export class ResourceReader {
         return [this.group(element)];
       case "clone":
         return this.clone(element);
-      case "bundle":
-        return this.bundle(element);
       case undefined:
         return [];
     }
@@ -162,41 +155,4 @@ export class ResourceReader {
     const { params, ...options } = this.options(element);
     return { ...options, ...(Object.keys(params).length > 0 ? { params } : {}) };
   }
-
-  private bundle(element: XmlElement): Bundle[] {
-    const { params: _, paramSets: __, ...options } = this.options(element);
-    const container = this.container(element);
-    const network = childOf(element, "network");
-    const inner = childrenOf(element, "primitive").map((child) => this.primitive(child));
-    if (!container) return [];
-    return [
-      {
-        kind: "bundle",
-        ...options,
-        container,
-        ...defined({ network: network && this.network(network), child: inner[0] }),
-        storage: childrenOf(childOf(element, "storage"), "storage-mapping").map(withoutId),
-      },
-    ];
-  }
-
-  private container(bundle: XmlElement): BundleContainer | undefined {
-    for (const technology of TECHNOLOGIES) {
-      const found = childOf(bundle, technology);
-      if (!found) continue;
-      const { image: _, ...options } = found.attributes;
-      return { technology, image: this.read.required(found, "image"), options };
-    }
-    this.problems.mistake(bundle, `a bundle without a container (${TECHNOLOGIES.join(", ")})`);
-    return undefined;
-  }
-
-  private network(element: XmlElement): BundleNetwork {
-    return { options: element.attributes, ports: childrenOf(element, "port-mapping").map(withoutId) };
-  }
-}
-
-function withoutId(element: XmlElement): { readonly id: string; readonly options: Values } {
-  const { id = "", ...options } = element.attributes;
-  return { id, options };
 }

@@ -34,9 +34,6 @@ const CHILDREN: Readonly<Record<string, readonly string[]>> = {
   template: PRIMITIVE,
   group: [...OPTION_SETS, "primitive"],
   clone: [...OPTION_SETS, "primitive", "group"],
-  bundle: [...OPTION_SETS, "docker", "podman", "rkt", "network", "storage", "primitive"],
-  network: ["port-mapping"],
-  storage: ["storage-mapping"],
   operations: ["op", ...OPTION_SETS],
   op: OPTION_SETS,
   constraints: ["rsc_location", "rsc_colocation", "rsc_order", "rsc_ticket"],
@@ -56,8 +53,8 @@ const CHILDREN: Readonly<Record<string, readonly string[]>> = {
   select_attributes: ["attribute"],
 };
 
-/** Kept as they are, and not looked into. */
-const OPAQUE: ReadonlySet<string> = new Set(["acls"]);
+/** The content of these elements is not checked. */
+const OPAQUE: ReadonlySet<string> = new Set(["acls", "bundle"]);
 
 /** Their ids are not their own: nodes count for themselves, references name others. */
 const FOREIGN_IDS: ReadonlySet<string> = new Set(["node", "resource_ref", "obj_ref"]);

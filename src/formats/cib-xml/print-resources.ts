@@ -1,14 +1,5 @@
 /** Resources as CIB XML: the counterpart of cib-resources.ts. */
-import type {
-  Bundle,
-  BundleNetwork,
-  Clone,
-  Group,
-  OperationConfig,
-  Primitive,
-  Resource,
-  Template,
-} from "../../core/cib/configuration.js";
+import type { Clone, Group, OperationConfig, Primitive, Resource, Template } from "../../core/cib/configuration.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/operation-attributes.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { defined } from "../defined.js";
@@ -24,8 +15,6 @@ export function printResource(resource: Resource): XmlElement {
       return printGroup(resource);
     case "clone":
       return printClone(resource);
-    case "bundle":
-      return printBundle(resource);
   }
 }
 
@@ -87,35 +76,4 @@ function printGroup(group: Group): XmlElement {
 function printClone(clone: Clone): XmlElement {
   const { id, description } = clone;
   return element("clone", defined({ id, description }), [...printOptions(clone), printResource(clone.child)]);
-}
-
-function printBundle(bundle: Bundle): XmlElement {
-  const { id, description, container, network, storage, child, meta, metaSets } = bundle;
-  return element("bundle", defined({ id, description }), [
-    ...printSets("meta_attributes", idOf(id, "meta_attributes"), meta, metaSets),
-    element(container.technology, { image: container.image, ...container.options }),
-    ...(network ? [printNetwork(network)] : []),
-    ...(storage.length > 0
-      ? [
-          element(
-            "storage",
-            {},
-            storage.map((mapping) => printMapping("storage", mapping)),
-          ),
-        ]
-      : []),
-    ...(child ? [printPrimitive(child)] : []),
-  ]);
-}
-
-function printNetwork({ options, ports }: BundleNetwork): XmlElement {
-  return element(
-    "network",
-    options,
-    ports.map((mapping) => printMapping("port", mapping)),
-  );
-}
-
-function printMapping(what: "storage" | "port", { id, options }: Bundle["storage"][number]): XmlElement {
-  return element(`${what}-mapping`, { id, ...options });
 }

@@ -249,7 +249,7 @@ property stonth-enabled=true
     ["words after a rule", `${A}location l a rule 1: defined x lb1`, /4:32: "lb1" is too much/],
     ["an unknown discovery", `${A}location l a resource-discovery=nevr 1: lb1`, /4:14: .*mean "never"/],
     ["an unknown resource in a set", `${A}order o ( a bb ) z`, /4:13: unknown resource "bb"/],
-    ["a bundle without a container", "bundle u network", /1:8: bundle u needs a container with an image/],
+    ["a bundle", "bundle u podman image=i", /1:1: bundle u: bundles are not supported/],
     ["a location without node", `${A}location l a 1:`, /4:14: a node is missing after 1:/],
     [
       "an unknown kind of order",

@@ -124,25 +124,10 @@ const child = fc.oneof(
   primitive,
   groupBody.map((body) => ({ kind: "group" as const, ...body })),
 );
-const mappings = fc.array(fc.record({ id: text, options: values }), few);
 const resource = oneOf<Resource>({
   primitive: primitiveBody,
   group: groupBody,
   clone: some({ id: text, child, meta: values }, { ...sets, params: values }),
-  bundle: some(
-    {
-      id: text,
-      meta: values,
-      container: fc.record({ technology: words("docker", "podman", "rkt"), image: text, options: values }),
-      storage: mappings,
-    },
-    {
-      metaSets: attributeSets,
-      description: text,
-      network: fc.record({ options: values, ports: mappings }),
-      child: primitive,
-    },
-  ),
 });
 const discovery = words("always", "never", "exclusive");
 const resourceSets = fc.array(

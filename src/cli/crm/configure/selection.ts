@@ -94,7 +94,7 @@ function keywordOf([first = ""]: readonly string[]): string {
 }
 
 const TYPES = [
-  ...["node", "rsc_template", "primitive", "bundle", "group", "clone", "tag", "colocation", "location", "order"],
+  ...["node", "rsc_template", "primitive", "group", "clone", "tag", "colocation", "location", "order"],
   ...["fencing_topology", "rsc_ticket", "property", "rsc_defaults", "op_defaults", "role", "acl_target", "alert"],
 ];
 const OTHER_NAMES: Readonly<Record<string, string>> = { ms: "clone", master: "clone", resource: "primitive" };

@@ -2,7 +2,6 @@
 import type { AgentName, AttributeSet, OperationConfig, Values } from "../../cib/configuration.js";
 import { OPERATION_ATTRIBUTES } from "../../cib/operation-attributes.js";
 import { OPERATION_OPTIONS } from "../../cib/option-tables.js";
-import { parseBoolean } from "../../model/boolean.js";
 import type { Millis } from "../../model/duration.js";
 import { memoize } from "../../model/records.js";
 import { parseRole, type Role } from "../../model/role.js";
@@ -51,7 +50,9 @@ export function resolveOperations(
   configs: readonly OperationConfig[],
   scope: OperationScope,
 ): Pick<PrimitiveSettings, "recurring" | "operation"> {
-  const definitions = configs.map((config) => define(config, scope)).filter((each) => isEnabled(each, scope));
+  const definitions = configs
+    .map((config) => define(config, scope))
+    .filter(({ meta }) => readOperationOptions(meta).enabled);
   const resolved: OperationSettings[] = [];
   const operation = (name: string, interval: Millis) => {
     for (const cached of resolved) if (cached.interval === interval && cached.name === name) return cached;
@@ -87,15 +88,6 @@ const splitOptions = memoize((options: Values) => {
   return { properties, parameters };
 });
 
-function defaultsFor(name: string, interval: Millis, { defaults, now, agent }: OperationScope): Values {
-  return evaluateSets(defaults, { now, agent, operation: { name, interval } });
-}
-
-function isEnabled({ name, interval, meta }: Definition, scope: OperationScope): boolean {
-  const enabled = meta.enabled ?? defaultsFor(name, interval, scope).enabled;
-  return enabled === undefined || parseBoolean(enabled) !== false;
-}
-
 function resolveOperation(
   name: string,
   interval: Millis,
@@ -105,7 +97,7 @@ function resolveOperation(
   const own = definitions.find((each) => each.name === name && each.interval === interval);
   // In order of increasing precedence.
   const meta = [
-    defaultsFor(name, interval, scope),
+    evaluateSets(scope.defaults, { now: scope.now, agent: scope.agent, operation: { name, interval } }),
     name === "monitor" && interval === 0 ? probeDefaults(definitions) : NO_VALUES,
     own?.meta ?? NO_VALUES,
     name === "monitor" && scope.monitorTimeout ? { timeout: scope.monitorTimeout } : NO_VALUES,

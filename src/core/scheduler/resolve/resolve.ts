@@ -6,12 +6,9 @@ import { resolveNodes } from "./nodes.js";
 import { type ClusterScope, resolvePrimitive, resolveResource } from "./resources.js";
 import { nextRuleChange } from "./rule-changes.js";
 import { primitivesIn, type ResourceSettings, type Settings } from "./settings.js";
-import { refuseRemote, supportedResources } from "./unsupported.js";
+import { refuseRemote } from "./unsupported.js";
 
-/**
- * An invalid option value counts as its default. Throws `UnsupportedConfigurationError` for bundles, remote nodes and
- * guest nodes.
- */
+/** An invalid option counts as its default. Throws `UnsupportedConfigurationError` for remote and guest nodes. */
 export function resolve(input: ScheduleInput): Settings {
   const { configuration, now } = input;
   const options = clusterOptions(configuration, now);
@@ -47,7 +44,7 @@ export function resolve(input: ScheduleInput): Settings {
  * they are resolved a second time.
  */
 function resolveResources(scope: ClusterScope): Pick<Settings, "resources" | "primitives"> & { scope: ClusterScope } {
-  const resources = supportedResources(scope.input.configuration).map((resource) => resolveResource(resource, scope));
+  const resources = scope.input.configuration.resources.map((resource) => resolveResource(resource, scope));
   const primitives = resources.flatMap(primitivesIn);
   const unfencing =
     scope.options["stonith-enabled"] &&

@@ -4,7 +4,7 @@
  * A value comes from the first of these that sets it: the resource, its template, its group, its clone, `rsc_defaults`
  * (Pacemaker Explained, "Resource Options").
  */
-import type { AttributeSet, Clone, Group, Primitive, Template, Values } from "../../cib/configuration.js";
+import type { AttributeSet, Clone, Group, Primitive, Resource, Template, Values } from "../../cib/configuration.js";
 import { CLONE_META, RESOURCE_META } from "../../cib/option-tables.js";
 import { parseBoolean } from "../../model/boolean.js";
 import type { Role } from "../../model/role.js";
@@ -21,7 +21,6 @@ import type {
   ResourceSettings,
 } from "./settings.js";
 import { optionReader, readUtilization } from "./typed-values.js";
-import type { SupportedResource } from "./unsupported.js";
 
 /** What all resources depend on. */
 export interface ClusterScope {
@@ -53,7 +52,7 @@ const TOP_LEVEL: Ancestors = { layers: [] };
 const readResourceMeta = optionReader(RESOURCE_META);
 const readCloneMeta = optionReader(CLONE_META);
 
-export function resolveResource(resource: SupportedResource, scope: ClusterScope): ResourceSettings {
+export function resolveResource(resource: Resource, scope: ClusterScope): ResourceSettings {
   return resource.kind === "clone" ? resolveClone(resource, scope) : resolveCloneable(resource, scope, TOP_LEVEL);
 }
 
@@ -62,7 +61,7 @@ function resolveCloneable(resource: Primitive | Group, scope: ClusterScope, ance
   return resolvePrimitive(resource, scope, ancestors);
 }
 
-function layerOf(resource: SupportedResource, { templates, input: { now } }: ClusterScope): Layer {
+function layerOf(resource: Resource, { templates, input: { now } }: ClusterScope): Layer {
   const primitive = resource.kind === "primitive" ? resource : undefined;
   const template = templates.get(primitive?.template ?? "");
   const context = { now, agent: primitive?.agent };
@@ -84,12 +83,7 @@ function withoutPlaceholders(set: AttributeSet): AttributeSet {
 }
 
 /** `layers` ends with the resource's own. `clone` is the clone that contains it. */
-function resolveCommon(
-  resource: SupportedResource,
-  layers: readonly Layer[],
-  scope: ClusterScope,
-  clone?: CloneSettings,
-) {
+function resolveCommon(resource: Resource, layers: readonly Layer[], scope: ClusterScope, clone?: CloneSettings) {
   const { now } = scope.input;
   const agent = resource.kind === "primitive" ? resource.agent : undefined;
   const defaults = evaluateSets(scope.resourceDefaults, { now, agent });

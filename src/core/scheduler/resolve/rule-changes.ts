@@ -37,7 +37,6 @@ const dateConditions = memoize((configuration: Configuration) => {
 });
 
 function setListsOf(resource: Resource | Template): readonly (readonly AttributeSet[] | undefined)[] {
-  if (resource.kind === "bundle") return [];
   const lists = [resource.metaSets, resource.paramSets];
   if (!("operations" in resource)) return lists;
   lists.push(resource.utilizationSets);

@@ -1,5 +1,4 @@
 /** Refuses configurations that need Pacemaker Remote. Validation keeps them out of a live cluster, but not out of files. */
-import type { Clone, Configuration, Group, Primitive } from "../../cib/configuration.js";
 import type { PrimitiveSettings } from "./settings.js";
 
 /** A configuration that the scheduler cannot evaluate. The message names the resource. */
@@ -10,16 +9,6 @@ export class UnsupportedConfigurationError extends Error {
   ) {
     super(`${resource}: ${feature} are not supported; remove the resource from the configuration`);
   }
-}
-
-export type SupportedResource = Primitive | Group | Clone;
-
-/** The top-level resources. Throws `UnsupportedConfigurationError` for a bundle. */
-export function supportedResources({ resources }: Configuration): readonly SupportedResource[] {
-  return resources.map((resource) => {
-    if (resource.kind === "bundle") throw new UnsupportedConfigurationError(resource.id, "bundles");
-    return resource;
-  });
 }
 
 /** Throws `UnsupportedConfigurationError` if a primitive defines a node or runs inside another resource. */

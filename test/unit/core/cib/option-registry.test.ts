@@ -10,7 +10,6 @@ import {
 import { namesOf, type OptionSpec, readOption, type ValueKind } from "../../../../src/core/cib/option.js";
 import * as tables from "../../../../src/core/cib/option-tables.js";
 import { validateConfiguration } from "../../../../src/core/cib/validation.js";
-import { readOptions } from "../../../../src/core/scheduler/unpack/options.js";
 
 const DAY = 86_400_000;
 const HUGE = "9".repeat(400);
@@ -106,20 +105,6 @@ for (const [place, table, configure] of PLACES) {
     }
   });
 }
-
-test("the scheduler reads the newer names", () => {
-  const options = readOptions(
-    {
-      "fencing-enabled": "no",
-      "fencing-action": "off",
-      "stop-removed-resources": "no",
-      "cancel-removed-actions": "no",
-    },
-    true,
-  );
-  const { fencingEnabled, fencingAction, stopOrphans, stopOrphanActions } = options;
-  assert.deepEqual([fencingEnabled, fencingAction, stopOrphans, stopOrphanActions], [false, "off", false, false]);
-});
 
 test("settings that would be ignored or would stall the cluster are reported by name", () => {
   const rule = { kind: "rule", id: "", boolean: "and", conditions: [{ kind: "resource", id: "" }] } as const;

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import {
   type AttributeSet,
-  type Bundle,
   type Clone,
   type Condition,
   type Configuration,
@@ -528,19 +527,11 @@ describe("sets, rules, templates and tags", () => {
 
 describe("what no cluster of ours carries out yet", () => {
   it("is refused by its name", () => {
-    const bundle: Bundle = {
-      kind: "bundle",
-      id: "u",
-      meta: {},
-      container: { technology: "podman", image: "i", options: {} },
-      storage: [],
-    };
     assert.deepEqual(
       findings({
         nodes: { far: { attributes: {}, type: "remote" } },
-        resources: [bundle],
       }),
-      ["nodes.far: far: remote nodes are not supported yet", "resources.u: bundle u: bundles are not supported yet"],
+      ["nodes.far: far: remote nodes are not supported yet"],
     );
   });
 });

@@ -292,7 +292,7 @@ ${primitive("d", '<meta_attributes id-ref="none"/>')}
     'cib.xml:7:19: agents of the class "upstart" are not known',
     "cib.xml:8:1: a group without primitives",
     "cib.xml:9:1: a clone without a resource",
-    "cib.xml:10:1: a bundle without a container (docker, podman, rkt)",
+    "cib.xml:10:1: bundle u: bundles are not supported; run the container with ocf:heartbeat:podman instead",
     'cib.xml:11:77: id-ref to "none", but no <meta_attributes> has this id',
   ]);
 });
