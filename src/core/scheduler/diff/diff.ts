@@ -9,7 +9,7 @@ import { instanceNumbers } from "./numbers.js";
 import { orderDependencies } from "./order-dependencies.js";
 import { placementDependencies } from "./placement-dependencies.js";
 import type { Dependency, Plan, Step } from "./plan.js";
-import { planSteps } from "./restarts.js";
+import { planSteps, stepKey } from "./restarts.js";
 
 export function diff(model: Model, { placement }: Solution): Plan {
   const { steps, dependencies } = planLifeCycles(model, placement);
@@ -27,20 +27,26 @@ export function diff(model: Model, { placement }: Solution): Plan {
   };
 }
 
-/** Quorate rule: a migration that cannot be completed is not begun. It is planned again as a stop and a start. */
+/**
+ * Plans again when blocked steps show that the plan relied on something impossible. Quorate rule: a migration that
+ * cannot be completed is not begun, and becomes a stop and a start. The obstacles only grow, so the loop ends.
+ */
 function planLifeCycles(model: Model, placement: Placement): Pick<Plan, "steps" | "dependencies"> {
   const unmigratable = new Set<number>();
+  const blockedTriggers = new Set<string>();
   for (;;) {
-    const steps = planSteps(model, placement, unmigratable);
+    const steps = planSteps(model, placement, { unmigratable, blockedTriggers });
     const dependencies = [
       ...steps.flatMap(lifeCycleDependencies),
       ...orderDependencies(model, steps),
       ...placementDependencies({ model, placement, steps }),
     ];
     const blocked = findBlocked(model, steps.flat(), dependencies);
-    const stalled = [...blocked.keys()].filter(({ instance }) => isMigrating(steps, instance));
-    for (const { instance } of stalled) unmigratable.add(instance);
-    if (stalled.length > 0) continue;
+    const known = unmigratable.size + blockedTriggers.size;
+    for (const { instance } of blocked.keys()) if (isMigrating(steps, instance)) unmigratable.add(instance);
+    if (unmigratable.size + blockedTriggers.size > known) continue;
+    for (const step of blocked.keys()) blockedTriggers.add(stepKey(step));
+    if (unmigratable.size + blockedTriggers.size > known) continue;
     // Dependencies refer to steps by identity, so the new steps are completed in place.
     for (const [step, blocker] of blocked) Object.assign(step, { blocked: blocker });
     return { steps, dependencies };

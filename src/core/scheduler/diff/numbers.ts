@@ -21,14 +21,15 @@ export function instanceNumbers(model: Model, placement: Placement): (number | u
     active.forEach(assign);
     const released = active.flatMap((replica, number) => (isPlaced(replica) ? [] : [number]));
     let next = active.length;
-    for (const replica of replicas) if (!isActive(replica) && isPlaced(replica)) assign(replica, released.shift() ?? next++);
+    for (const replica of replicas)
+      if (!isActive(replica) && isPlaced(replica)) assign(replica, released.shift() ?? next++);
   }
   return numbers;
 }
 
 /** The name of an instance for people, as in `vip` or `api:1`. */
 export function instanceLabel(model: Model, plan: Plan, index: number): string {
-  const { kind, historyId } = at(model.observation.instances, index);
+  const { kind, resource, historyId } = at(model.observation.instances, index);
   const number = plan.numbers[index];
-  return kind === "anonymous" && number !== undefined ? `${historyId}:${number}` : historyId;
+  return kind === "anonymous" && number !== undefined ? `${resource.id}:${number}` : historyId;
 }

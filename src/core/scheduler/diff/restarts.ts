@@ -29,8 +29,19 @@ interface Disruption {
   readonly preventsMigration: boolean;
 }
 
-/** `unmigratable` lists the instances that must stop and start if they move. */
-export function planSteps(model: Model, placement: Placement, unmigratable: ReadonlySet<number>): Steps {
+/** What an earlier attempt at the plan has shown to be impossible. */
+export interface Obstacles {
+  /** The instances that must stop and start if they move. */
+  readonly unmigratable: ReadonlySet<number>;
+  /** The `stepKey` of blocked steps. They would restart their dependents in every transition. */
+  readonly blockedTriggers: ReadonlySet<string>;
+}
+
+export function stepKey({ instance, operation }: Pick<Step, "instance" | "operation">): string {
+  return `${operation} ${instance}`;
+}
+
+export function planSteps(model: Model, placement: Placement, { unmigratable, blockedTriggers }: Obstacles): Steps {
   const demands = placement.map((_, index): Demands => (unmigratable.has(index) ? { noMigration: true } : {}));
   const plan = (index: number) =>
     lifeCycleSteps({
@@ -46,7 +57,7 @@ export function planSteps(model: Model, placement: Placement, unmigratable: Read
   for (const index of queue) {
     queue.delete(index);
     const order = at(model.orders, index);
-    const disruption = disruptionOf(model, steps, order);
+    const disruption = disruptionOf(model, steps, order, blockedTriggers);
     if (!disruption) continue;
     for (const dependent of order.then.instances) {
       const demand = newDemand(model, { placement, steps, disruption }, index, dependent);
@@ -69,15 +80,21 @@ function restartingOrders(model: Model): Map<number, number[]> {
   return orders;
 }
 
-function disruptionOf(model: Model, steps: Steps, { first, needed }: Order): Disruption | undefined {
+function disruptionOf(
+  model: Model,
+  steps: Steps,
+  { first, needed }: Order,
+  blocked: ReadonlySet<string>,
+): Disruption | undefined {
   const actions = stepsOfSide(steps, first);
   const undone = stepsOf(steps, first.instances, first.action === "promote" ? "demote" : "stop");
   // Dependents also restart after `multiple-active=stop_unexpected` (Pacemaker Explained, "Resource Meta-Attributes").
   const triggers = [...actions, ...undone.filter(({ cause, implied }) => !implied && cause.kind === "multiple-active")];
   if (triggers.length === 0) return undefined;
+  const isOutage = countSatisfied(model, steps, first) < needed;
   return {
-    triggers,
-    isOutage: countSatisfied(model, steps, first) < needed,
+    triggers: triggers.filter((step) => isOutage || !blocked.has(stepKey(step))),
+    isOutage,
     preventsMigration:
       isActivation(first.action) && undone.length > 0 && actions.some(({ operation }) => operation !== "migrate_from"),
   };

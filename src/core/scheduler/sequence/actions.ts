@@ -76,7 +76,7 @@ export function monitorAction(model: Model, plan: Plan, monitor: MonitorChange):
 
 function expectedIn(role: string | undefined): ExitCode {
   if (role === "Stopped") return OcfRc.notRunning;
-  return role === "Promoted" ? OcfRc.runningPromoted : OcfRc.ok;
+  return role === "Promoted" ? OcfRc.promoted : OcfRc.ok;
 }
 
 export function fenceAction(model: Model, fencing: Fencing): Draft<FenceAction> {
