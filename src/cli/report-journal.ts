@@ -4,6 +4,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import type { JournalEntry } from "../core/journal/entry.js";
+import { legacyReason } from "../wire/reason-shape.js";
 import { CommandError } from "./command-error.js";
 import { ExitCode } from "./exit-code.js";
 
@@ -24,13 +25,23 @@ export function readReportJournal(given: string): readonly JournalEntry[] {
   const source = !existsSync(given) && existsSync(keptJournal(given)) ? keptJournal(given) : given;
   try {
     const text = statSync(source).isDirectory() ? readFileSync(join(source, JOURNAL_FILE), "utf8") : unpacked(source);
-    const entries: unknown = JSON.parse(text);
+    const entries: unknown = JSON.parse(text, upgradeReasons);
     if (Array.isArray(entries) && entries.every(isEntry)) return entries;
     throw new Error(`its ${JOURNAL_FILE} is no journal`);
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     throw new CommandError(ExitCode.noInput, `${source} is no report of crm report: ${why}`);
   }
+}
+
+/** Reports of earlier versions hold scheduling reasons as objects. */
+function upgradeReasons(key: string, value: unknown): unknown {
+  if (key !== "because" || !Array.isArray(value)) return value;
+  return value.map((reason) => {
+    if (typeof reason === "string") return reason;
+    const { kind, ...facts } = reason;
+    return legacyReason(String(kind), facts);
+  });
 }
 
 function unpacked(archive: string): string {

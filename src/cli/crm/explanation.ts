@@ -1,10 +1,11 @@
 /**
- * `crm explain RSC [NODE]` and `crm why RSC`: what decided where a resource is, in sentences, each with the command that would change it.
+ * `crm explain RSC [NODE]` and `crm why RSC`: the causes of a placement, each with the command that changes it.
  *
- * Worked out here, from the picture that the node has of its cluster, by the very scheduler that decides: nothing is asked of the DC.
+ * The command runs the scheduler on the local node's copy of the cluster state. It does not contact the DC.
  */
 import type { ClusterState } from "../../core/node/requests.js";
-import type { Paragraph } from "../../core/scheduler/explanation/explain.js";
+import type { Paragraph } from "../../core/scheduler/explain/explain.js";
+import type { SchedulerRun } from "../../core/scheduler/pipeline.js";
 import { textElement } from "../../formats/cib-xml/xml-element.js";
 import type { Answer } from "../answer.js";
 import { ExitCode } from "../exit-code.js";
@@ -27,7 +28,9 @@ async function explain({ words, session }: Call): Promise<number> {
   const state = await session.state();
   const resource = knownHistory(state, words[0] ?? "");
   const node = words[1] === undefined ? undefined : knownNode(state, words[1]);
-  session.print(explanationLines(await explained(state, resource, node)));
+  const { explainNode, explainPlacement } = await import("../../core/scheduler/explain/explain.js");
+  const run = await currentRun(state);
+  session.print(explanationLines(node ? explainNode(run, resource, node) : explainPlacement(run, resource)));
   return ExitCode.ok;
 }
 
@@ -36,33 +39,26 @@ async function why({ words, session }: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-/** Without a resource of each; with a node why it is there, or not. */
+/** Explains one resource, or all of them if `id` is omitted. With a node name, says why it is or is not there. */
 export async function whyAnswer(state: ClusterState, id?: string, name?: string): Promise<Answer> {
-  const { explainNow, explainOn } = await import("../../core/scheduler/explanation/explain.js");
-  const cluster = await pictureOf(state);
-  const node = name === undefined ? undefined : cluster.nodeByName.get(knownNode(state, name));
-  const resources = id === undefined ? cluster.resources.map((each) => each.id) : [knownHistory(state, id)];
+  const { explainState, explainNode } = await import("../../core/scheduler/explain/explain.js");
+  const run = await currentRun(state);
+  const node = name === undefined ? undefined : knownNode(state, name);
+  const resources = id === undefined ? run.settings.resources.map((each) => each.id) : [knownHistory(state, id)];
   const answers = resources.map((resource) => {
-    const lines = explanationLines(node ? explainOn(cluster, resource, node) : explainNow(cluster, resource));
+    const lines = explanationLines(node ? explainNode(run, resource, node) : explainState(run, resource));
     return { lines, xml: textElement("reason", lines.join("\n"), { resource }) };
   });
   return { lines: answers.flatMap(({ lines }) => lines), xml: answers.map(({ xml }) => xml) };
 }
 
-async function explained(state: ClusterState, resource: string, name?: string): Promise<readonly Paragraph[]> {
-  const { explainOn, explainPlacement } = await import("../../core/scheduler/explanation/explain.js");
-  const cluster = await pictureOf(state);
-  const node = name === undefined ? undefined : cluster.nodeByName.get(name);
-  return node ? explainOn(cluster, resource, node) : explainPlacement(cluster, resource);
-}
-
-/** What the scheduler makes of it now. */
-async function pictureOf(state: ClusterState) {
-  const [{ lastingRun }, { schedulerInput }] = await Promise.all([
-    import("../../core/what-if/lasting-run.js"),
+/** Runs the scheduler on the current state. It is loaded on demand, so that other commands start faster. */
+export async function currentRun(state: ClusterState): Promise<SchedulerRun> {
+  const [{ runScheduler }, { schedulerInput }] = await Promise.all([
+    import("../../core/scheduler/pipeline.js"),
     import("../scheduler-input.js"),
   ]);
-  return lastingRun(schedulerInput(state, Date.now())).cluster;
+  return runScheduler(schedulerInput(state, Date.now()));
 }
 
 export function explanationLines(paragraphs: readonly Paragraph[]): string[] {

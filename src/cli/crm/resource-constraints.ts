@@ -1,101 +1,115 @@
 /**
- * Where a resource is said to run, and beside what: `crm resource constraints`, and `crm_resource -a` and `-A`. Constraints are those that the
- * scheduler works with: rules evaluated, sets, tags and patterns resolved. What is part of a group or a clone is asked for as a whole.
+ * The locations and colocations of a resource: `crm resource constraints`, `crm_resource -a` and `crm_resource -A`.
+ *
+ * Constraints are read from the scheduler's model, so rules are evaluated and sets, tags and patterns are expanded.
+ * Members of a group or clone are reported under their top-level resource.
  */
-
 import { formatScore } from "../../core/model/score.js";
 import type { ClusterState } from "../../core/node/requests.js";
-import { applyConstraints } from "../../core/scheduler/assign/assign.js";
-import type { Colocation } from "../../core/scheduler/cluster/constraint.js";
-import { type Resource, topOf } from "../../core/scheduler/cluster/resource.js";
-import { element, type XmlElement } from "../../formats/cib-xml/xml-element.js";
-import { defined } from "../../formats/defined.js";
-import { takePicture } from "../../tui/status-picture.js";
+import { compile } from "../../core/scheduler/compile/compile.js";
+import type { Model } from "../../core/scheduler/compile/model.js";
+import { observe } from "../../core/scheduler/observe/observe.js";
+import { resolve } from "../../core/scheduler/resolve/resolve.js";
+import { element } from "../../formats/cib-xml/xml-element.js";
 import type { Answer } from "../answer.js";
+import { schedulerInput } from "../scheduler-input.js";
 import { knownResource } from "./object-names.js";
 
-interface Row {
-  readonly depth: number;
-  readonly text: string;
-  /** Headings are for people alone. */
-  readonly xml?: XmlElement;
+/** The attributes of a constraint's XML element. */
+type Location = Readonly<Record<"node" | "rsc" | "id" | "score", string>>;
+type Colocation = Readonly<Record<"id" | Side | "score", string> & Partial<Record<`${Side}-role`, string>>>;
+type Side = "rsc" | "with-rsc";
+
+interface Listing {
+  readonly model: Model;
+  readonly colocations: readonly Colocation[];
+  /** Whether to list the colocations of the other resources too. */
+  readonly recursive: boolean;
 }
 
-/** `recursive`: also what those are colocated with that it is colocated with, and so on. */
 export function constraintsAnswer(state: ClusterState, id: string, recursive: boolean): Answer {
-  const { cluster } = takePicture(state, Date.now());
-  const found = cluster.byId.get(knownResource(state, id));
-  if (!found) return { lines: [], xml: [] };
-  applyConstraints(cluster);
-  const resource = topOf(found);
-  const rows = [
-    ...locationRows(resource, 0),
-    ...(["dependents", "primaries"] as const).flatMap((side) =>
-      colocationRows(resource, side, 0, recursive, new Set([resource])),
-    ),
-  ];
-  const xml = rows.flatMap((row) => row.xml ?? []);
-  return {
-    lines: rows.map(({ depth, text }) => `${"  ".repeat(depth)}${depth > 0 ? "* " : ""}${text}`),
-    xml: [element("constraints", {}, xml)],
-  };
+  const input = schedulerInput(state, Date.now());
+  const settings = resolve(input);
+  const model = compile(input, settings, observe(input, settings));
+  const resource = topLevelId(model, model.instancesOf(knownResource(state, id))) ?? id;
+  const listing = { model, colocations: colocationsOf(model), recursive };
+  const { lines, xml } = concat([
+    colocationSection(listing, resource, "rsc", new Set()),
+    locationSection(model, resource),
+    colocationSection(listing, resource, "with-rsc", new Set()),
+  ]);
+  return { lines, xml: [element("constraints", {}, xml)] };
 }
 
-function locationRows(resource: Resource, depth: number): Row[] {
-  const rows = resource.locations
-    .filter(({ isHealth, resource: of }) => !isHealth && of === resource)
-    .flatMap(({ id, nodes }) =>
-      nodes.map(({ node: { name }, score: number }): Row => {
-        const score = formatScore(number);
-        const text = `Node ${name} (score=${score}, id=${id}, rsc=${resource.id})`;
-        return { depth: depth + 1, text, xml: element("rsc_location", { node: name, rsc: resource.id, id, score }) };
-      }),
-    );
-  return rows.length > 0 ? [{ depth, text: "Locations:" }, ...rows] : [];
+function topLevelId({ observation }: Model, [first]: readonly number[]): string | undefined {
+  const resource = observation.instances[first ?? -1]?.resource;
+  return (resource?.clone ?? resource?.group ?? resource)?.id;
 }
 
-/** `dependents`: who follows it; `primaries`: whom it follows. */
-type Side = "dependents" | "primaries";
+const ROLES = { promoted: "Promoted", unpromoted: "Unpromoted" } as const;
 
-/** `shown`: each is followed up once, however many ways lead to it. */
-function colocationRows(
-  resource: Resource,
-  side: Side,
-  depth: number,
-  recursive: boolean,
-  shown: Set<Resource>,
-): Row[] {
-  const all = side === "dependents" ? resource.colocationsAsPrimary : resource.colocationsAsDependent;
-  const rows = all
-    .filter(({ configured }) => configured)
-    .flatMap((colocation) => {
-      const other = side === "dependents" ? colocation.dependent : colocation.primary;
-      if (shown.has(other)) return [{ depth: depth + 1, text: `${other.id} (id=${colocation.id} - loop)` }];
-      shown.add(other);
-      return [
-        { depth: depth + 1, text: `${other.id} (${detailsOf(colocation, side)})`, xml: colocationXml(colocation) },
-        ...locationRows(other, depth + 2),
-        ...(recursive ? colocationRows(other, side, depth + 2, recursive, shown) : []),
-      ];
+function colocationsOf(model: Model): Colocation[] {
+  const found = new Map<string, Colocation>();
+  for (const relation of model.problem.relations) {
+    if (relation.kind !== "colocation" || relation.source.kind !== "constraint") continue;
+    const { dependent, primary, source, score } = relation;
+    const [rsc, withRsc] = [dependent, primary].map(({ variables }) => topLevelId(model, variables));
+    if (rsc === undefined || withRsc === undefined) continue;
+    found.set(`${source.id} ${rsc} ${withRsc}`, {
+      id: source.id,
+      rsc,
+      "with-rsc": withRsc,
+      score: formatScore(score),
+      ...(dependent.role && { "rsc-role": ROLES[dependent.role] }),
+      ...(primary.role && { "with-rsc-role": ROLES[primary.role] }),
     });
-  const title =
-    side === "dependents" ? `Resources colocated with ${resource.id}:` : `Resources ${resource.id} is colocated with:`;
-  return rows.length > 0 ? [{ depth, text: title }, ...rows] : [];
+  }
+  return [...found.values()];
 }
 
-function detailsOf({ id, score, primaryRole }: Colocation, side: Side): string {
-  const role = primaryRole ? [`${side === "dependents" ? "needs" : "with"} role=${primaryRole}`] : [];
-  return [`score=${formatScore(score)}`, ...role, `id=${id}`].join(", ");
+function locationSection(model: Model, rsc: string): Answer {
+  const found = new Map<string, Location>();
+  for (const instance of model.instancesOf(rsc)) {
+    for (const { index, name: node } of model.settings.nodes) {
+      for (const { source, score } of model.termsOf(instance, index, true)) {
+        if (source.kind !== "constraint" || found.has(`${source.id} ${node}`)) continue;
+        found.set(`${source.id} ${node}`, { node, rsc, id: source.id, score: formatScore(score) });
+      }
+    }
+  }
+  const items = [...found.values()].map((each) => ({
+    lines: [`Node ${each.node} (score=${each.score}, id=${each.id}, rsc=${rsc})`],
+    xml: [element("rsc_location", each)],
+  }));
+  return section("Locations:", items);
 }
 
-function colocationXml(colocation: Colocation): XmlElement {
-  const { id, dependent, primary, score, nodeAttribute, dependentRole, primaryRole } = colocation;
-  const roles = defined({ "node-attribute": nodeAttribute, "rsc-role": dependentRole, "with-rsc-role": primaryRole });
-  return element("rsc_colocation", {
-    id,
-    rsc: dependent.id,
-    "with-rsc": primary.id,
-    score: formatScore(score),
-    ...roles,
+/** Lists the resources on `side` of the colocations that have `resource` on the other side. */
+function colocationSection(listing: Listing, resource: string, side: Side, visited: Set<string>): Answer {
+  visited.add(resource);
+  const own = listing.colocations.filter((each) => each[side === "rsc" ? "with-rsc" : "rsc"] === resource);
+  const items = own.map((colocation) => {
+    const other = colocation[side];
+    const role = colocation[`${side}-role`];
+    const line = `${other} (score=${colocation.score}, ${role ? `role=${role}, ` : ""}id=${colocation.id})`;
+    const further = listing.recursive && !visited.has(other) ? [colocationSection(listing, other, side, visited)] : [];
+    const details = [locationSection(listing.model, other), ...further].map(asItem);
+    return concat([{ lines: [line], xml: [element("rsc_colocation", colocation)] }, ...details]);
   });
+  return section(
+    side === "rsc" ? `Resources colocated with ${resource}:` : `Resources ${resource} is colocated with:`,
+    items,
+  );
+}
+
+function section(heading: string, items: readonly Answer[]): Answer {
+  return concat(items.length === 0 ? [] : [{ lines: [heading], xml: [] }, ...items.map(asItem)]);
+}
+
+function asItem({ lines, xml }: Answer): Answer {
+  return { lines: lines.map((line, index) => (index === 0 ? `  * ${line}` : `  ${line}`)), xml };
+}
+
+function concat(parts: readonly Answer[]): Answer {
+  return { lines: parts.flatMap(({ lines }) => lines), xml: parts.flatMap(({ xml }) => xml) };
 }

@@ -12,7 +12,7 @@ import { CommandError, usageError } from "../command-error.js";
 import { ExitCode } from "../exit-code.js";
 import type { Session } from "../session.js";
 import type { Call, Command, Commands } from "./command.js";
-import { EXPLAIN, WHY } from "./explanation.js";
+import { currentRun, EXPLAIN, WHY } from "./explanation.js";
 import { knownHistory, knownNode, knownResource } from "./object-names.js";
 import { onlyPlace, readEnd, readPlacement } from "./placement-words.js";
 import type { ValueKind } from "./resource-values.js";
@@ -139,13 +139,8 @@ function valueCommands(summary: string, kind: ValueKind): Command {
 }
 
 async function scores({ session }: Call): Promise<number> {
-  const [{ lastingRun }, { schedulerInput }, { scoreTexts }] = await Promise.all([
-    import("../../core/what-if/lasting-run.js"),
-    import("../scheduler-input.js"),
-    import("../../core/scheduler/summary/score-text.js"),
-  ]);
-  const input = { ...schedulerInput(await session.state(), Date.now()), showScores: true };
-  session.print(scoreTexts(lastingRun(input).cluster, { scores: true, utilization: false }));
+  const { scoreLines } = await import("../../core/scheduler/explain/scores.js");
+  session.print(scoreLines(await currentRun(await session.state())));
   return ExitCode.ok;
 }
 

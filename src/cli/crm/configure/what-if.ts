@@ -6,14 +6,12 @@
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { formatVersion } from "../../../core/cib/revision.js";
 import type { ClusterState } from "../../../core/node/requests.js";
+import { type Outage, outages } from "../../../core/scheduler/explain/outages.js";
+import { transitionSummary } from "../../../core/scheduler/explain/summary.js";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";
-import type { Change } from "../../../core/scheduler/summary/change.js";
-import { endingResources, serviceOutages } from "../../../core/scheduler/summary/outage.js";
-import { summaryTexts } from "../../../core/scheduler/summary/text.js";
+import { runScheduler } from "../../../core/scheduler/pipeline.js";
 import { CommandError, usageError } from "../../command-error.js";
-import { decide } from "../../crm-simulate/decision.js";
 import { readSimulateOptions } from "../../crm-simulate/options.js";
-import { heldBackLine, reasonLines, seconds } from "../../crm-simulate/reason-report.js";
 import { simulation } from "../../crm-simulate/simulation.js";
 import { readSource } from "../../crm-simulate/source.js";
 import { ExitCode } from "../../exit-code.js";
@@ -89,26 +87,19 @@ async function planned({ session }: Call, file: string, state: ClusterState): Pr
 }
 
 function consequences(state: ClusterState): readonly string[] {
-  const { cluster, summary, heldBack } = decide(schedulerInput(state, Date.now()));
-  const texts = summaryTexts(summary);
-  if (texts.length === 0 && heldBack.length === 0) return ["The cluster would have nothing to do."];
-  return [
-    "What the cluster would do:",
-    ...summary.flatMap((entry, index) => [`  * ${texts[index]}`, ...reasonLines(entry, cluster)]),
-    ...heldBack.map((change) => `  * ${heldBackLine(change)}`),
-    "",
-    ...outageLines(summary.flatMap((entry) => (entry.kind === "change" ? [entry.change] : []))),
-  ];
+  const run = runScheduler(schedulerInput(state, Date.now()));
+  const summary = transitionSummary(run, { why: true });
+  if (summary.length === 0) return ["The cluster would have nothing to do."];
+  const downtime = outages(run).map(outageLine);
+  const heading = downtime.length === 0 ? "No service would be interrupted." : "Expected downtime:";
+  return ["What the cluster would do:", ...summary, "", heading, ...downtime];
 }
 
-function outageLines(changes: readonly Change[]): readonly string[] {
-  const away = serviceOutages(changes).map(({ resource, total, fencing }) => {
-    const known = total === undefined ? "nobody knows how long: it was never started yet" : `about ${seconds(total)}`;
-    return `  ${resource}: ${known}${fencing.length > 0 ? `, and the fencing of ${fencing.join(", ")}` : ""}`;
-  });
-  const ending = endingResources(changes).map((id) => `  ${id}: for good`);
-  if (away.length + ending.length === 0) return ["No service would be interrupted."];
-  return ["Time without the service:", ...away, ...ending];
+function outageLine({ resource, duration, fencing }: Outage): string {
+  if (duration === "indefinite") return `  ${resource}: indefinite`;
+  const time =
+    duration === "unknown" ? "unknown (no start has been measured)" : `about ${(duration / 1000).toFixed(1)} s`;
+  return `  ${resource}: ${time}${fencing.length > 0 ? `, plus the time to fence ${fencing.join(", ")}` : ""}`;
 }
 
 /** Like `load replace`; `--base`: only if the configuration is still that one. */

@@ -12,21 +12,18 @@ import { readJournal } from "./journal.js";
 import { findTransition, isDecision } from "./transitions.js";
 
 export async function showScores(which: string, call: Call): Promise<number> {
-  const { scoreTexts } = await import("../../../core/scheduler/summary/score-text.js");
-  const { decide } = await import("../../crm-simulate/decision.js");
-  const { cluster } = decide({ ...(await inputOf(which, call)), showScores: true });
-  call.session.print([
-    "Assignment Scores:",
-    ...scoreTexts(cluster, { scores: true, utilization: false }).map((text) => `  * ${text}`),
-  ]);
+  const { scoreLines } = await import("../../../core/scheduler/explain/scores.js");
+  const { runScheduler } = await import("../../../core/scheduler/pipeline.js");
+  const lines = scoreLines(runScheduler(await inputOf(which, call)));
+  call.session.print(["Assignment Scores:", ...lines.map((text) => `  * ${text}`)]);
   return ExitCode.ok;
 }
 
 export async function showGraph(which: string, call: Call): Promise<number> {
-  const { printDot } = await import("../../../core/scheduler/graph/graph-dot.js");
-  const { decide } = await import("../../crm-simulate/decision.js");
-  const { cluster, graph } = decide(await inputOf(which, call));
-  call.session.print(printDot(cluster, graph, false).trimEnd().split("\n"));
+  const { printDot } = await import("../../crm-simulate/graph-formats.js");
+  const { runScheduler } = await import("../../../core/scheduler/pipeline.js");
+  const { graph } = runScheduler(await inputOf(which, call));
+  call.session.print(printDot(graph).trimEnd().split("\n"));
   return ExitCode.ok;
 }
 

@@ -1,0 +1,174 @@
+/** Classifies the steps of an instance as one change, such as a move, and gives the reasons for them. */
+import type { Blocker, Step, StepOperation } from "../diff/plan.js";
+import type { Change } from "../graph.js";
+import { type Context, listed, type Point } from "./context.js";
+import { describeFailure, describeNode, describeRestriction, describeSource, removalCommand } from "./sources.js";
+import { whyHere } from "./why-here.js";
+import { whyNot, whyNowhere } from "./why-not.js";
+
+export interface InstanceChange {
+  readonly instance: number;
+  readonly change: Exclude<Change, "fence" | "unfence" | "leave">;
+  readonly from: number | undefined;
+  readonly to: number | undefined;
+  readonly steps: readonly Step[];
+  /** The steps are needed, but cannot run in this transition. */
+  readonly blocked: boolean;
+}
+
+/** What the transition does to an instance, followed by what it cannot do yet. Empty if the instance is settled. */
+export function changesOf(context: Context, instance: number): InstanceChange[] {
+  return [false, true].flatMap((blocked) => {
+    const steps = context.steps(instance).filter((step) => (step.blocked !== undefined) === blocked);
+    if (steps.length === 0) return [];
+    const main = { instance, steps, blocked, ...classify(steps) };
+    const otherStops = steps.filter(({ operation, node }) => operation === "stop" && node !== main.from);
+    const stops = otherStops.map((step) => ({ instance, steps: [step], blocked, ...classify([step]) }));
+    return [main, ...stops];
+  });
+}
+
+function classify(steps: readonly Step[]): Pick<InstanceChange, "change" | "from" | "to"> {
+  const nodeOf = (operation: StepOperation) => steps.find((step) => step.operation === operation)?.node;
+  const [stop, start, promote, target] = (["stop", "start", "promote", "migrate_from"] as const).map(nodeOf);
+  const failed = steps.some(({ cause }) => cause.kind === "failure");
+  if (target !== undefined) return { change: "migrate", from: nodeOf("migrate_to") ?? stop, to: target };
+  if (stop !== undefined && start !== undefined) {
+    const inPlace = steps.some(({ operation, node }) => operation === "stop" && node === start);
+    return { change: failed ? "recover" : inPlace ? "restart" : "move", from: inPlace ? start : stop, to: start };
+  }
+  if (stop !== undefined) return { change: "stop", from: stop, to: undefined };
+  if (start !== undefined) return { change: promote === undefined ? "start" : "promote", from: undefined, to: start };
+  const change = promote !== undefined ? "promote" : nodeOf("demote") !== undefined ? "demote" : "reload";
+  return { change, from: steps[0]?.node, to: steps[0]?.node };
+}
+
+/** Why a change is made or, if it is blocked, why it cannot be made. */
+export function whyChanged(context: Context, change: InstanceChange): Point[] {
+  const { instance, steps } = change;
+  if (change.blocked)
+    return steps.flatMap(({ blocked }) => (blocked ? describeBlocker(context, instance, blocked) : []));
+  return [...steps.flatMap((step) => describeCause(context, step)), ...whyPlaced(context, change)];
+}
+
+/** Why the placement differs from the current state: first why the instance leaves, then why it goes where it goes. */
+export function whyPlaced(context: Context, { instance, from, to, steps }: InstanceChange): readonly Point[] {
+  const placed = context.placed(instance);
+  if (!placed) return whyNowhere(context, instance, false);
+  const wasPromoted = context.observed(instance).active.some(({ role }) => role === "Promoted");
+  const leaves = from !== undefined && from !== placed.node;
+  const demoted = wasPromoted && !placed.promoted && !leaves;
+  const promoted = !wasPromoted && steps.some(({ operation }) => operation === "promote");
+  return [
+    ...(leaves ? whyNot(context, { instance, node: from, promoted: placed.promoted }) : []),
+    ...(demoted ? whyNot(context, { instance, node: placed.node, promoted: true }) : []),
+    ...(promoted || (to !== undefined && to !== from)
+      ? whyHere(context, { instance, node: placed.node, promoted: placed.promoted })
+      : []),
+  ];
+}
+
+/** Each completes "will ..." and "cannot ...". */
+export const VERBS: Readonly<Record<InstanceChange["change"], string>> = {
+  start: "start",
+  stop: "stop",
+  move: "move",
+  migrate: "migrate",
+  restart: "restart",
+  recover: "be recovered",
+  reload: "be reloaded",
+  promote: "be promoted",
+  demote: "be demoted",
+};
+
+function describeCause(context: Context, { instance, cause }: Step): Point[] {
+  const { historyId: name, resource } = context.observed(instance);
+  switch (cause.kind) {
+    case "placement":
+      return [];
+    case "failure":
+      return [describeFailure(context, instance, cause.node)];
+    case "multiple-active":
+      return [describeRestriction(context, instance, { kind: "multiple-active", policy: resource.multipleActive })];
+    case "parameters-changed":
+      return [{ text: `the parameters of ${name} have changed` }];
+    case "requested":
+      return [{ text: `an administrator asked to restart ${name}` }];
+    case "unfinished-migration":
+      return [{ text: `an earlier live migration of ${name} did not finish` }];
+    case "unfencing":
+      return [{ text: `${name} requires unfencing, and ${context.nodeName(cause.node)} must be unfenced again` }];
+    case "order": {
+      const [other] = changesOf(context, cause.instance);
+      const fate = other ? `${other.blocked ? "must" : "will"} ${VERBS[other.change]}` : "is stopped";
+      return [describeOrder(context, instance, cause.order, cause.instance, fate)];
+    }
+  }
+}
+
+function describeOrder(context: Context, instance: number, order: number, other: number, fate: string): Point {
+  const source = context.model.orders[order]?.source;
+  const name = context.name(instance);
+  const link =
+    source?.kind === "group"
+      ? `${name} is in group ${source.id} ${other < instance ? "after" : "before"}`
+      : `${source ? describeSource(source) : "an order"} makes ${name} depend on`;
+  return { text: `${link} ${context.name(other)}, which ${fate}`, next: nextInstance(context, other) };
+}
+
+function nextInstance(context: Context, instance: number): Point["next"] {
+  return { instance, points: () => whyInState(context, instance) };
+}
+
+function whyInState(context: Context, instance: number): readonly Point[] {
+  const changes = changesOf(context, instance);
+  if (changes.length > 0) return changes.flatMap((change) => whyChanged(context, change));
+  return context.placed(instance) && !context.variable(instance).fixed ? [] : whyNowhere(context, instance, false);
+}
+
+function describeBlocker(context: Context, instance: number, blocker: Blocker): Point[] {
+  const { orders } = context.model;
+  const name = context.name(instance);
+  switch (blocker.kind) {
+    case "unfenced":
+      return [describeUnfenced(context, name, context.nodeName(blocker.node))];
+    case "unreachable": {
+      const presence = context.model.observation.nodes[blocker.node]?.presence;
+      const text = `${name} may be active on ${context.nodeName(blocker.node)}, which cannot run operations now`;
+      return [{ text }, ...(presence && presence !== "online" ? [describeNode(context, blocker.node, presence)] : [])];
+    }
+    case "lease":
+      return [{ text: `${context.nodeName(blocker.node)} may hold ${name} until its lease expires` }];
+    case "policy":
+      return [describeRestriction(context, instance, blocker.source)];
+    case "occupied": {
+      const text = `${context.name(blocker.instance)} must make room for ${name} first, and is blocked`;
+      return [{ text, next: nextInstance(context, blocker.instance) }];
+    }
+    case "order": {
+      const first = orders[blocker.order]?.first;
+      const other = blocker.instance ?? first?.instances[0];
+      if (!first || other === undefined) return [{ text: `${name} is ordered after a resource without instances` }];
+      return [describeOrder(context, instance, blocker.order, other, `must ${VERBS[first.action]} first and will not`)];
+    }
+    case "colocation": {
+      const text = `${name} has a mandatory colocation with ${context.name(blocker.instance)}, which is blocked`;
+      return [{ text, next: nextInstance(context, blocker.instance) }];
+    }
+    case "cycle": {
+      const sources = blocker.orders.flatMap((order) => orders[order]?.source ?? []);
+      const command = sources.map((source) => removalCommand(context, source)).findLast(Boolean);
+      return [{ text: `there is an ordering cycle in ${listed(sources.map(describeSource))}`, command }];
+    }
+  }
+}
+
+function describeUnfenced({ model }: Context, name: string, node: string): Point {
+  const text = `${name} may be active on ${node}, which is unclean and cannot be fenced`;
+  const command = `crm node clearstate ${node}  # only after making sure that ${node} is powered off`;
+  if (!model.settings.options["stonith-enabled"]) return { text: `${text} (stonith-enabled is false)`, command };
+  if (!model.input.quorate) return { text: `${text} without quorum`, command };
+  if (model.input.dc === node) return { text: `${text} while it is the DC` };
+  const hasDevice = model.settings.primitives.some(({ isFenceDevice }) => isFenceDevice);
+  return { text: `${text} ${hasDevice ? "now" : "without a fence device"}`, command };
+}

@@ -1,0 +1,160 @@
+/** What explanations are made of, and indexed read access to the scheduler run that they describe. */
+import type { Model, Source } from "../compile/model.js";
+import type { Plan, Step } from "../diff/plan.js";
+import type { TransitionGraph } from "../graph.js";
+import type { ObservedInstance } from "../observe/observation.js";
+import type { Relation, Selector, Solution, Value, Variable } from "../solve/problem.js";
+
+/** The part of a `SchedulerRun` that explanations read. */
+export interface Run {
+  readonly model: Model;
+  readonly solution: Solution;
+  readonly plan: Plan;
+  readonly graph: TransitionGraph;
+}
+
+/** One cause of a decision. */
+export interface Point {
+  /** A clause that names its subject and can follow "because". */
+  readonly text: string;
+  /** The command that removes the cause. */
+  readonly command?: string | undefined;
+  /** Set if the cause lies with another instance. `points` explains that instance in turn. */
+  readonly next?: { readonly instance: number; readonly points: () => readonly Point[] } | undefined;
+}
+
+/** An instance with a node and role that it has or could have. */
+export interface Assignment extends Value {
+  readonly instance: number;
+}
+
+/** Enough to ask about every node of the largest supported cluster. */
+const MAX_SOLVER_RUNS = 32;
+
+export class Context {
+  readonly model: Model;
+  private solverRuns = 0;
+  private relations: Relation<Source>[][] | undefined;
+
+  /** A `detailed` explanation answers an operator's question and may run the solver again. The DC's never does. */
+  constructor(
+    readonly run: Run,
+    readonly detailed: boolean,
+  ) {
+    this.model = run.model;
+  }
+
+  /** Whether the solver may run once more. Counts the run. */
+  takeSolverRun(): boolean {
+    return this.detailed && this.solverRuns++ < MAX_SOLVER_RUNS;
+  }
+
+  observed(instance: number): ObservedInstance {
+    return this.model.observation.instances[instance] as ObservedInstance;
+  }
+
+  variable(instance: number): Variable {
+    return this.model.problem.variables[instance] as Variable;
+  }
+
+  placed(instance: number): Value | undefined {
+    return this.run.solution.placement[instance];
+  }
+
+  steps(instance: number): readonly Step[] {
+    return this.run.plan.steps[instance] ?? [];
+  }
+
+  /** The instances of an anonymous clone share their name. */
+  name(instance: number): string {
+    return this.observed(instance).historyId;
+  }
+
+  nodeName(node: number): string {
+    return this.model.observation.nodes[node]?.name ?? "";
+  }
+
+  /** The nodes that come into question for an instance: all, or the one to which an anonymous instance belongs. */
+  nodesFor(instance: number): readonly number[] {
+    const { node } = this.observed(instance);
+    return node === undefined ? this.model.observation.nodes.map(({ index }) => index) : [node];
+  }
+
+  /** The instance that would take over on `node`: the same one, except in an anonymous clone. */
+  counterpart(instance: number, node: number): number {
+    const { kind, resource } = this.observed(instance);
+    if (kind !== "anonymous") return instance;
+    return this.model.observation.instancesOf.get(resource.id)?.[node]?.index ?? instance;
+  }
+
+  /** The score of an assignment, or undefined if it is banned. */
+  score({ instance, node, promoted }: Assignment): number | undefined {
+    return this.variable(instance).candidates.find((each) => each.node === node && each.promoted === promoted)?.score;
+  }
+
+  /** The relations in which an instance takes part, on either side. */
+  relationsOf(instance: number): readonly Relation<Source>[] {
+    this.relations ??= indexRelations(this.model);
+    return this.relations[instance] ?? [];
+  }
+}
+
+function indexRelations({ problem }: Model): Relation<Source>[][] {
+  const index = problem.variables.map((): Relation<Source>[] => []);
+  for (const relation of problem.relations) {
+    for (const variable of participants(relation)) index[variable]?.push(relation);
+  }
+  return index;
+}
+
+function participants(relation: Relation<Source>): Iterable<number> {
+  if (relation.kind === "capacity") return relation.demands.keys();
+  if (relation.kind === "limit") return relation.members.variables;
+  return new Set([...relation.dependent.variables, ...relation.primary.variables]);
+}
+
+/** Whether a value is active in the role that the selector asks for. */
+export function hasRole({ role }: Selector, value: Value | undefined): value is Value {
+  return value !== undefined && (role === undefined || value.promoted === (role === "promoted"));
+}
+
+export function selects(selector: Selector, assignment: Assignment): boolean {
+  return selector.variables.includes(assignment.instance) && hasRole(selector, assignment);
+}
+
+export function sameValue(a: Value | undefined, b: Value | undefined): boolean {
+  return a?.node === b?.node && a?.promoted === b?.promoted;
+}
+
+const MAX_LISTED = 5;
+
+/** `a, b and c`, without duplicates. A long list ends in `and 7 more`. */
+export function listed(items: readonly string[], conjunction = "and"): string {
+  const all = [...new Set(items)];
+  const shown = all.length > MAX_LISTED + 1 ? [...all.slice(0, MAX_LISTED), `${all.length - MAX_LISTED} more`] : all;
+  return shown.length < 2 ? shown.join("") : `${shown.slice(0, -1).join(", ")} ${conjunction} ${shown.at(-1)}`;
+}
+
+/** The links of a dependency chain that are shown before skipping to the root cause. */
+const MAX_LINKS = 3;
+
+/**
+ * Follows each point to its root cause, depth first, and drops repetitions. Instances for which `explainedElsewhere`
+ * holds are not followed.
+ */
+export function withRootCauses(points: readonly Point[], explainedElsewhere = (_: number) => false): Point[] {
+  const seen = new Set<string>();
+  const result: Point[] = [];
+  const stack = points.map((point) => ({ point, depth: 0 })).reverse();
+  for (let top = stack.pop(); top; top = stack.pop()) {
+    const { text, command, next } = top.point;
+    if (seen.has(text)) continue;
+    seen.add(text);
+    const causes = next && !explainedElsewhere(next.instance) ? next.points() : [];
+    const isLink = causes.some((cause) => !seen.has(cause.text));
+    // The remedy for a chain is at its root: do not suggest deleting a constraint that only passes the problem on.
+    if (!isLink || top.depth < MAX_LINKS) result.push({ text, command: causes.length > 0 ? undefined : command });
+    for (const point of causes.toReversed()) stack.push({ point, depth: top.depth + 1 });
+  }
+  return result;
+}

@@ -1,0 +1,127 @@
+/** The answers of `crm why` and `crm explain`. An unknown resource or node has no paragraphs. */
+import type { NodeName, ResourceId } from "../../model/names.js";
+import type { Reason } from "../reason.js";
+import { changesOf, type InstanceChange, VERBS, whyChanged, whyPlaced } from "./changes.js";
+import { Context, listed, type Point, type Run, withRootCauses } from "./context.js";
+import { topLevelId } from "./sources.js";
+import { whyHere } from "./why-here.js";
+import { judge, whyNot, whyNowhere } from "./why-not.js";
+
+export interface Paragraph {
+  readonly heading: string;
+  readonly points: readonly Point[];
+}
+
+/** The state of each instance of a resource, what happens to it next, and why. */
+export function explainState(run: Run, resource: ResourceId): Paragraph[] {
+  const context = new Context(run, true);
+  const all = instancesNamed(context, resource);
+  const inUse = (each: number) => context.observed(each).active.length > 0 || context.placed(each) !== undefined;
+  const used = new Set(all.filter(inUse).map((each) => context.name(each)));
+  const explained = new Set<number>();
+  return all.flatMap((instance) => {
+    if (explained.has(instance) || (!inUse(instance) && used.has(context.name(instance)))) return [];
+    // An anonymous clone that runs nowhere gets one paragraph, not one per node.
+    const covered = inUse(instance) ? [instance] : all.filter((each) => context.name(each) === context.name(instance));
+    const points = withRootCauses(
+      covered.flatMap((each) => statePoints(context, each)),
+      (each) => explained.has(each) && !context.placed(each) === !context.placed(instance),
+    );
+    for (const each of covered) explained.add(each);
+    return [{ heading: stateHeading(context, instance), points }];
+  });
+}
+
+/** Why a resource is, or is not, placed on a node. */
+export function explainNode(run: Run, resource: ResourceId, name: NodeName): Paragraph[] {
+  const context = new Context(run, true);
+  const node = run.model.settings.nodesByName.get(name)?.index;
+  if (node === undefined) return [];
+  const here = instancesNamed(context, resource).filter((each) => context.placed(each)?.node === node);
+  const paragraphs = here.map((instance) => ({
+    heading: stateHeading(context, instance),
+    points: withRootCauses(statePoints(context, instance), (each) => here.includes(each)),
+  }));
+  return [...paragraphs, ...explainAbsence(context, resource, node)];
+}
+
+/** `explainState`, followed by the reasons against every other node. */
+export function explainPlacement(run: Run, resource: ResourceId): Paragraph[] {
+  const context = new Context(run, true);
+  const absences = run.model.observation.nodes.flatMap(({ index }) => explainAbsence(context, resource, index));
+  return [...explainState(run, resource), ...absences];
+}
+
+/** Why a resource is placed where it is or, with `notOn`, why it is not placed on that node. */
+export function placementReasons(run: Run, resource: ResourceId, notOn?: NodeName): Reason[] {
+  const paragraphs = notOn === undefined ? explainState(run, resource) : explainNode(run, resource, notOn);
+  return [...new Set(paragraphs.flatMap(({ points }) => points.map(({ text }) => text)))];
+}
+
+/** Also finds orphans and single instances of a unique clone. */
+function instancesNamed({ model }: Context, id: ResourceId): readonly number[] {
+  const configured = model.instancesOf(id);
+  if (configured.length > 0) return configured;
+  return model.observation.instances.filter(({ historyId }) => historyId === id).map(({ index }) => index);
+}
+
+/** Explains the first primitive of a resource that is missing from a node. The rest of a group only follows it. */
+function explainAbsence(context: Context, resource: ResourceId, node: number): Paragraph[] {
+  const all = instancesNamed(context, resource).filter((each) => context.nodesFor(each).includes(node));
+  const present = new Set(
+    all.filter((each) => context.placed(each)?.node === node).map((each) => context.observed(each).resource),
+  );
+  const instance = all.find((each) => !present.has(context.observed(each).resource));
+  if (instance === undefined) return [];
+  const name = context.nodeName(node);
+  const { kind, points } = judge(context, { instance, node, promoted: false });
+  const command = `crm resource move ${topLevelId(context, instance)} ${name}`;
+  const movable = (kind === "tie" || kind === "lower-score") && !context.observed(instance).resource.clone;
+  const preference = movable ? [{ text: `${name} is eligible, but not preferred`, command }] : [];
+  const heading = `${present.size > 0 ? context.name(instance) : resource} is not placed on ${name}:`;
+  return [{ heading, points: withRootCauses([...preference, ...points()]) }];
+}
+
+function statePoints(context: Context, instance: number): readonly Point[] {
+  const changes = changesOf(context, instance);
+  if (changes.length > 0) {
+    const motive = (change: InstanceChange) =>
+      change.blocked && change.from !== undefined ? whyPlaced(context, change) : [];
+    return changes.flatMap((change) => [...whyChanged(context, change), ...motive(change)]);
+  }
+  const placed = context.placed(instance);
+  if (!placed || context.variable(instance).fixed) return whyNowhere(context, instance, false);
+  const { node, promoted } = placed;
+  const unpromoted = context.observed(instance).resource.clone?.promotable && !promoted;
+  return unpromoted
+    ? whyNot(context, { instance, node, promoted: true })
+    : whyHere(context, { instance, node, promoted });
+}
+
+function stateHeading(context: Context, instance: number): string {
+  const { historyId, active } = context.observed(instance);
+  const plans = changesOf(context, instance).map((change) => describeChange(context, change));
+  const settled = active.length > 0 ? "stays there" : "stays stopped";
+  const outlook = listed(plans) || (context.variable(instance).fixed ? "is left alone" : settled);
+  return `${historyId} ${describeState(context, instance)} and ${outlook}.`;
+}
+
+function describeState(context: Context, instance: number): string {
+  const states = context.observed(instance).active.map(({ node, role, failure, pending }) => {
+    const where = `on ${context.nodeName(node)}`;
+    if (failure) return `has failed ${where}`;
+    if (context.model.observation.nodes[node]?.unclean) return `may be running ${where}`;
+    if (pending) return `has a ${pending} in progress ${where}`;
+    return `is ${role === "Started" ? "running" : role.toLowerCase()} ${where}`;
+  });
+  return states.join(", ") || "is not running";
+}
+
+function describeChange(context: Context, { instance, change, from, to, blocked }: InstanceChange): string {
+  const node = to ?? from;
+  const { active } = context.observed(instance);
+  const isObvious = node === undefined || (active.length === 1 && active[0]?.node === node);
+  const preposition = change === "move" || change === "migrate" ? "to" : "on";
+  const action = `${VERBS[change]}${isObvious ? "" : ` ${preposition} ${context.nodeName(node)}`}`;
+  return blocked ? `should ${action}, but is blocked` : `will ${action}`;
+}

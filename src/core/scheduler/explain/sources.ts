@@ -1,0 +1,213 @@
+/** The wording of scores, bans and node states, each with the command that changes it. */
+import { isPin } from "../../cib/pins.js";
+import { ocfWord } from "../../model/ocf.js";
+import { formatScore, INFINITY } from "../../model/score.js";
+import type { Source, Term, Unavailability } from "../compile/source.js";
+import type { OperationHistory } from "../input.js";
+import { type Assignment, type Context, listed, type Point } from "./context.js";
+
+/** A short name for a source, such as `constraint c-web` or `group g-web`. */
+export function describeSource(source: Source): string {
+  if (source.kind === "clone") return `${source.option} of ${source.id}`;
+  if (source.kind === "capacity") return `${source.attribute} capacity`;
+  if (source.kind === "node") return source.state;
+  return "id" in source ? `${source.kind} ${source.id}` : source.kind;
+}
+
+/** The command that removes a constraint. Undefined for other sources. */
+export function removalCommand({ model, detailed }: Context, source: Source): string | undefined {
+  if (source.kind !== "constraint" || !detailed) return undefined;
+  const constraint = model.input.configuration.constraints.find(({ id }) => id === source.id);
+  if (constraint?.kind === "location" && isPin(constraint)) return `crm resource clear ${constraint.resource}`;
+  return `crm configure delete ${source.id}`;
+}
+
+/** Describes a term of an assignment. `subject.promoted` says that the term applies to the promotion only. */
+export function describeTerm(context: Context, subject: Assignment, { source, score }: Term): Point {
+  const { instance } = subject;
+  const name = context.name(instance);
+  const node = context.nodeName(subject.node);
+  const amount = formatScore(score);
+  const banned = score <= -INFINITY;
+  switch (source.kind) {
+    case "constraint":
+    case "group":
+    case "clone": {
+      const ban = subject.promoted ? `forbids promoting ${name} on` : `bans ${name} from`;
+      const preference = `gives ${name} a ${subject.promoted ? "promotion " : ""}score of ${amount} on`;
+      const text = `${describeSource(source)} ${banned ? ban : preference} ${node}`;
+      return { text, command: removalCommand(context, source) };
+    }
+    case "node":
+      return describeNode(context, subject.node, source.state);
+    case "negative-score":
+      return { text: `a negative total score (${source.total}) keeps ${name} off ${node}` };
+    case "health":
+      return { text: `${node} has a health score of ${amount}` };
+    case "opt-in":
+      return {
+        text: `symmetric-cluster is false and no location constraint allows ${name} on ${node}`,
+        command: `crm configure location ${topLevelId(context, instance)}-on-${node} ${topLevelId(context, instance)} 0: ${node}`,
+      };
+    case "exclusive-discovery":
+      return {
+        text: `constraint ${source.id} limits ${name} to other nodes than ${node} (resource-discovery=exclusive)`,
+      };
+    case "stickiness":
+      return {
+        text: `${name} is already ${subject.promoted ? "promoted" : "running"} on ${node} (stickiness ${amount})`,
+      };
+    case "promotion-score":
+      if (banned) return { text: `the promotion score of ${name} on ${node} is missing or negative` };
+      return { text: `the agent of ${name} set a promotion score of ${amount} on ${node}` };
+    case "fail-count":
+      return describeFailCount(context, subject, source);
+    case "move":
+      return { text: `an administrator asked to move ${source.resource} ${score > 0 ? "to" : "away from"} ${node}` };
+    default:
+      return describeRestriction(context, instance, source);
+  }
+}
+
+/** Describes a source that restricts an instance regardless of the node. */
+export function describeRestriction(context: Context, instance: number, source: Source): Point {
+  const { historyId: name, active, resource, node } = context.observed(instance);
+  switch (source.kind) {
+    case "ticket": {
+      const standby = context.model.input.tickets[source.ticket]?.standby;
+      const state = standby ? "in standby" : "not granted";
+      return { text: `${name} needs ticket ${source.ticket} (constraint ${source.id}), which is ${state}` };
+    }
+    case "failure":
+      return describeFailure(context, instance, source.node);
+    case "target-role":
+      return describeMeta(
+        context,
+        instance,
+        "target-role",
+        source.role,
+        source.role === "Stopped" ? "start" : "promote",
+      );
+    case "stop-all-resources":
+      return describeProperty("stop-all-resources");
+    case "no-quorum":
+      return { text: `the partition has no quorum (no-quorum-policy=${source.policy})` };
+    case "no-fence-device":
+      return { text: "stonith-enabled is true, but no fence device is configured" };
+    case "shutdown-lock": {
+      const holder = context.nodeName(source.node);
+      const command = `crm resource refresh ${resource.id} ${holder}`;
+      return { text: `${name} is locked to ${holder}, which was shut down cleanly (shutdown-lock)`, command };
+    }
+    case "multiple-active": {
+      const nodes = listed(active.map((each) => context.nodeName(each.node)));
+      return { text: `${name} is active on ${nodes} at the same time (multiple-active=${source.policy})` };
+    }
+    case "unmanaged":
+      return describeUnmanaged(context, instance);
+    case "orphan":
+      return { text: `${name} is no longer in the configuration` };
+    case "node":
+      return describeNode(context, node ?? active[0]?.node ?? 0, source.state);
+    default:
+      return { text: `${describeSource(source)} restricts ${name}` };
+  }
+}
+
+export function topLevelId(context: Context, instance: number): string {
+  const { resource } = context.observed(instance);
+  return (resource.clone ?? resource.group ?? resource).id;
+}
+
+const NODE_STATES: Readonly<Record<Unavailability, readonly [state: string, command?: string]>> = {
+  offline: ["is offline"],
+  unclean: ["is unclean"],
+  pending: ["has not finished joining the cluster"],
+  awaited: ["is waiting for its cluster daemon to restart"],
+  standby: ["is in standby", "crm node online"],
+  maintenance: ["is in maintenance", "crm node ready"],
+  shutdown: ["is shutting down"],
+};
+
+export function describeNode(context: Context, node: number, state: Unavailability): Point {
+  const name = context.nodeName(node);
+  const failed = context.model.observation.nodes[node]?.standbyOnFail;
+  if (state === "standby" && failed !== undefined) {
+    const text = `${name} is in standby after a failure of ${failed} (on-fail=standby)`;
+    return { text, command: `crm resource cleanup ${failed} ${name}` };
+  }
+  const fencing = context.run.plan.fencing.find((each) => each.node === node && each.action !== "on");
+  if (state === "unclean" && fencing && context.detailed) return { text: `${name} will be fenced: ${fencing.reason}` };
+  const [words, command] = NODE_STATES[state];
+  return { text: `${name} ${words}`, command: command && `${command} ${name}` };
+}
+
+function describeFailCount(context: Context, at: Assignment, source: Source & { kind: "fail-count" }): Point {
+  const { historyId, resource, failCounts } = context.observed(at.instance);
+  const node = context.nodeName(at.node);
+  const times = source.count === 1 ? "once" : `${source.count} times`;
+  const text =
+    source.count >= INFINITY
+      ? `${historyId} has a fail count of INFINITY on ${node}`
+      : `${historyId} failed ${times} on ${node} (migration-threshold=${source.threshold})`;
+  const expiresAt = context.detailed ? failCounts.find((each) => each.node === at.node)?.expiresAt : undefined;
+  const expiry = expiresAt === undefined ? "" : `; this expires in ${timeSpan(expiresAt - context.model.input.now)}`;
+  return { text: text + expiry, command: `crm resource cleanup ${resource.id} ${node}` };
+}
+
+function timeSpan(ms: number): string {
+  return ms < 120_000 ? `${Math.max(1, Math.ceil(ms / 1000))} s` : `${Math.round(ms / 60_000)} min`;
+}
+
+const FAILURE_EFFECTS: Readonly<Record<string, string>> = {
+  "hard-error": ", which rules out that node",
+  "fatal-error": ", which rules out every node",
+  "on-fail-stop": " and has on-fail=stop",
+  demote: " and has on-fail=demote",
+  block: ", which blocks the resource until it is cleaned up",
+};
+
+/** Describes the failed operation of an instance on a node. */
+export function describeFailure(context: Context, instance: number, node: number): Point {
+  const { historyId, resource, active, bans } = context.observed(context.counterpart(instance, node));
+  const name = context.nodeName(node);
+  const command = `crm resource cleanup ${resource.id} ${name}`;
+  const failure = active.find((each) => each.node === node)?.failure;
+  const [ban] = bans.flatMap((each) => (each.node === node && "record" in each ? [each] : []));
+  const record = ban?.record ?? failure?.record;
+  if (!record) return { text: `${historyId} failed on ${name}`, command };
+  const operation = record.operation === "monitor" && record.interval === 0 ? "probe" : record.operation;
+  const effect = FAILURE_EFFECTS[(failure?.recovery === "block" ? "block" : (ban?.kind ?? failure?.recovery)) ?? ""];
+  return { text: `the ${operation} of ${historyId} failed on ${name} (${resultOf(record)})${effect ?? ""}`, command };
+}
+
+/** By `OperationHistory.status`: the cases in which the agent gave no exit code. */
+const EXECUTION_ERRORS: Readonly<Record<number, string>> = { [-1]: "interrupted", 2: "timed out", 7: "not installed" };
+
+function resultOf({ status, rc, exitReason }: OperationHistory): string {
+  const result = EXECUTION_ERRORS[status] ?? ocfWord(rc);
+  return exitReason ? `${result}: ${exitReason}` : result;
+}
+
+function describeUnmanaged(context: Context, instance: number): Point {
+  const { resource, active, node } = context.observed(instance);
+  const { settings, observation } = context.model;
+  if (settings.options["maintenance-mode"]) return describeProperty("maintenance-mode");
+  if (resource.maintenance) return describeMeta(context, instance, "maintenance", "true", "maintenance", " off");
+  if (resource.orphan) return { text: `${resource.id} is no longer configured, but stop-orphan-resources is false` };
+  const host = node ?? active.find((each) => observation.nodes[each.node]?.maintenance)?.node;
+  if (resource.managed && host !== undefined) return describeNode(context, host, "maintenance");
+  return describeMeta(context, instance, "is-managed", "false", "manage");
+}
+
+function describeProperty(name: string): Point {
+  return { text: `${name} is true`, command: `crm configure property ${name}=false` };
+}
+
+/** Names the place where a meta-attribute is set, which may be a parent, a template or the defaults. */
+function describeMeta(context: Context, instance: number, name: string, value: string, verb: string, rest = ""): Point {
+  const { resource } = context.observed(instance);
+  const origin = resource.originOf(name) ?? resource.id;
+  const target = context.model.settings.resourcesById.has(origin) ? origin : topLevelId(context, instance);
+  return { text: `${origin} has ${name}=${value}`, command: `crm resource ${verb} ${target}${rest}` };
+}

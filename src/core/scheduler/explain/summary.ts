@@ -1,0 +1,99 @@
+/** The summary of a transition: as data for the journal, and as the text under "Transition Summary". */
+import { instanceLabel } from "../diff/numbers.js";
+import type { Fencing } from "../diff/plan.js";
+import { LINES_TOLD, type SummaryLine } from "../graph.js";
+import type { Reason } from "../reason.js";
+import { changesOf, type InstanceChange, whyChanged } from "./changes.js";
+import { Context, type Run, withRootCauses } from "./context.js";
+
+/** Limits the size of a journal entry. `crm explain` gives all reasons. */
+const MAX_REASONS = 6;
+
+/** What the transition does. Blocked changes are omitted, and only the first `LINES_TOLD` lines have reasons. */
+export function summarize(run: Run): SummaryLine[] {
+  const context = new Context(run, false);
+
+  const lines = run.plan.fencing.map(
+    ({ node, action, reason }): SummaryLine => ({
+      change: action === "on" ? "unfence" : "fence",
+      subject: context.nodeName(node),
+      because: [reason],
+    }),
+  );
+  for (const each of allChanges(context)) {
+    if (each.blocked) continue;
+    lines.push({
+      change: each.change,
+      subject: each.label,
+      ...(each.from === undefined ? {} : { from: context.nodeName(each.from) }),
+      ...(each.to === undefined ? {} : { to: context.nodeName(each.to) }),
+      because: lines.length < LINES_TOLD ? reasonsFor(context, each) : [],
+    });
+  }
+  return lines;
+}
+
+/** One line per fencing action and change. With `why`, each change is followed by indented `because:` lines. */
+export function transitionSummary(run: Run, { why = false } = {}): string[] {
+  const context = new Context(run, false);
+
+  const changes = allChanges(context);
+  const width = changes.reduce((widest, { label }) => Math.max(widest, label.length), 0);
+  const lines = changes.flatMap((each) => {
+    const verb = each.change.replace(/^./, (letter) => letter.toUpperCase()).padEnd(10);
+    const line = `  * ${verb} ${each.label.padEnd(width)}     ( ${route(context, each)} )`;
+    const reasons = why ? reasonsFor(context, each).map((reason) => `      because: ${reason}`) : [];
+    return [each.blocked ? `${line}  blocked` : line, ...reasons];
+  });
+  return [...run.plan.fencing.map((fencing) => fencingLine(context, fencing)), ...lines];
+}
+
+interface Entry extends InstanceChange {
+  readonly label: string;
+  /** The change itself, or the stop and the start that make up the move of an anonymous clone instance. */
+  readonly parts: readonly InstanceChange[];
+}
+
+function allChanges(context: Context): Entry[] {
+  const { model, plan } = context.run;
+  const entries = plan.steps.flatMap((steps, instance) => {
+    if (steps.length === 0) return [];
+    const label = instanceLabel(model, plan, instance);
+    return changesOf(context, instance).map((change): Entry => ({ ...change, label, parts: [change] }));
+  });
+  const byLabel = (change: string) =>
+    new Map(entries.filter((each) => each.change === change && !each.blocked).map((each) => [each.label, each]));
+  const [starts, stops] = [byLabel("start"), byLabel("stop")];
+  return entries.flatMap((entry): Entry[] => {
+    const [start, stop] = [starts.get(entry.label), stops.get(entry.label)];
+    if (start && entry === stop) return [{ ...entry, change: "move", to: start.to, parts: [entry, start] }];
+    return stop && entry === start ? [] : [entry];
+  });
+}
+
+function reasonsFor(context: Context, change: Entry): Reason[] {
+  const hasOwnLine = (instance: number) => context.steps(instance).some(({ blocked }) => change.blocked || !blocked);
+  const points = change.parts.flatMap((part) => whyChanged(context, part));
+  const reasons = withRootCauses(points, hasOwnLine).map(({ text }) => text);
+  if (reasons.length <= MAX_REASONS) return reasons;
+  const { id } = context.observed(change.instance).resource;
+  return [
+    ...reasons.slice(0, MAX_REASONS - 1),
+    `${reasons.length - MAX_REASONS + 1} more reasons apply (crm explain ${id})`,
+  ];
+}
+
+function fencingLine(context: Context, { node, action, reason }: Fencing): string {
+  return `  * Fence (${action}) ${context.nodeName(node)} '${reason}'`;
+}
+
+/** `lb1 -> lb2`; in a promotable clone with roles, as in `Unpromoted -> Promoted lb1`. */
+function route(context: Context, { instance, change, from, to, steps }: InstanceChange): string {
+  const path = (parts: readonly (string | undefined)[]) => [...new Set(parts)].filter(Boolean).join(" -> ");
+  const nodes = path([from, to].map((node) => (node === undefined ? undefined : context.nodeName(node))));
+  const { resource, active } = context.observed(instance);
+  if (!resource.clone?.promotable || change === "start" || change === "reload") return nodes;
+  const before = from === undefined ? "Stopped" : (active.find(({ node }) => node === from)?.role ?? "Unpromoted");
+  const after = steps.some(({ operation }) => operation === "promote") ? "Promoted" : "Unpromoted";
+  return `${path([before, to === undefined ? undefined : after])} ${nodes}`;
+}

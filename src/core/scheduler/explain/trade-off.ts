@@ -1,0 +1,52 @@
+/** Why other resources did not make room: forces an assignment, solves again, and reports what that would cost. */
+import { solveAssuming } from "../solve/alternatives.js";
+import type { Placement } from "../solve/problem.js";
+import { type Assignment, type Context, listed, type Point, sameValue } from "./context.js";
+import { scoreDifferences, scoreLost } from "./scores.js";
+import { describeSource } from "./sources.js";
+import { Trial } from "./trial.js";
+
+/** Empty unless the explanation is detailed, because solving again would delay a failover. */
+export function tradeOff(context: Context, { instance, node, promoted }: Assignment): Point[] {
+  if (!context.takeSolverRun()) return [];
+  const role = promoted ? "promoted" : undefined;
+  const alternative = solveAssuming(context.model.problem, { variables: [instance], role, node });
+  const action = `${promoted ? "promoting" : "running"} ${context.name(instance)} on ${context.nodeName(node)}`;
+  if (alternative.kind === "unknown") return [];
+  if (alternative.kind === "possible") return costOf(context, alternative.placement, instance, action);
+  const sources = new Set(alternative.relations.map(({ source }) => describeSource(source)));
+  return sources.size > 1 ? [{ text: `${action} cannot satisfy all of: ${[...sources].join(", ")}` }] : [];
+}
+
+function costOf(context: Context, placement: Placement, instance: number, action: string): Point[] {
+  const trial = new Trial(context);
+  for (const [each, value] of placement.entries())
+    if (!sameValue(value, context.placed(each))) trial.changes.set(each, value);
+  const losers = displaced(context, trial);
+  if (losers.length > 0) {
+    const names = listed(losers.map((each) => context.name(each)));
+    const state = losers.some((each) => !trial.value(each)) ? "stopped" : "unpromoted";
+    const highest = Math.max(...losers.map((each) => context.variable(each).priority));
+    const own = context.variable(instance).priority;
+    return [
+      {
+        text: `${action} would leave ${names} ${state}${highest > own ? ` (priority ${highest} against ${own})` : ""}`,
+      },
+    ];
+  }
+  const moved = [...trial.changes.keys()].filter((each) => each !== instance).map((each) => context.name(each));
+  if (moved.length === 0) return [];
+  const text = `${action} would also move ${listed(moved)}`;
+  if (scoreLost(context, trial) <= 0) return [{ text }];
+  return [{ text: `${text}, and lower the total score` }, ...scoreDifferences(context, trial).decisive];
+}
+
+/** The instances that a trial stops or demotes, unless another instance of the same clone takes over. */
+function displaced(context: Context, trial: Trial): number[] {
+  const rank = (value: Placement[number]) => (value ? 1 + Number(value.promoted) : 0);
+  const gain = (instance: number) => rank(trial.value(instance)) - rank(context.placed(instance));
+  const balance = new Map<string, number>();
+  for (const each of trial.changes.keys())
+    balance.set(context.name(each), (balance.get(context.name(each)) ?? 0) + gain(each));
+  return [...trial.changes.keys()].filter((each) => gain(each) < 0 && (balance.get(context.name(each)) ?? 0) < 0);
+}
