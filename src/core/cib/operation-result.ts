@@ -53,7 +53,7 @@ function isPlainAnswer({ outcome, rc }: Result): boolean {
 }
 
 /** What is degraded is shown, and left alone. */
-function withoutDegraded(rc: ExitCode): ExitCode {
+export function withoutDegraded(rc: ExitCode): ExitCode {
   if (rc === OcfRc.degraded) return OcfRc.ok;
   return rc === OcfRc.degradedPromoted ? OcfRc.promoted : rc;
 }

@@ -1,6 +1,175 @@
-/** The observe stage: derives the current state of nodes and resource instances from the status. */
+/**
+ * The observe stage: derives the current state of nodes and resource instances from the status.
+ *
+ * Membership gives each node's state (nodes.ts). Each history is attributed to an instance (instances.ts) and folded on
+ * its own (history.ts, local-status.ts). This file combines the results across nodes and across resources.
+ */
+import type { ResourceId } from "../../model/names.js";
 import type { ScheduleInput } from "../input.js";
 import type { Settings } from "../resolve/settings.js";
-import type { Observation } from "./observation.js";
+import { type ReportedInstance, reportedInstances } from "./instances.js";
+import { whereabouts } from "./migration.js";
+import { canFence, joinDeadline, observeNode } from "./nodes.js";
+import type { Cleanup, FailureBan, Monitor, NodeIndex, Observation, ObservedInstance, ObservedNode, UncleanCause } from "./observation.js";
+import { shutdownLockOf } from "./shutdown-lock.js";
+import { unfencingOf } from "./unfencing.js";
 
-export declare function observe(input: ScheduleInput, settings: Settings): Observation;
+export function observe(input: ScheduleInput, settings: Settings): Observation {
+  const states = new Map(input.states.map((state) => [state.name, state]));
+  const reporting = settings.nodes.map((nodeSettings) => {
+    const state = states.get(nodeSettings.name);
+    return { node: observeNode(input, settings, nodeSettings, state), nodeSettings, state };
+  });
+  const reported = reportedInstances(settings, reporting);
+  const nodes = escalateFailures(reporting.map(({ node }) => node), reported);
+  const context = { input, settings, nodes, cloneBans: cloneWideBans(reported) };
+  const instances = reported
+    .filter((instance) => !isStoppedOrphan(instance))
+    .map((instance, index) => observeInstance(context, instance, index));
+  return {
+    nodes: decideFencing(context, instances),
+    instances,
+    instancesOf: groupByResource(settings, instances),
+    cleanups: reported.flatMap((instance) => cleanupsOf(context, instance)),
+    recheckAt: nextTimeout(context, reported),
+  };
+}
+
+interface Context {
+  readonly input: ScheduleInput;
+  readonly settings: Settings;
+  readonly nodes: readonly ObservedNode[];
+  readonly cloneBans: ReadonlyMap<ResourceId, FailureBan>;
+}
+
+/** Applies `on-fail=fence` and `on-fail=standby`, and distrusts a node that went offline with resources active. */
+function escalateFailures(nodes: readonly ObservedNode[], instances: readonly ReportedInstance[]): ObservedNode[] {
+  const unclean: UncleanCause[] = [];
+  const standby: ResourceId[] = [];
+  for (const { historyId: resource, resource: { managed }, statuses } of instances) {
+    for (const { report, state, activity } of statuses) {
+      const { index, presence, maintenance } = report.node;
+      if (presence === "offline") {
+        if (activity && managed && !maintenance) unclean[index] ??= { kind: "active-while-offline", resource };
+        continue;
+      }
+      for (const { record, recovery } of state.failures) {
+        if (recovery === "fence") unclean[index] ??= { kind: "failure", resource, operation: record.operation };
+        if (recovery === "standby") standby[index] ??= resource;
+      }
+    }
+  }
+  return nodes.map((node, index) => ({
+    ...node,
+    presence: node.presence === "awaited" && unclean[index] ? "offline" : node.presence,
+    unclean: node.unclean ?? unclean[index],
+    standby: node.standby || standby[index] !== undefined,
+    standbyOnFail: standby[index],
+    available: node.available && !unclean[index] && standby[index] === undefined,
+  }));
+}
+
+function decideFencing({ input, settings, nodes }: Context, instances: readonly ObservedInstance[]): ObservedNode[] {
+  const devices = instances.filter(({ resource, kind }) => resource.providesUnfencing && kind !== "orphan");
+  return nodes.map((node) => {
+    if (node.unclean) return { ...node, fence: canFence(input, settings, nodes, node) };
+    const nodeSettings = settings.nodes[node.index];
+    if (!settings.unfencing || node.presence !== "online" || !nodeSettings) return node;
+    return { ...node, unfence: unfencingOf(nodeSettings, devices) };
+  });
+}
+
+/** The instances of an anonymous clone are identical, so a failure that bans one from every node bans them all. */
+function cloneWideBans(instances: readonly ReportedInstance[]): ReadonlyMap<ResourceId, FailureBan> {
+  const bans = new Map<ResourceId, FailureBan>();
+  for (const { kind, resource, statuses } of instances) {
+    const ban = kind === "anonymous" && statuses[0]?.penalties?.bans.find(({ everywhere }) => everywhere);
+    if (ban) bans.set(resource.id, ban);
+  }
+  return bans;
+}
+
+function isStoppedOrphan({ kind, statuses }: ReportedInstance): boolean {
+  return kind === "orphan" && !statuses.some(({ activity }) => activity);
+}
+
+function observeInstance(context: Context, instance: ReportedInstance, index: number): ObservedInstance {
+  const { input, settings, nodes, cloneBans } = context;
+  const { kind, resource, number, node, statuses } = instance;
+  const { active, migration, danglingSources } = whereabouts(resource, statuses, input.globalCallIds ?? false);
+  const { unprobed, probing, monitors } = monitoringOf(instance, nodes);
+  const failed = statuses.filter(({ penalties }) => penalties);
+  const bans = failed.flatMap(({ penalties }) => penalties?.bans ?? []);
+  const cloneBan = cloneBans.get(resource.id);
+  const lock = shutdownLockOf(settings, instance);
+  return {
+    index,
+    kind,
+    resource,
+    historyId: statuses.find(({ activity }) => activity)?.report.history?.resource ?? instance.historyId,
+    number,
+    node,
+    active,
+    unprobed,
+    probing,
+    monitors,
+    failCounts: failed.flatMap(({ penalties }) => penalties?.failCount ?? []),
+    bans: cloneBan && !bans.includes(cloneBan) ? [...bans, cloneBan] : bans,
+    failedPromotions: failed.filter(({ penalties }) => penalties?.failedPromotion).map(({ report }) => report.node.index),
+    blocked: active.some(({ failure }) => failure?.recovery === "block"),
+    migration,
+    danglingSources,
+    lockedTo: lock && lock.expiresAt > settings.now && !nodes[lock.node.index]?.unclean ? lock.node.index : undefined,
+  };
+}
+
+function monitoringOf({ kind, node, statuses }: ReportedInstance, nodes: readonly ObservedNode[]) {
+  const unprobed: NodeIndex[] = [];
+  const probing: NodeIndex[] = [];
+  const monitors: Monitor[] = [];
+  let next = 0;
+  for (const { index, presence } of node === undefined ? nodes : nodes.slice(node, node + 1)) {
+    const status = statuses[next]?.report.node.index === index ? statuses[next++] : undefined;
+    if (presence === "offline") continue;
+    if (status?.monitors.length) monitors.push(...status.monitors);
+    if (status?.state.pending?.operation === "monitor") probing.push(index);
+    else if (!status?.state.known && presence === "online" && kind !== "orphan") unprobed.push(index);
+  }
+  return { unprobed, probing, monitors };
+}
+
+function groupByResource({ primitives }: Settings, instances: readonly ObservedInstance[]): Observation["instancesOf"] {
+  const groups = new Map<ResourceId, ObservedInstance[]>(primitives.map(({ id }) => [id, []]));
+  for (const instance of instances) if (instance.kind !== "orphan") groups.get(instance.resource.id)?.push(instance);
+  return groups;
+}
+
+function cleanupsOf({ settings, nodes }: Context, instance: ReportedInstance): readonly Cleanup[] {
+  const cleanups: Cleanup[] = [];
+  const { historyId: resource, statuses } = instance;
+  const obsolete = isStoppedOrphan(instance);
+  for (const { report, penalties } of statuses) {
+    const { index: node, presence } = report.node;
+    if (presence !== "online" || nodes[node]?.unclean) continue;
+    if (obsolete) cleanups.push({ node, resource, what: "history", cause: "orphan" });
+    else if (penalties?.reset) cleanups.push({ node, resource, what: "failures", cause: penalties.reset });
+  }
+  const lock = shutdownLockOf(settings, instance);
+  if (lock && lock.expiresAt <= settings.now && lock.node.presence === "offline") {
+    cleanups.push({ node: lock.node.index, resource, what: "history", cause: "lock-expired" });
+  }
+  return cleanups;
+}
+
+function nextTimeout({ input, settings }: Context, instances: readonly ReportedInstance[]): number | undefined {
+  let earliest = Infinity;
+  const consider = (time = Infinity) => {
+    if (time > settings.now) earliest = Math.min(earliest, time);
+  };
+  for (const state of input.states) consider(joinDeadline(settings, state));
+  for (const instance of instances) {
+    consider(shutdownLockOf(settings, instance)?.expiresAt);
+    for (const { penalties } of instance.statuses) if (penalties) consider(penalties.expiresAt);
+  }
+  return earliest < Infinity ? earliest : undefined;
+}

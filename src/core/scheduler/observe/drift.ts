@@ -1,0 +1,29 @@
+/**
+ * Detects that a resource's definition has changed since an operation ran (Pacemaker Explained, "Reloading an Agent
+ * After a Definition Change" and "Action History").
+ */
+import type { Values } from "../../cib/configuration.js";
+import type { OperationHistory } from "../input.js";
+import { digestOf, digestOfNamed, operationDigest } from "../resolve/digest.js";
+import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
+import type { Activity } from "./observation.js";
+
+/** Used where a record does not list its sensitive parameters. */
+const CREDENTIALS: readonly string[] = ["user", "password", "passwd"];
+
+/** How to apply the current parameters of a recorded operation. Undefined if they are unchanged or were not recorded. */
+export function driftOf(record: OperationHistory, resource: PrimitiveSettings, node: NodeSettings): Activity["drift"] {
+  if (record.digest === undefined || resource.orphan) return undefined;
+  const operation = resource.operation(record.operation, record.interval);
+  if (operationDigest(operation, node) === record.digest) return undefined;
+  const parameters = operation.parametersOn(node);
+  // Only saved CIBs have this digest, and their sensitive values may have been masked.
+  if (record.secureDigest && record.secureDigest === publicDigest(parameters, record.secureNames)) return undefined;
+  const { restartDigest, restartNames = [] } = record;
+  return restartDigest === digestOfNamed(parameters, restartNames) ? "reload" : "restart";
+}
+
+/** The digest of the parameters that are not sensitive. */
+export function publicDigest(parameters: Values, sensitive = CREDENTIALS): string {
+  return digestOf(Object.fromEntries(Object.entries(parameters).filter(([name]) => !sensitive.includes(name))));
+}

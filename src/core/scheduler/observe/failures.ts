@@ -1,0 +1,90 @@
+/** Fail counts, their expiry, and the bans that failures cause (Pacemaker Explained, "Handling Resource Failure"). */
+import type { Values } from "../../cib/configuration.js";
+import type { Millis } from "../../model/duration.js";
+import type { ResourceId } from "../../model/names.js";
+import { addScores, parseScore, type Score } from "../../model/score.js";
+import type { OperationHistory } from "../input.js";
+import type { PrimitiveSettings } from "../resolve/settings.js";
+import type { Failure, FailureBan, NodeIndex } from "./observation.js";
+import { resultOf, severityOf } from "./results.js";
+
+/** The fail count of one operation on one node. */
+export interface Counter {
+  readonly resource: ResourceId;
+  readonly operation: string;
+  readonly interval: Millis;
+  readonly count: Score;
+  /** Seconds since the epoch; 0 if unknown. */
+  readonly lastFailure: number;
+}
+
+const FAIL_COUNT = /^fail-count-(([^#]+)(?:#(.+)_(\d+))?)$/;
+
+/** The counters above zero among a node's attributes. */
+export function readCounters(attributes: Values): readonly Counter[] {
+  return Object.keys(attributes).flatMap((name) => {
+    const [, key, resource, operation = "monitor", interval = 0] = FAIL_COUNT.exec(name) ?? [];
+    if (resource === undefined) return [];
+    const count = parseScore(attributes[name] ?? "") ?? 0;
+    const lastFailure = Number(attributes[`last-failure-${key}`]) || 0;
+    return count > 0 ? [{ resource, operation, interval: Number(interval), count, lastFailure }] : [];
+  });
+}
+
+export function totalCount(counters: readonly Counter[]): Score {
+  return counters.reduce((sum, { count }) => addScores(sum, count), 0);
+}
+
+/** When (ms) all counters of a resource on a node expire together. Infinity if they never do. */
+export function countExpiry(
+  resource: PrimitiveSettings,
+  counters: readonly Counter[],
+  records: readonly OperationHistory[],
+): number {
+  if (records.some((record) => resultOf(record) === "failure" && blocksUntilCleanup(resource, record))) return Infinity;
+  return expiryAfter(resource, latestFailure(counters));
+}
+
+/** When (ms) a failed operation expires: not before the fail count that includes it. Infinity if it never does. */
+export function recordExpiry(
+  resource: PrimitiveSettings,
+  counters: readonly Counter[],
+  record: OperationHistory,
+): number {
+  if (blocksUntilCleanup(resource, record)) return Infinity;
+  const counted = counters.some(({ operation, interval }) => operation === record.operation && interval === record.interval);
+  return expiryAfter(resource, Math.max(record.lastRcChange ?? 0, counted ? latestFailure(counters) : 0));
+}
+
+function latestFailure(counters: readonly Counter[]): number {
+  return Math.max(0, ...counters.map(({ lastFailure }) => lastFailure));
+}
+
+function expiryAfter({ failureTimeout }: PrimitiveSettings, seconds: number): number {
+  return failureTimeout > 0 && seconds > 0 ? seconds * 1000 + failureTimeout : Infinity;
+}
+
+/** Quorate rule: an explicit `on-fail=block` asks for an administrator's attention, so it does not time out. */
+function blocksUntilCleanup(resource: PrimitiveSettings, { operation, interval }: OperationHistory): boolean {
+  return resource.operation(operation, interval).meta["on-fail"] === "block";
+}
+
+/** Pacemaker Explained, "Resource Meta-Attributes": failures that need no stop do not count towards the threshold. */
+export function thresholdBans(resource: PrimitiveSettings, counters: readonly Counter[], node: NodeIndex): FailureBan[] {
+  const needsStop = ({ operation, interval }: Counter) => {
+    const { onFail } = resource.operation(operation, interval);
+    return onFail !== "ignore" && onFail !== "demote" && (interval === 0 || operation === "monitor");
+  };
+  const count = totalCount(counters.filter(needsStop));
+  const threshold = resource.migrationThreshold;
+  return threshold > 0 && count >= threshold ? [{ kind: "threshold", node, everywhere: false, count, threshold }] : [];
+}
+
+/** The ban that lasts until this failure is cleaned up. A node that cannot stop a resource must not run it again. */
+export function failureBans({ record, recovery }: Failure, node: NodeIndex): FailureBan[] {
+  const severity = severityOf(record);
+  if (severity === "fatal") return [{ kind: "fatal-error", node, everywhere: true, record }];
+  if (recovery === "stop") return [{ kind: "on-fail-stop", node, everywhere: true, record }];
+  const hard = severity === "hard" || record.operation === "stop";
+  return hard ? [{ kind: "hard-error", node, everywhere: false, record }] : [];
+}

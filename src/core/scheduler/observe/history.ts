@@ -1,0 +1,181 @@
+/** Folds the operation history of one resource on one node into its state there. */
+import { isProbe, withoutDegraded } from "../../cib/operation-result.js";
+import { OcfRc } from "../../model/ocf.js";
+import type { OperationHistory } from "../input.js";
+import type { PrimitiveSettings } from "../resolve/settings.js";
+import type { Failure, Recovery } from "./observation.js";
+import { chronological, resultOf } from "./results.js";
+
+type LocalRole = "Stopped" | "Started" | "Promoted";
+
+export interface LocalState {
+  role: LocalRole;
+  /** False if a probe is needed to tell the role. */
+  known: boolean;
+  /** The non-recurring operation in flight. */
+  pending: OperationHistory | undefined;
+  /** The last non-recurring operation that finished. */
+  last: OperationHistory | undefined;
+  /** The most severe failure that still needs recovery. */
+  failure: Failure | undefined;
+  /** All failures that are neither expired nor ignored, oldest first. Some have effects that outlast their recovery. */
+  failures: readonly Failure[];
+  failureIgnored: boolean;
+  /** The latest record of each armed recurring operation. */
+  monitors: readonly OperationHistory[];
+  /** The record whose digest tells which parameters the resource is running with. */
+  definition: OperationHistory | undefined;
+  /** The last `migrate_to` from this node, unless the resource has been started or probed here since. */
+  departure: OperationHistory | undefined;
+}
+
+export interface HistoryPolicy {
+  readonly resource: PrimitiveSettings;
+  readonly managed: boolean;
+  isExpired(failure: OperationHistory): boolean;
+}
+
+export const NO_HISTORY: Readonly<LocalState> = {
+  role: "Stopped",
+  known: false,
+  pending: undefined,
+  last: undefined,
+  failure: undefined,
+  failures: [],
+  failureIgnored: false,
+  monitors: [],
+  definition: undefined,
+  departure: undefined,
+};
+
+/** The role after an operation, by result. `active` keeps an active role and otherwise means `Started`. */
+type Transition = Readonly<Record<"success" | "failure" | "pending", LocalRole | "active">>;
+
+/** Quorate rule: an operation that failed or has not finished may have taken effect, so assume the higher role. */
+const TRANSITIONS: ReadonlyMap<string, Transition> = new Map([
+  ["start", { success: "Started", failure: "Started", pending: "Started" }],
+  ["stop", { success: "Stopped", failure: "active", pending: "active" }],
+  ["promote", { success: "Promoted", failure: "Promoted", pending: "Promoted" }],
+  // Recovery from a failed demote goes straight to the stop. Demoting first would fail again, forever.
+  ["demote", { success: "Started", failure: "Started", pending: "Promoted" }],
+  ["migrate_to", { success: "active", failure: "active", pending: "active" }],
+  ["migrate_from", { success: "Started", failure: "Started", pending: "Started" }],
+  ["reload-agent", { success: "active", failure: "active", pending: "active" }],
+  ["reload", { success: "active", failure: "active", pending: "active" }],
+]);
+
+const REPORTED_ROLES: ReadonlyMap<number, LocalRole> = new Map([
+  [OcfRc.ok, "Started"],
+  [OcfRc.notRunning, "Stopped"],
+  [OcfRc.promoted, "Promoted"],
+]);
+
+const STARTS: ReadonlySet<string> = new Set(["start", "migrate_from"]);
+const APPLIES_PARAMETERS: ReadonlySet<string> = new Set([...STARTS, "reload-agent", "reload"]);
+const BY_SEVERITY: readonly Recovery[] = ["demote", "restart", "stop", "standby", "block", "fence"];
+
+export function foldHistory(records: readonly OperationHistory[], policy: HistoryPolicy): Readonly<LocalState> {
+  const state = { ...NO_HISTORY };
+  for (const record of chronological(records)) {
+    const result = resultOf(record);
+    if (result === "irrelevant") continue;
+    track(state, record, result === "pending");
+    if (result === "pending") enter(state, TRANSITIONS.get(record.operation)?.pending);
+    else if (result === "success") applySuccess(state, record, withoutDegraded(record.rc));
+    else if (policy.isExpired(record)) applyExpiredFailure(state, record);
+    else if (result === "unusable") applyInactive(state, { record, recovery: "restart" });
+    else applyFailure(state, record, policy);
+  }
+  return state;
+}
+
+/** The bookkeeping that does not depend on whether the operation succeeded. */
+function track(state: LocalState, record: OperationHistory, pending: boolean): void {
+  const { operation } = record;
+  if (record.interval > 0) {
+    state.monitors = [...state.monitors.filter((other) => !isSameOperation(other, record)), record];
+    return;
+  }
+  state.pending = pending ? record : undefined;
+  if (!pending) state.last = record;
+  if (STARTS.has(operation) || (operation === "stop" && !pending)) state.monitors = [];
+  if (operation === "migrate_to") state.departure = record;
+  else if (STARTS.has(operation) || (isProbe(record) && !pending)) state.departure = undefined;
+  if (replacesDefinition(state.definition, record)) state.definition = record;
+}
+
+/** A CIB keeps only the last successful operation, so a probe or a role change may have to stand in for the start. */
+function replacesDefinition(current: OperationHistory | undefined, record: OperationHistory): boolean {
+  if (APPLIES_PARAMETERS.has(record.operation)) return true;
+  if (record.operation !== "monitor" && record.operation !== "promote" && record.operation !== "demote") return false;
+  if (!current) return true;
+  const authoritative = APPLIES_PARAMETERS.has(current.operation) && resultOf(current) !== "failure";
+  return !authoritative && record.digest !== current.digest;
+}
+
+function enter(state: LocalState, role: LocalRole | "active" | undefined): void {
+  if (role === undefined) return;
+  state.known = true;
+  if (role !== "active") state.role = role;
+  else if (state.role === "Stopped") state.role = "Started";
+  if (role !== "Stopped") return;
+  state.definition = undefined;
+  state.failure = undefined;
+}
+
+function applySuccess(state: LocalState, record: OperationHistory, rc: number): void {
+  // A start that was expected to report "not running" and did so is read like a probe.
+  const reports = record.operation === "monitor" || rc === OcfRc.notRunning;
+  const role = reports ? REPORTED_ROLES.get(rc) : TRANSITIONS.get(record.operation)?.success;
+  enter(state, role);
+  if (role && state.failure && provesRecovery(record, state.failure, state.last)) state.failure = undefined;
+}
+
+function provesRecovery(success: OperationHistory, failure: Failure, last: OperationHistory | undefined): boolean {
+  if (success.operation === "demote") return failure.recovery === "demote";
+  if (success.operation.startsWith("reload")) return false;
+  if (success.interval === 0 || isSameOperation(success, failure.record)) return true;
+  // Monitors check different things (Pacemaker Explained, "Multiple Monitor Operations"), so one does not overrule
+  // another. It does count if it was armed after the resource was acted on.
+  return isProbe(failure.record) || (last !== undefined && last.callId > failure.record.callId);
+}
+
+/** Pacemaker Explained, "Operation Properties" (`on-fail`). */
+function applyFailure(state: LocalState, record: OperationHistory, { resource, managed }: HistoryPolicy): void {
+  const recovery = resource.operation(record.operation, record.interval).onFail;
+  if (recovery === "ignore") {
+    state.failureIgnored = true;
+    // Quorate rule: a failed probe does not show that the resource is stopped, even if the failure is ignored.
+    applySuccess(state, record, isProbe(record) ? OcfRc.ok : (record.expectedRc ?? OcfRc.ok));
+  } else if (!managed && record.operation === "monitor" && record.rc === OcfRc.notRunning) {
+    // An administrator may stop an unmanaged resource by hand.
+    enter(state, "Stopped");
+  } else {
+    const failure = { record, recovery };
+    enter(state, roleAfterFailure(failure, resource));
+    state.failures = [...state.failures, failure];
+    const worst = state.failure?.recovery ?? recovery;
+    if (BY_SEVERITY.indexOf(recovery) >= BY_SEVERITY.indexOf(worst)) state.failure = failure;
+  }
+}
+
+function roleAfterFailure({ record, recovery }: Failure, resource: PrimitiveSettings): LocalRole | "active" {
+  if (record.operation === "demote" && recovery === "block") return "Promoted";
+  const reportsPromoted = withoutDegraded(record.rc) === OcfRc.promoted || record.rc === OcfRc.failedPromoted;
+  if (reportsPromoted && resource.clone?.promotable && record.operation !== "demote") return "Promoted";
+  return TRANSITIONS.get(record.operation)?.failure ?? "active";
+}
+
+function applyInactive(state: LocalState, failure: Failure): void {
+  enter(state, "Stopped");
+  state.failures = [...state.failures, failure];
+}
+
+/** An expired failure needs no recovery, but the state that it left behind must be checked again. */
+function applyExpiredFailure(state: LocalState, record: OperationHistory): void {
+  if (record.interval === 0 && (record.operation !== "stop" || state.role === "Stopped")) state.known = false;
+}
+
+function isSameOperation(a: OperationHistory, b: OperationHistory): boolean {
+  return a.operation === b.operation && a.interval === b.interval;
+}

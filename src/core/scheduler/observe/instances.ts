@@ -1,0 +1,127 @@
+/** Lists the instances of all resources, and attributes every history and fail count in the status to one of them. */
+import type { ResourceId } from "../../model/names.js";
+import type { NodeStateInput, ResourceHistory } from "../input.js";
+import type { NodeSettings, PrimitiveSettings, Settings } from "../resolve/settings.js";
+import { type Counter, readCounters } from "./failures.js";
+import { type LocalStatus, localStatus } from "./local-status.js";
+import type { InstanceIdentity, ObservedNode } from "./observation.js";
+
+/** An instance with its status on each node that reports anything about it, in node order. */
+export interface ReportedInstance extends Omit<InstanceIdentity, "index"> {
+  readonly statuses: LocalStatus[];
+}
+
+export interface ReportingNode {
+  readonly node: ObservedNode;
+  readonly nodeSettings: NodeSettings;
+  readonly state: NodeStateInput | undefined;
+}
+
+const NUMBERED_ID = /^(.+):(\d+)$/;
+const NO_COUNTERS: readonly Counter[] = [];
+
+/** The configured instances in configuration order, then the orphans, active or not. */
+export function reportedInstances(settings: Settings, nodes: readonly ReportingNode[]): readonly ReportedInstance[] {
+  const registry = new InstanceRegistry(settings);
+  for (const node of nodes) registry.addReports(node);
+  return registry.all();
+}
+
+class InstanceRegistry {
+  private readonly configured = new Map<ResourceId, readonly ReportedInstance[]>();
+  private readonly orphans = new Map<ResourceId, ReportedInstance>();
+  private readonly settings: Settings;
+
+  constructor(settings: Settings) {
+    this.settings = settings;
+    for (const resource of settings.primitives) this.configured.set(resource.id, instantiate(resource, settings.nodes));
+  }
+
+  all(): readonly ReportedInstance[] {
+    return [...[...this.configured.values()].flat(), ...this.orphans.values()];
+  }
+
+  addReports({ node, nodeSettings, state }: ReportingNode): void {
+    const counters = this.countersOn(nodeSettings);
+    const statusOf = (instance: ReportedInstance, history: ResourceHistory | undefined) => {
+      const report = { node, nodeSettings, history, counters: counters.get(instance) ?? NO_COUNTERS };
+      return localStatus(instance.resource, report, this.settings.now);
+    };
+    const presumedStopped = node.presence === "offline" && !this.settings.options["stonith-enabled"];
+    for (const recorded of state?.histories ?? []) {
+      const history = presumedStopped ? { ...recorded, operations: [] } : recorded;
+      const instance = this.find(history.resource, node.index) ?? this.orphan(history);
+      const status = statusOf(instance, history);
+      const rival = statusOn(instance, node);
+      // A node may have several numbered histories for an anonymous clone, but only one can be its instance.
+      if (!rival) instance.statuses.push(status);
+      else if (rival.activity && status.activity) this.orphan(history).statuses.push(status);
+      else if (relevance(status) > relevance(rival)) instance.statuses.splice(-1, 1, status);
+    }
+    for (const instance of counters.keys()) {
+      if (!statusOn(instance, node)) instance.statuses.push(statusOf(instance, undefined));
+    }
+  }
+
+  private countersOn(node: NodeSettings): ReadonlyMap<ReportedInstance, readonly Counter[]> {
+    const counters = new Map<ReportedInstance, readonly Counter[]>();
+    for (const counter of readCounters(node.attributes)) {
+      const instance = this.find(counter.resource, node.index);
+      if (instance) counters.set(instance, [...(counters.get(instance) ?? []), counter]);
+    }
+    return counters;
+  }
+
+  /** The configured instance that a node knows by this id. */
+  private find(id: ResourceId, node: number): ReportedInstance | undefined {
+    const exact = this.configured.get(id);
+    const numbered = exact ? null : NUMBERED_ID.exec(id);
+    const instances = exact ?? this.configured.get(numbered?.[1] ?? id) ?? [];
+    const kind = instances[0]?.kind;
+    if (kind === "anonymous") return instances[node];
+    if (kind === "unique") return numbered ? instances[Number(numbered[2])] : undefined;
+    return exact?.[0];
+  }
+
+  /** A surplus clone instance keeps the settings of its primitive, so that it is stopped with the right parameters. */
+  private orphan({ resource: id, agent }: ResourceHistory): ReportedInstance {
+    const known = this.orphans.get(id);
+    if (known) return known;
+    const [, base = id, number] = NUMBERED_ID.exec(id) ?? [];
+    const configured = this.settings.resourcesById.get(base);
+    const orphan =
+      configured?.kind === "primitive" && configured.clone && number !== undefined
+        ? newInstance("orphan", configured, Number(number))
+        : newInstance("orphan", this.settings.orphan(id, agent));
+    this.orphans.set(id, orphan);
+    return orphan;
+  }
+}
+
+function instantiate(resource: PrimitiveSettings, nodes: readonly NodeSettings[]): readonly ReportedInstance[] {
+  const { clone } = resource;
+  if (!clone) return [newInstance("primitive", resource)];
+  if (!clone.unique) return nodes.map(({ index }) => newInstance("anonymous", resource, undefined, index));
+  return Array.from({ length: clone.cloneMax }, (_, number) => newInstance("unique", resource, number));
+}
+
+function newInstance(
+  kind: InstanceIdentity["kind"],
+  resource: PrimitiveSettings,
+  number?: number,
+  node?: number,
+): ReportedInstance {
+  const historyId = number === undefined ? resource.id : `${resource.id}:${number}`;
+  return { kind, resource, historyId, number, node, statuses: [] };
+}
+
+/** Nodes are added in order, so only the last status can be this node's. */
+function statusOn({ statuses }: ReportedInstance, node: ObservedNode): LocalStatus | undefined {
+  const last = statuses.at(-1);
+  return last?.report.node === node ? last : undefined;
+}
+
+function relevance({ activity, state }: LocalStatus): number {
+  if (activity) return 3;
+  return state.failures.length > 0 ? 2 : Number(state.known);
+}

@@ -1,0 +1,103 @@
+/** Combines one node's history and fail counts of a resource with the resource's current definition. */
+import { type AgentName, isSameAgent } from "../../cib/configuration.js";
+import type { OperationHistory, ResourceHistory } from "../input.js";
+import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
+import { driftOf } from "./drift.js";
+import { type Counter, countExpiry, failureBans, recordExpiry, thresholdBans, totalCount } from "./failures.js";
+import { foldHistory, type LocalState, NO_HISTORY } from "./history.js";
+import type { Activity, Cleanup, FailCount, FailureBan, Monitor, ObservedNode } from "./observation.js";
+import { resultOf } from "./results.js";
+
+/** What one node reports about one instance. */
+export interface Report {
+  readonly node: ObservedNode;
+  readonly nodeSettings: NodeSettings;
+  readonly history: ResourceHistory | undefined;
+  readonly counters: readonly Counter[];
+}
+
+export interface LocalStatus {
+  readonly report: Report;
+  readonly state: Readonly<LocalState>;
+  readonly activity: Activity | undefined;
+  readonly monitors: readonly Monitor[];
+  /** Undefined if nothing has failed. */
+  readonly penalties: Penalties | undefined;
+}
+
+/** The effects of failures that outlast their recovery. */
+interface Penalties {
+  readonly failCount: FailCount | undefined;
+  readonly bans: readonly FailureBan[];
+  readonly failedPromotion: OperationHistory | undefined;
+  /** Why the fail count no longer applies. */
+  readonly reset: Cleanup["cause"] | undefined;
+  /** When (ms) the next of these effects ends, or Infinity. */
+  readonly expiresAt: number;
+}
+
+export function localStatus(resource: PrimitiveSettings, report: Report, now: number): LocalStatus {
+  const { node, nodeSettings, history, counters } = report;
+  const isExpired = (record: OperationHistory) => recordExpiry(resource, counters, record) <= now;
+  const managed = resource.managed && !node.maintenance;
+  const folded = history ? foldHistory(history.operations, { resource, managed, isExpired }) : NO_HISTORY;
+  const agent = history?.agent ?? resource.agent;
+  // What another agent reported says nothing about the configured one, but what it started must still be stopped.
+  const state = folded.role === "Stopped" && isReplaced(resource, agent) ? NO_HISTORY : folded;
+  const monitors = state.monitors.map((record) => {
+    const expired = resultOf(record) === "failure" && isExpired(record);
+    const stale = expired || driftOf(record, resource, nodeSettings) !== undefined;
+    return { node: node.index, operation: record.operation, interval: record.interval, stale };
+  });
+  const failed = counters.length > 0 || state.failures.length > 0;
+  return {
+    report,
+    state,
+    activity: state.role === "Stopped" ? undefined : activityOf(resource, report, state, agent),
+    monitors,
+    penalties: failed ? penaltiesOf(resource, report, state, now) : undefined,
+  };
+}
+
+function isReplaced(resource: PrimitiveSettings, agent: AgentName): boolean {
+  return !resource.orphan && !isSameAgent(resource.agent, agent);
+}
+
+function activityOf(
+  resource: PrimitiveSettings,
+  { node, nodeSettings }: Report,
+  { role, pending, failure, failureIgnored, definition }: Readonly<LocalState>,
+  agent: AgentName,
+): Activity {
+  return {
+    node: node.index,
+    role: role === "Promoted" ? role : resource.clone?.promotable ? "Unpromoted" : "Started",
+    pending: pending?.operation,
+    // The loss of a node takes precedence: fencing recovers the resource whatever `on-fail` says.
+    failure: node.presence === "offline" ? undefined : failure,
+    failureIgnored,
+    drift: isReplaced(resource, agent) ? "restart" : definition && driftOf(definition, resource, nodeSettings),
+    agent,
+  };
+}
+
+/** Quorate rule: a changed definition may have fixed the cause of a failure, so the resource gets another attempt. */
+function penaltiesOf(resource: PrimitiveSettings, report: Report, state: Readonly<LocalState>, now: number): Penalties {
+  const { node, nodeSettings, history, counters } = report;
+  const current = state.failures.filter(
+    ({ record }) => record.operation === "stop" || !driftOf(record, resource, nodeSettings),
+  );
+  const changed = current.at(-1) !== state.failures.at(-1) || isReplaced(resource, history?.agent ?? resource.agent);
+  const expiry = countExpiry(resource, counters, history?.operations ?? []);
+  const reset = expiry <= now ? "expired" : changed ? "definition-changed" : undefined;
+  const counted = reset ? [] : counters;
+  const count = totalCount(counted);
+  const expiries = state.failures.map(({ record }) => recordExpiry(resource, counters, record));
+  return {
+    failCount: count > 0 ? { node: node.index, count, expiresAt: expiry < Infinity ? expiry : undefined } : undefined,
+    bans: [...current.flatMap((failure) => failureBans(failure, node.index)), ...thresholdBans(resource, counted, node.index)],
+    failedPromotion: current.find(({ record }) => record.operation === "promote")?.record,
+    reset: counters.length > 0 ? reset : undefined,
+    expiresAt: Math.min(reset ? Infinity : expiry, ...expiries),
+  };
+}

@@ -1,0 +1,111 @@
+/**
+ * Interprets an interrupted live migration, the only case in which one node's history tells something about another.
+ *
+ * A migration is `migrate_to` on the source, `migrate_from` on the target, then `stop` on the source. An agent may move
+ * the service in either of the first two steps (Pacemaker Explained, "Migrating Resources"), so from the beginning of
+ * the first until the end of the second the resource may be active on both nodes.
+ */
+import { isProbe } from "../../cib/operation-result.js";
+import type { OperationHistory } from "../input.js";
+import type { PrimitiveSettings } from "../resolve/settings.js";
+import type { LocalStatus } from "./local-status.js";
+import type { Activity, ObservedInstance } from "./observation.js";
+
+type Whereabouts = Pick<ObservedInstance, "active" | "migration" | "danglingSources">;
+
+/**
+ * What the target has done since `migrate_to`: finished `migrate_from`, nothing that would rule that step out, or
+ * something else. `unknown`: it has no history, so a probe will tell.
+ */
+type Progress = "arrived" | "waiting" | "diverged" | "unknown";
+
+/** Where an instance is active once migrations are taken into account. */
+export function whereabouts(
+  resource: PrimitiveSettings,
+  statuses: readonly LocalStatus[],
+  globalCallIds: boolean,
+): Whereabouts {
+  const active: Activity[] = [];
+  for (const { activity } of statuses) if (activity) active.push(activity);
+  let result: Whereabouts = { active, migration: undefined, danglingSources: [] };
+  for (const source of statuses) {
+    const { departure } = source.state;
+    if (!departure) continue;
+    const target = statuses.find((other) => other !== source && other.report.node.name === departure.migrateTarget);
+    const progress = target ? progressOf(source, target, departure, globalCallIds) : "unknown";
+    result =
+      progress === "arrived"
+        ? afterArrival(result, source)
+        : afterInterruption(result, resource, { source, target, departure, waiting: progress === "waiting" });
+  }
+  return result;
+}
+
+function progressOf(
+  source: LocalStatus,
+  target: LocalStatus,
+  departure: OperationHistory,
+  globalCallIds: boolean,
+): Progress {
+  const { last, pending, failure } = target.state;
+  if (pending?.operation === "migrate_from") return "waiting";
+  if (!last) return "unknown";
+  if (last.operation === "migrate_from" && last.migrateSource === source.report.node.name) {
+    return failure?.record === last ? "diverged" : "arrived";
+  }
+  if (!happenedAfter(last, departure, globalCallIds)) return "waiting";
+  return isProbe(last) && target.activity && source.activity ? "waiting" : "diverged";
+}
+
+/** Compares records of different nodes. In doubt, a probe is the node's initial one and anything else is recovery. */
+function happenedAfter(record: OperationHistory, departure: OperationHistory, globalCallIds: boolean): boolean {
+  if (globalCallIds) return record.callId > departure.callId;
+  const elapsed = record.lastRcChange && departure.lastRcChange ? record.lastRcChange - departure.lastRcChange : 0;
+  return elapsed === 0 ? !isProbe(record) : elapsed > 0;
+}
+
+/** The source only has to clean up. If that stop has failed, the resource still counts as active there. */
+function afterArrival(before: Whereabouts, { activity, report }: LocalStatus): Whereabouts {
+  if (!activity || activity.failure) return before;
+  const dangling = report.node.presence === "online" ? [activity.node] : [];
+  return {
+    ...before,
+    active: before.active.filter(({ node }) => node !== activity.node),
+    danglingSources: [...before.danglingSources, ...dangling],
+  };
+}
+
+interface Interruption {
+  readonly source: LocalStatus;
+  readonly target: LocalStatus | undefined;
+  readonly departure: OperationHistory;
+  readonly waiting: boolean;
+}
+
+function afterInterruption(before: Whereabouts, resource: PrimitiveSettings, interruption: Interruption): Whereabouts {
+  const { source, target, departure, waiting } = interruption;
+  const from = source.activity;
+  if (!from && !waiting) return before;
+  const to = target?.activity ?? (target && waiting ? presumedActivity(resource, target) : undefined);
+  const ends = [from, to].filter((end) => end !== undefined);
+  const others = before.active.filter(({ node }) => node !== from?.node && node !== to?.node);
+  const resumable = resource.allowMigrate && ends.length === 2 && others.length === 0 && canResume(interruption);
+  const failure = resumable ? undefined : ({ record: departure, recovery: "restart" } as const);
+  const state = resumable ? "partial" : "failed";
+  return {
+    ...before,
+    active: [...ends.map((end) => ({ ...end, failure: end.failure ?? failure })), ...others],
+    migration: from && to ? { source: from.node, target: to.node, state } : before.migration,
+  };
+}
+
+function canResume({ source, target, waiting }: Interruption): boolean {
+  const isHealthy = ({ report: { node }, state }: LocalStatus) =>
+    node.presence === "online" && !node.unclean && !state.failure && state.pending?.operation !== "stop";
+  return waiting && !source.state.pending && isHealthy(source) && target !== undefined && isHealthy(target);
+}
+
+function presumedActivity({ agent }: PrimitiveSettings, { report: { node } }: LocalStatus): Activity | undefined {
+  if (node.presence === "offline" && !node.unclean) return undefined;
+  return { node: node.index, role: "Started", pending: undefined, failure: undefined, failureIgnored: false, drift: undefined, agent };
+}

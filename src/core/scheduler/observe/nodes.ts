@@ -1,0 +1,120 @@
+/** The state of each node, and whether it must and can be fenced (Pacemaker Explained, "Node State"). */
+import { parseBoolean } from "../../model/boolean.js";
+import type { NodeStateInput, ScheduleInput } from "../input.js";
+import type { NodeSettings, Settings } from "../resolve/settings.js";
+import type { ObservedNode, Presence, UncleanCause } from "./observation.js";
+
+interface Membership {
+  readonly presence: Presence;
+  readonly unclean?: UncleanCause;
+}
+
+/** A node's state according to its membership and attributes. Resource failures may make it worse. */
+export function observeNode(
+  input: ScheduleInput,
+  settings: Settings,
+  { index, name, attributes }: NodeSettings,
+  state: NodeStateInput | undefined,
+): ObservedNode {
+  const shutdown = isSet(attributes.shutdown);
+  const maintenance = isSet(attributes.maintenance);
+  const fencing = settings.options["stonith-enabled"];
+  const membership = fencing ? membershipWithFencing(settings, state, shutdown) : membershipWithoutFencing(state);
+  let { presence, unclean } = membership;
+  if (isFencingWished(input, name) || (fencing && presence !== "offline" && isSet(attributes.terminate))) {
+    unclean = { kind: "requested" };
+    if (presence === "awaited") presence = "offline";
+  } else if (presence === "online" && !shutdown && !maintenance && fencesOnQuorumLoss(input, settings, state)) {
+    unclean = { kind: "no-quorum" };
+  }
+  const standby = isSet(attributes.standby);
+  return {
+    index,
+    name,
+    presence,
+    unclean,
+    fence: false,
+    standby,
+    standbyOnFail: undefined,
+    maintenance,
+    shutdown,
+    available: presence === "online" && !unclean && !standby && !maintenance && !shutdown,
+    unfence: undefined,
+  };
+}
+
+/** Whether a special node attribute is true or a nonzero number, such as a timestamp. */
+export function isSet(value: string | undefined): boolean {
+  return value !== undefined && (parseBoolean(value) ?? Boolean(Number.parseInt(value, 10)));
+}
+
+function membershipWithFencing(settings: Settings, state: NodeStateInput | undefined, shutdown: boolean): Membership {
+  if (state?.inCluster === undefined) {
+    return { presence: "offline", unclean: settings.options["startup-fencing"] ? { kind: "unseen" } : undefined };
+  }
+  const { inCluster, peerOnline, join } = state;
+  if (state.awaited) return { presence: "awaited" };
+  if (shutdown) return { presence: peerOnline ? "online" : "offline" };
+  if (join === "banned") return { presence: inCluster ? "pending" : "offline", unclean: { kind: "rejected" } };
+  const expected = state.expected === "member";
+  if (!inCluster) return { presence: "offline", unclean: expected ? { kind: "lost" } : undefined };
+  if (peerOnline) return { presence: expected && join === "member" ? "online" : "pending" };
+  if (expected) return { presence: "pending", unclean: { kind: "daemon-lost" } };
+  const timedOut = joinDeadline(settings, state) <= settings.now;
+  return { presence: "pending", unclean: timedOut ? { kind: "pending-timeout" } : undefined };
+}
+
+/** Pacemaker Explained, "Cluster Options" (`stonith-enabled`): a node that does not respond counts as running nothing. */
+function membershipWithoutFencing(state: NodeStateInput | undefined): Membership {
+  if (state?.awaited) return { presence: "awaited" };
+  return { presence: state?.inCluster && state.peerOnline && state.join === "member" ? "online" : "offline" };
+}
+
+/** When (ms) `node-pending-timeout` ends for a member whose daemon has not appeared. Infinity if it does not apply. */
+export function joinDeadline({ options }: Settings, { inCluster, peerOnline }: NodeStateInput): number {
+  const timeout = options["node-pending-timeout"];
+  const waiting = typeof inCluster === "number" && inCluster > 0 && !peerOnline;
+  return waiting && timeout > 0 ? inCluster * 1000 + timeout : Infinity;
+}
+
+/** Quorate rule: a node that never had quorum has started nothing, and fencing it would keep the cluster from forming. */
+function fencesOnQuorumLoss(input: ScheduleInput, { options }: Settings, state: NodeStateInput | undefined): boolean {
+  if (input.quorate || !options["stonith-enabled"] || options["maintenance-mode"]) return false;
+  return ["fence", "suicide"].includes(options["no-quorum-policy"]) && (state?.hadQuorum ?? input.hadQuorum ?? false);
+}
+
+function isFencingWished({ wishes }: ScheduleInput, name: string): boolean {
+  return wishes.some((wish) => wish.kind === "fence" && wish.node === name);
+}
+
+/** Whether this partition may fence a node now (Pacemaker Explained, "Fencing and Quorum"). */
+export function canFence(
+  input: ScheduleInput,
+  { options, primitives }: Settings,
+  nodes: readonly ObservedNode[],
+  target: ObservedNode,
+): boolean {
+  if (!input.haveWatchdog && !primitives.some(({ isFenceDevice }) => isFenceDevice)) return false;
+  // Quorate rule: a node never fences itself, because no other node could confirm the result.
+  if (!nodes.some(({ index, presence }) => index !== target.index && presence === "online")) return false;
+  if (isFencingWished(input, target.name)) return true;
+  if (!options["stonith-enabled"] || options["maintenance-mode"]) return false;
+  return input.quorate || options["no-quorum-policy"] === "ignore" || target.presence !== "offline";
+}
+
+/** Completes the sentence "NODE is unclean: ...". */
+export function describeUnclean(cause: UncleanCause): string {
+  if (cause.kind === "failure") return `${cause.operation} of ${cause.resource} failed there`;
+  if (cause.kind === "active-while-offline") return `it went offline while ${cause.resource} was active there`;
+  return UNCLEAN_TEXTS[cause.kind];
+}
+
+const UNCLEAN_TEXTS = {
+  lost: "it left the cluster unexpectedly",
+  unseen: "the cluster has never seen it",
+  "daemon-lost": "its daemon no longer responds",
+  "pending-timeout": "it did not join within node-pending-timeout",
+  rejected: "the DC rejected it as a member",
+  requested: "an administrator asked for it to be fenced",
+  "no-quorum": "its partition lost quorum",
+} as const;

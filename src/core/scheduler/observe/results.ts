@@ -1,0 +1,67 @@
+/** What a single operation record means, and the order in which records happened. */
+import { isProbe, withoutDegraded } from "../../cib/operation-result.js";
+import { type ExitCode, OcfRc } from "../../model/ocf.js";
+import { type OperationHistory, Status } from "../input.js";
+
+/** `unusable`: a probe showed that the resource cannot run on this node, so it is not running there either. */
+export type Result = "pending" | "success" | "failure" | "unusable" | "irrelevant";
+
+const STATE_CODES: ReadonlySet<ExitCode> = new Set([OcfRc.ok, OcfRc.notRunning, OcfRc.promoted]);
+const UNUSABLE_CODES: ReadonlySet<ExitCode> = new Set([OcfRc.invalidParameter, OcfRc.notInstalled]);
+const HARD_CODES: ReadonlySet<ExitCode> = new Set([
+  ...UNUSABLE_CODES,
+  OcfRc.unimplemented,
+  OcfRc.insufficientPrivileges,
+]);
+const HARD_STATUSES: ReadonlySet<number> = new Set([Status.notSupported, Status.hardError, Status.notInstalled]);
+
+/** Pacemaker Administration, "How Are OCF Return Codes Interpreted?" and "OCF Return Codes". */
+export function resultOf(record: OperationHistory): Result {
+  const { operation, interval, status } = record;
+  if (operation === "notify" || status === Status.cancelled) return "irrelevant";
+  if (status === Status.pending) return "pending";
+  // Pacemaker Explained, "Custom Recurring Operations": their failures cause no recovery.
+  if (interval > 0 && operation !== "monitor") return "success";
+  const rc = withoutDegraded(record.rc);
+  // Old CIBs have the status `error` on every record with a nonzero exit code.
+  const exited = status === Status.done || status === Status.error;
+  if (isProbe(record)) {
+    if (status === Status.notInstalled || (exited && UNUSABLE_CODES.has(rc))) return "unusable";
+    return exited && STATE_CODES.has(rc) ? "success" : "failure";
+  }
+  if (!exited) return "failure";
+  if (interval > 0 && rc === OcfRc.unimplemented) return "success";
+  const expected = record.expectedRc ?? (interval > 0 && rc === OcfRc.promoted ? rc : OcfRc.ok);
+  return rc === expected ? "success" : "failure";
+}
+
+/** Whether a failure rules out its node (`hard`), all nodes (`fatal`) or none (`soft`). */
+export function severityOf({ status, rc }: OperationHistory): "soft" | "hard" | "fatal" {
+  if (HARD_STATUSES.has(status)) return "hard";
+  if (status === Status.timedOut) return "soft";
+  if (status === Status.fatalError || rc === OcfRc.notConfigured) return "fatal";
+  return HARD_CODES.has(rc) ? "hard" : "soft";
+}
+
+/**
+ * Sorts one node's records by call id (Pacemaker Explained, "Complex Operation History Example"). All results of a
+ * recurring operation share a call id, so time decides between them, and in doubt the failure is the later one.
+ */
+export function chronological(records: readonly OperationHistory[]): readonly OperationHistory[] {
+  if (records.length < 2) return records;
+  const failed = (record: OperationHistory) => Number(resultOf(record) === "failure");
+  const position = (record: OperationHistory) => (record.callId < 0 ? estimateCallId(record, records) : record.callId);
+  return [...records].sort(
+    (a, b) => position(a) - position(b) || (a.lastRcChange ?? 0) - (b.lastRcChange ?? 0) || failed(a) - failed(b),
+  );
+}
+
+/** A record without a call id belongs just before the first operation that a later transition requested. */
+function estimateCallId(record: OperationHistory, records: readonly OperationHistory[]): number {
+  const isLater = (other: OperationHistory) =>
+    other.transitionOwner === record.transitionOwner
+      ? (other.transitionId ?? 0) > (record.transitionId ?? 0)
+      : (other.lastRcChange ?? 0) > (record.lastRcChange ?? Infinity);
+  const later = records.filter((other) => other.callId >= 0 && isLater(other));
+  return Math.min(Number.MAX_SAFE_INTEGER, ...later.map(({ callId }) => callId - 0.5));
+}
