@@ -29,7 +29,6 @@ export function readYamlCluster(text: string, file: string, now: number): YamlCl
     wishes: [],
     quorate: true,
     haveWatchdog: false,
-    cautious: true,
     now,
   };
   return { kind: "ok", input };
@@ -65,7 +64,6 @@ function upAndEmpty({ name, id }: ScheduleInput["nodes"][number]): NodeStateInpu
   return {
     name,
     id,
-    remote: false,
     inCluster: true,
     peerOnline: true,
     join: "member",

@@ -416,6 +416,10 @@ export function formatAgent(agent: AgentName): string {
   return agent.provider ? `${agent.class}:${agent.provider}:${agent.type}` : `${agent.class}:${agent.type}`;
 }
 
+export function isSameAgent(a: AgentName, b: AgentName): boolean {
+  return a.type === b.type && a.class === b.class && (a.class !== "ocf" || a.provider === b.provider);
+}
+
 const AGENT_CLASSES: readonly AgentClass[] = ["ocf", "stonith", "systemd", "lsb", "service"];
 
 /** `[CLASS:[PROVIDER:]]TYPE`, by default `ocf:heartbeat:TYPE`. Undefined for a class that there is not. */

@@ -131,7 +131,7 @@ export class StatusEditor {
     let node = this.nodes.get(name);
     if (!node) {
       const id = this.input.nodes.find((each) => each.name === name)?.id ?? name;
-      node = { state: { name, id, remote: false, attributes: {} }, histories: new Map() };
+      node = { state: { name, id, attributes: {} }, histories: new Map() };
       this.nodes.set(name, node);
     }
     return node;

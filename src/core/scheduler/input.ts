@@ -1,87 +1,66 @@
 /**
- * What the scheduler is asked: the configuration, what is known of the nodes and of what they ran, and the time. Plain
- * data, so that it can be handed to a worker, recorded and replayed.
- *
- * It is said in Pacemaker's terms (Pacemaker Explained, "Status -- Here be dragons"), because its rules are: our own
- * daemons' table of nodes and a Pacemaker CIB are both turned into this, and then decided alike.
+ * The scheduler's input: the configuration, the status and the time. It is plain data, so it can be sent to a worker,
+ * saved and replayed. Both the daemon's status table (table-input.ts) and a Pacemaker CIB are converted to this form.
  */
 import type { AgentName, Configuration, Values } from "../cib/configuration.js";
 import type { Wish } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
-import type { Role } from "../model/role.js";
 
-/**
- * Of addresses that could be held by a node which is neither here nor known to be off: `none` where there is no such node.
- */
+/** The state of the address leases that unreachable nodes may hold. `none`: there is no such node. */
 export type Leases = "none" | "running" | "over";
 
 export interface ScheduleInput {
   readonly configuration: Configuration;
-  /** Cluster nodes with their ids, in the order in which they are configured. Pacemaker Remote nodes come from resources. */
+  /** In configuration order. */
   readonly nodes: readonly { readonly name: NodeName; readonly id: string }[];
-  /** What is known of nodes, cluster nodes and remote ones, in the order in which it was learnt. */
+  /** A node without an entry has never been seen. */
   readonly states: readonly NodeStateInput[];
   readonly tickets: Readonly<Record<string, TicketState>>;
-  /** Moves, restarts and fencing that an operator asked for, and that are not finished. */
+  /** Unfinished moves, restarts and fencing that an operator requested. */
   readonly wishes: readonly Wish[];
   readonly quorate: boolean;
-  /**
-   * This partition had quorum and lost it: `no-quorum-policy: suicide` is about such a partition only; in one that never had
-   * quorum it means `stop`.
-   */
+  /** The default for `NodeStateInput.hadQuorum`. */
   readonly hadQuorum?: boolean;
   readonly dc?: NodeName;
-  /** Whether the fencing daemon knows a watchdog (cluster property `have-watchdog`). */
+  /** Whether watchdog fencing is available. */
   readonly haveWatchdog: boolean;
-  /**
-   * A cluster of ours, which trusts less than Pacemaker: what runs well is not stopped, for an order or a better place, before all
-   * nodes have said what they run; a node never fences itself; what fencing cannot make sure is left alone. And it comes to rest: nothing
-   * is done that would be undone again, and done again, without end. Without this, answers are Pacemaker's.
-   */
-  readonly cautious?: boolean;
-  /** Absent where nobody counts on leases (core/lease/lease.ts): then `requires=lease` is as good as `fencing`. */
+  /** Call ids come from one cluster-wide sequence. Otherwise only clocks can order the records of different nodes. */
+  readonly globalCallIds?: boolean;
+  /** Absent if leases cannot be relied on (core/lease/lease.ts). Then `requires=lease` means `fencing`. */
   readonly leases?: Leases;
-  /** Wall clock, milliseconds. */
+  /** Milliseconds since the epoch. */
   readonly now: number;
-  /** Scores and capacities are noted while nodes are chosen, to be shown. */
-  readonly showScores?: boolean;
 }
 
-/** Of one node. What is absent was never said. */
+/** Pacemaker Explained, "Node State". An absent field was never reported. */
 export interface NodeStateInput {
   readonly name: NodeName;
   readonly id: string;
-  readonly remote: boolean;
-  /** In the membership; a number is since when (seconds; 0: it is not). */
+  /** Whether the node is in the membership, or since when (seconds since the epoch; 0 means false). */
   readonly inCluster?: boolean | number;
-  /** Its daemon answers: likewise. */
+  /** Whether its daemon responds, in the same form. */
   readonly peerOnline?: boolean | number;
   readonly join?: "down" | "pending" | "member" | "banned";
   readonly expected?: "down" | "member";
-  /** Its daemon has ended and may come back: nothing that it runs is touched or recovered, and it is not fenced yet. */
+  /** Its daemon exited and may return. Meanwhile the node is not fenced and its resources are not recovered. */
   readonly awaited?: boolean;
-  /** False: it never had quorum since it joined, so that it runs nothing: `no-quorum-policy: suicide` leaves it alone, `freeze` moves nothing to it. */
+  /** Whether it has had quorum since it joined. If not, `suicide` does not fence it and `freeze` moves nothing to it. */
   readonly hadQuorum?: boolean;
-  /** Of a remote or guest node: fenced (and not seen since), or in maintenance when it was last looked at. */
-  readonly fenced?: boolean;
-  readonly inMaintenance?: boolean;
-  /** Until the node restarts; likewise capacities, which beat the configured ones. */
+  /** Transient attributes. */
   readonly attributes: Values;
+  /** Transient capacities, which override the configured ones. */
   readonly utilization?: Values;
-  /** In the order in which it was learnt. */
   readonly histories: readonly ResourceHistory[];
 }
 
-/** What one node did with one resource. */
+/** The recorded operations of one resource on one node, in any order. */
 export interface ResourceHistory {
-  /** The instance as its node knows it: copies of an anonymous clone share the child's id. */
+  /** The instances of an anonymous clone share the id of the primitive. */
   readonly resource: ResourceId;
   readonly agent: AgentName;
-  /** The guest node's container, when the history is of an implicit connection. */
-  readonly container?: ResourceId;
-  /** Since when (seconds) the resource is reserved for this node, which was shut down cleanly. */
+  /** When (seconds since the epoch) a clean shutdown locked the resource to this node. */
   readonly shutdownLock?: number;
   readonly operations: readonly OperationHistory[];
 }
@@ -99,39 +78,41 @@ export const Status = {
   notInstalled: 7,
 } as const;
 
+/** Pacemaker Explained, "Action History". */
 export interface OperationHistory {
-  /** `vip_monitor_10000`, or `vip_last_failure_0` for the failure that is kept. */
+  /** `vip_monitor_10000`, or `vip_last_failure_0` for the saved copy of the last failure. */
   readonly id: string;
-  /** `vip_monitor_10000` also for the kept failure. */
+  /** `vip_monitor_10000` in both cases. */
   readonly key: string;
   readonly operation: string;
   readonly interval: Millis;
-  /** Counts up on its node; -1: not carried out yet, or by nobody (a lost node's). */
+  /** Increases with each operation on a node. -1 if the node has not executed the operation. */
   readonly callId: number;
   readonly rc: ExitCode;
-  /** As Pacemaker numbers it: -1 pending, 0 done, 1 cancelled, 2 timed out, 3 not supported, 4 error, 5 error (hard), 6 error (fatal), 7 not installed, 8 not connected, 9 invalid. */
+  /** See `Status`. */
   readonly status: number;
-  /** What the planner expected; absent where the record does not say. */
   readonly expectedRc?: ExitCode;
-  /** The transition that asked for it: of two pending ones, the later is what counts. */
+  /** The transition that requested the operation, the action within it, and the DC that ran it. */
   readonly transitionId?: number;
   readonly actionId?: number;
   readonly transitionOwner?: string;
   readonly exitReason: string;
-  /** Seconds; absent where the record does not say. */
+  /** Seconds since the epoch, by the clock of the node. */
   readonly lastRcChange?: number;
   readonly lastRun?: number;
   readonly execMs?: Millis;
   readonly queueMs?: Millis;
   readonly migrateSource?: NodeName;
   readonly migrateTarget?: NodeName;
-  /** Of all parameters; of those without the reloadable ones (`restartNames` says which counted); of those that are no secret. */
+  /** The digest of all parameters. */
   readonly digest?: string;
+  /** The digest of the parameters in `restartNames`, which cannot be reloaded. */
   readonly restartDigest?: string;
   readonly restartNames?: readonly string[];
+  /** The digest of the parameters other than the sensitive ones in `secureNames`. */
   readonly secureDigest?: string;
   readonly secureNames?: readonly string[];
-  /** As in `3.19.0`; our own daemons leave it out. */
+  /** Such as `3.19.0`. Only records from a CIB have it. */
   readonly featureSet?: string;
   readonly onNode?: NodeName;
 }
@@ -139,9 +120,8 @@ export interface OperationHistory {
 export interface TicketState {
   readonly granted: boolean;
   readonly standby: boolean;
-  /** Seconds. */
+  /** Seconds since the epoch. */
   readonly lastGranted?: number;
   readonly attributes: Values;
 }
 
-export type { Role };

@@ -1,14 +1,5 @@
-/**
- * Our own table of nodes (cib/status.ts) in the terms in which the scheduler is asked (input.ts).
- *
- * - `unseen`: nothing is known of it at all
- * - `member`: up, and expected to be
- * - `lost`: expected to be up, and gone: unclean, or awaited while its daemon may come back
- * - `fenced`, `left`: down, as expected
- *
- * What a node that is off once ran is over; its records are not handed on.
- */
-import type { Configuration } from "../cib/configuration.js";
+/** Converts the daemon's status table (cib/status.ts) to the scheduler's input. */
+import { type Configuration, isSameAgent } from "../cib/configuration.js";
 import type { Layout } from "../cib/layout.js";
 import {
   type ClusterStatus,
@@ -21,8 +12,7 @@ import { countsOnWatchdogs } from "../fencing/watchdog.js";
 import { parseBoolean } from "../model/boolean.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
-import type { Leases, NodeStateInput, OperationHistory, ResourceHistory, ScheduleInput } from "./input.js";
-import { Status } from "./input.js";
+import { type Leases, type NodeStateInput, type OperationHistory, type ResourceHistory, type ScheduleInput, Status } from "./input.js";
 
 export interface TableFacts {
   readonly configuration: Configuration;
@@ -31,13 +21,13 @@ export interface TableFacts {
   readonly nodeIds: Readonly<Record<NodeName, number>>;
   readonly quorate: boolean;
   readonly leases?: Leases;
-  /** Absent where only the present state is looked at. */
+  /** Not needed for a view of the current state. */
   readonly dc?: NodeName;
-  /** Wall clock, for failure timeouts and pins that end. */
+  /** Milliseconds since the epoch. */
   readonly now: number;
 }
 
-/** What the DC has judged of them. With `two_node` both halves of a split could count on the other's. */
+/** The DC's verdict on leases. They are unusable with `two_node`, where both partitions can have quorum. */
 export function leasesSeen({ leases }: ClusterStatus, { quorum }: Layout): Pick<TableFacts, "leases"> {
   if (quorum.twoNode) return {};
   return { leases: leases ? (leases.over ? "over" : "running") : "none" };
@@ -57,13 +47,13 @@ export function tableInput({ configuration, status, nodeIds, quorate, leases, dc
     quorate,
     ...(dc === undefined ? {} : { dc }),
     haveWatchdog: hasWatchdog(configuration),
-    cautious: true,
+    globalCallIds: true,
     ...(leases ? { leases } : {}),
     now,
   };
 }
 
-/** Pacemaker sets `have-watchdog` where sbd runs; ours count on watchdogs where they are told how long to wait for them. */
+/** Setting `stonith-watchdog-timeout` enables watchdog fencing. Imported configurations may have `have-watchdog`. */
 function hasWatchdog(configuration: Configuration): boolean {
   return countsOnWatchdogs(configuration) || (parseBoolean(configuration.properties["have-watchdog"] ?? "") ?? false);
 }
@@ -83,7 +73,6 @@ function stateOf(name: NodeName, id: string, row: NodeStatus): NodeStateInput {
   return {
     name,
     id,
-    remote: false,
     ...REPORTS[state === "unseen" ? "left" : state],
     ...(awaited && state === "lost" ? { awaited: true } : {}),
     hadQuorum: wasQuorate ?? false,
@@ -96,33 +85,22 @@ function historiesOf(node: NodeName, { operations }: NodeStatus): readonly Resou
   const records = new Map<ResourceId, [string, OperationRecord][]>();
   for (const key of sortedKeys(operations)) {
     const record = operations[key];
-    if (!record || isPastMigration(record, operations)) continue;
+    if (!record) continue;
     const known = records.get(record.resource);
     if (known) known.push([key, record]);
     else records.set(record.resource, [[key, record]]);
   }
-  return [...records].map(([resource, entries]) => ({
-    resource,
-    agent: entries[0]?.[1].agent ?? { class: "ocf", type: "" },
-    operations: entries.map(([id, record]) => operationOf(node, id, record)),
-  }));
+  return [...records].map(([resource, entries]) => {
+    const { agent } = entries.reduce((latest, entry) => (agentRank(entry) > agentRank(latest) ? entry : latest))[1];
+    // After a change of agent, the records of the previous one are obsolete.
+    const current = entries.filter(([, record]) => record.interval > 0 || isSameAgent(record.agent, agent));
+    return { resource, agent, operations: current.map(([id, record]) => operationOf(node, id, record)) };
+  });
 }
 
-/**
- * The last operation of each kind is kept, so a migration of long ago stands beside what came after it. When its node has stopped the
- * resource since, or begun anew, it says nothing any more; and what it says of the other node could only be told apart from what
- * happened there later by the clocks of the two.
- */
-function isPastMigration(record: OperationRecord, operations: NodeStatus["operations"]): boolean {
-  const failed = record.outcome !== "complete" || record.rc !== OcfRc.ok;
-  if (record.operation !== "migrate_to" && !(record.operation === "migrate_from" && failed)) return false;
-  const since = (operation: string) => {
-    const other = operations[operationKey(record.resource, operation, 0)];
-    return other && other.callId > record.callId ? other : undefined;
-  };
-  const stop = since("stop");
-  const stopped = stop?.outcome === "complete" && stop.rc === OcfRc.ok;
-  return stopped || since("start") !== undefined || since("migrate_from") !== undefined;
+/** The agent in use is that of the latest non-recurring operation. */
+function agentRank([, { interval, callId }]: [string, OperationRecord]): number {
+  return interval > 0 ? -1 : callId;
 }
 
 const STATUS: Readonly<Record<OperationRecord["outcome"], number>> = {
@@ -132,7 +110,7 @@ const STATUS: Readonly<Record<OperationRecord["outcome"], number>> = {
   "not-run": Status.error,
 };
 
-/** Pacemaker's number for how the execution went, whatever the exit code. */
+/** The record's execution status (see `Status`). */
 export function statusOf({ outcome, rc }: OperationRecord): number {
   return outcome === "not-run" && rc === OcfRc.notInstalled ? Status.notInstalled : STATUS[outcome];
 }

@@ -18,19 +18,16 @@ export function readNodeStates(
 }
 
 function readNodeState(element: XmlElement, nameOfId: ReadonlyMap<string, NodeName>): NodeStateInput {
-  const { id = "", uname, in_ccm, crmd, join, expected, remote_node, ...more } = element.attributes;
+  const { id = "", uname, in_ccm, crmd, join, expected } = element.attributes;
   const histories = childrenOf(childOf(childOf(element, "lrm"), "lrm_resources"), "lrm_resource");
   return {
     name: uname || nameOfId.get(id) || id,
     id: id || (uname ?? ""),
-    remote: parseBoolean(remote_node ?? "") ?? false,
     ...defined({
       inCluster: sinceWhen(in_ccm),
       peerOnline: crmd === "online" ? true : crmd === "offline" ? false : sinceWhen(crmd),
       join: (["down", "pending", "member", "banned"] as const).find((word) => word === join),
       expected: (["down", "member"] as const).find((word) => word === expected),
-      fenced: timeOrBoolean(more.node_fenced),
-      inMaintenance: timeOrBoolean(more.node_in_maintenance),
     }),
     attributes: transientValues(element, "instance_attributes"),
     utilization: transientValues(element, "utilization"),
@@ -42,11 +39,6 @@ function readNodeState(element: XmlElement, nameOfId: ReadonlyMap<string, NodeNa
 function sinceWhen(text: string | undefined): boolean | number | undefined {
   const number = optionalInteger(text);
   return number !== undefined && number !== 1 ? number : parseBoolean(text ?? "");
-}
-
-function timeOrBoolean(text: string | undefined): boolean | undefined {
-  const number = optionalInteger(text);
-  return number === undefined ? parseBoolean(text ?? "") : number > 0;
 }
 
 /** Of a node until it restarts. */
@@ -65,11 +57,11 @@ function pairsOf(sets: readonly XmlElement[]): Values {
 }
 
 function readResourceHistory(element: XmlElement): ResourceHistory {
-  const { id = "", class: standard = "", provider, type = "", container } = element.attributes;
+  const { id = "", class: standard = "", provider, type = "" } = element.attributes;
   return {
     resource: id,
     agent: { class: standard as AgentClass, ...defined({ provider }), type },
-    ...defined({ container, shutdownLock: optionalInteger(element.attributes["shutdown-lock"]) }),
+    ...defined({ shutdownLock: optionalInteger(element.attributes["shutdown-lock"]) }),
     operations: childrenOf(element, "lrm_rsc_op").map(readOperation),
   };
 }

@@ -106,6 +106,7 @@ export function canFence(
 export function describeUnclean(cause: UncleanCause): string {
   if (cause.kind === "failure") return `${cause.operation} of ${cause.resource} failed there`;
   if (cause.kind === "active-while-offline") return `it went offline while ${cause.resource} was active there`;
+  if (cause.kind === "ticket") return `it runs a resource that needs the lost ticket ${cause.ticket}`;
   return UNCLEAN_TEXTS[cause.kind];
 }
 

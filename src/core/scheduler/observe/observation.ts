@@ -74,7 +74,7 @@ export interface InstanceIdentity {
   /** `orphan`: found in the history but not configured. This includes unique instances beyond `clone-max`. */
   readonly kind: "primitive" | "unique" | "anonymous" | "orphan";
   readonly resource: PrimitiveSettings;
-  /** The id that nodes use in records and fail counts: `ip:1` in a unique clone, otherwise the primitive's id. */
+  /** The id that nodes use in records and fail counts: `ip:1` in a unique clone, otherwise usually the primitive's id. */
   readonly historyId: ResourceId;
   /** The instance number in a unique clone. */
   readonly number: number | undefined;
@@ -95,6 +95,8 @@ export interface ObservedInstance extends InstanceIdentity {
   readonly failCounts: readonly FailCount[];
   /** Where failures forbid the instance to run. */
   readonly bans: readonly FailureBan[];
+  /** Nodes on which a promote has failed and has not been cleaned up. */
+  readonly failedPromotions: readonly NodeIndex[];
   /** A failure with recovery `block`: no action may be scheduled for this instance on any node. */
   readonly blocked: boolean;
   /** An unfinished migration. Both of its nodes are in `active`, which `multiple-active` does not apply to. */

@@ -180,7 +180,6 @@ test("the state of nodes and what they ran", () => {
     {
       name: "n1",
       id: "1",
-      remote: false,
       inCluster: 1_700_000_000,
       peerOnline: true,
       join: "member",
@@ -229,7 +228,7 @@ test("the state of nodes and what they ran", () => {
         },
       ],
     },
-    { name: "r", id: "r", remote: true, inCluster: 0, fenced: true, attributes: {}, utilization: {}, histories: [] },
+    { name: "r", id: "r", inCluster: 0, attributes: {}, utilization: {}, histories: [] },
   ]);
 });
 
