@@ -10,7 +10,16 @@ import { observe } from "./observe/observe.js";
 import { resolve } from "./resolve/resolve.js";
 import { type CloneSettings, type GroupSettings, type PrimitiveSettings, primitivesIn } from "./resolve/settings.js";
 import { type TableFacts, tableInput } from "./table-input.js";
-import type { ActiveView, CloneView, ClusterView, GroupView, InstanceView, NodeView, PendingTask, ResourceView } from "./view.js";
+import type {
+  ActiveView,
+  CloneView,
+  ClusterView,
+  GroupView,
+  InstanceView,
+  NodeView,
+  PendingTask,
+  ResourceView,
+} from "./view.js";
 
 export type * from "./view.js";
 
@@ -116,7 +125,16 @@ function cloneView(observed: Observed, clone: CloneSettings, orphans: readonly O
   );
   const surplus = orphans.filter(({ resource }) => resource.clone === clone);
   const copies = [...replicas, ...surplus.map((orphan) => instanceView(observed, orphan, orphan.historyId))];
-  return { kind: "clone", id, child: child.id, promotable, unique, copies, managed, disabled: clone.targetRole === "Stopped" };
+  return {
+    kind: "clone",
+    id,
+    child: child.id,
+    promotable,
+    unique,
+    copies,
+    managed,
+    disabled: clone.targetRole === "Stopped",
+  };
 }
 
 /** Positions in `instancesOf`, by instance number. Anonymous replicas are numbered in node order, active ones first. */
@@ -142,7 +160,11 @@ function replicaView(
   return { kind: "group", id: id + suffix, members: members.map(viewOf), managed, disabled: targetRole === "Stopped" };
 }
 
-function instanceView({ settings, observation: { nodes } }: Observed, instance: ObservedInstance, id: string): InstanceView {
+function instanceView(
+  { settings, observation: { nodes } }: Observed,
+  instance: ObservedInstance,
+  id: string,
+): InstanceView {
   const { kind, resource, active, migration } = instance;
   const maintenance = resource.maintenance || active.some(({ node }) => at(nodes, node).maintenance);
   const blocked = instance.blocked || (resource.multipleActive === "block" && active.length > 1 && !migration);

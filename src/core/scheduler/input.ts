@@ -124,4 +124,3 @@ export interface TicketState {
   readonly lastGranted?: number;
   readonly attributes: Values;
 }
-

@@ -12,7 +12,14 @@ import { countsOnWatchdogs } from "../fencing/watchdog.js";
 import { parseBoolean } from "../model/boolean.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
-import { type Leases, type NodeStateInput, type OperationHistory, type ResourceHistory, type ScheduleInput, Status } from "./input.js";
+import {
+  type Leases,
+  type NodeStateInput,
+  type OperationHistory,
+  type ResourceHistory,
+  type ScheduleInput,
+  Status,
+} from "./input.js";
 
 export interface TableFacts {
   readonly configuration: Configuration;
@@ -91,9 +98,11 @@ function historiesOf(node: NodeName, { operations }: NodeStatus): readonly Resou
     else records.set(record.resource, [[key, record]]);
   }
   return [...records].map(([resource, entries]) => {
-    const { agent } = entries.reduce((latest, entry) => (agentRank(entry) > agentRank(latest) ? entry : latest))[1];
+    const { agent, callId } = entries.reduce((latest, entry) =>
+      agentRank(entry) > agentRank(latest) ? entry : latest,
+    )[1];
     // After a change of agent, the records of the previous one are obsolete.
-    const current = entries.filter(([, record]) => record.interval > 0 || isSameAgent(record.agent, agent));
+    const current = entries.filter(([, record]) => record.callId > callId || isSameAgent(record.agent, agent));
     return { resource, agent, operations: current.map(([id, record]) => operationOf(node, id, record)) };
   });
 }

@@ -47,19 +47,16 @@ function printTicket(id: string, { granted, standby, lastGranted, attributes }: 
 }
 
 function printState(state: NodeStateInput): XmlElement {
-  const { id, name, remote, inCluster, peerOnline, join, expected, fenced, inMaintenance } = state;
+  const { id, name, inCluster, peerOnline, join, expected } = state;
   const crmd = typeof peerOnline === "boolean" ? (peerOnline ? "online" : "offline") : peerOnline?.toString();
   const attributes = {
     id,
     uname: name,
-    ...(remote ? { remote_node: "true" } : {}),
     ...defined({
       in_ccm: inCluster?.toString(),
       crmd,
       join,
       expected,
-      node_fenced: fenced?.toString(),
-      node_in_maintenance: inMaintenance?.toString(),
     }),
   };
   return element("node_state", attributes, [...printAttributes(state), ...printHistories(state)]);
@@ -79,13 +76,13 @@ function printHistories({ id, histories }: NodeStateInput): XmlElement[] {
   return [element("lrm", { id }, [element("lrm_resources", {}, histories.map(printHistory))])];
 }
 
-function printHistory({ resource, agent, container, shutdownLock, operations }: ResourceHistory): XmlElement {
+function printHistory({ resource, agent, shutdownLock, operations }: ResourceHistory): XmlElement {
   const attributes = {
     id: resource,
     class: agent.class,
     ...defined({ provider: agent.provider }),
     type: agent.type,
-    ...defined({ container, "shutdown-lock": shutdownLock?.toString() }),
+    ...defined({ "shutdown-lock": shutdownLock?.toString() }),
   };
   return element("lrm_resource", attributes, operations.map(printOperation));
 }

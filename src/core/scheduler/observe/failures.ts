@@ -52,7 +52,9 @@ export function recordExpiry(
   record: OperationHistory,
 ): number {
   if (blocksUntilCleanup(resource, record)) return Infinity;
-  const counted = counters.some(({ operation, interval }) => operation === record.operation && interval === record.interval);
+  const counted = counters.some(
+    ({ operation, interval }) => operation === record.operation && interval === record.interval,
+  );
   return expiryAfter(resource, Math.max(record.lastRcChange ?? 0, counted ? latestFailure(counters) : 0));
 }
 
@@ -70,7 +72,11 @@ function blocksUntilCleanup(resource: PrimitiveSettings, { operation, interval }
 }
 
 /** Pacemaker Explained, "Resource Meta-Attributes": failures that need no stop do not count towards the threshold. */
-export function thresholdBans(resource: PrimitiveSettings, counters: readonly Counter[], node: NodeIndex): FailureBan[] {
+export function thresholdBans(
+  resource: PrimitiveSettings,
+  counters: readonly Counter[],
+  node: NodeIndex,
+): FailureBan[] {
   const needsStop = ({ operation, interval }: Counter) => {
     const { onFail } = resource.operation(operation, interval);
     return onFail !== "ignore" && onFail !== "demote" && (interval === 0 || operation === "monitor");

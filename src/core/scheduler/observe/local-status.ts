@@ -95,7 +95,10 @@ function penaltiesOf(resource: PrimitiveSettings, report: Report, state: Readonl
   const expiries = state.failures.map(({ record }) => recordExpiry(resource, counters, record));
   return {
     failCount: count > 0 ? { node: node.index, count, expiresAt: expiry < Infinity ? expiry : undefined } : undefined,
-    bans: [...current.flatMap((failure) => failureBans(failure, node.index)), ...thresholdBans(resource, counted, node.index)],
+    bans: [
+      ...current.flatMap((failure) => failureBans(failure, node.index)),
+      ...thresholdBans(resource, counted, node.index),
+    ],
     failedPromotion: current.find(({ record }) => record.operation === "promote")?.record,
     reset: counters.length > 0 ? reset : undefined,
     expiresAt: Math.min(reset ? Infinity : expiry, ...expiries),

@@ -107,5 +107,13 @@ function canResume({ source, target, waiting }: Interruption): boolean {
 
 function presumedActivity({ agent }: PrimitiveSettings, { report: { node } }: LocalStatus): Activity | undefined {
   if (node.presence === "offline" && !node.unclean) return undefined;
-  return { node: node.index, role: "Started", pending: undefined, failure: undefined, failureIgnored: false, drift: undefined, agent };
+  return {
+    node: node.index,
+    role: "Started",
+    pending: undefined,
+    failure: undefined,
+    failureIgnored: false,
+    drift: undefined,
+    agent,
+  };
 }

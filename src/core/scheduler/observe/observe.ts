@@ -10,7 +10,16 @@ import type { Settings } from "../resolve/settings.js";
 import { type ReportedInstance, reportedInstances } from "./instances.js";
 import { whereabouts } from "./migration.js";
 import { canFence, joinDeadline, observeNode } from "./nodes.js";
-import type { Cleanup, FailureBan, Monitor, NodeIndex, Observation, ObservedInstance, ObservedNode, UncleanCause } from "./observation.js";
+import type {
+  Cleanup,
+  FailureBan,
+  Monitor,
+  NodeIndex,
+  Observation,
+  ObservedInstance,
+  ObservedNode,
+  UncleanCause,
+} from "./observation.js";
 import { shutdownLockOf } from "./shutdown-lock.js";
 import { unfencingOf } from "./unfencing.js";
 
@@ -21,7 +30,10 @@ export function observe(input: ScheduleInput, settings: Settings): Observation {
     return { node: observeNode(input, settings, nodeSettings, state), nodeSettings, state };
   });
   const reported = reportedInstances(settings, reporting);
-  const nodes = escalateFailures(reporting.map(({ node }) => node), reported);
+  const nodes = escalateFailures(
+    reporting.map(({ node }) => node),
+    reported,
+  );
   const context = { input, settings, nodes, cloneBans: cloneWideBans(reported) };
   const instances = reported
     .filter((instance) => !isStoppedOrphan(instance))
@@ -46,7 +58,11 @@ interface Context {
 function escalateFailures(nodes: readonly ObservedNode[], instances: readonly ReportedInstance[]): ObservedNode[] {
   const unclean: UncleanCause[] = [];
   const standby: ResourceId[] = [];
-  for (const { historyId: resource, resource: { managed }, statuses } of instances) {
+  for (const {
+    historyId: resource,
+    resource: { managed },
+    statuses,
+  } of instances) {
     for (const { report, state, activity } of statuses) {
       const { index, presence, maintenance } = report.node;
       if (presence === "offline") {
@@ -115,7 +131,9 @@ function observeInstance(context: Context, instance: ReportedInstance, index: nu
     monitors,
     failCounts: failed.flatMap(({ penalties }) => penalties?.failCount ?? []),
     bans: cloneBan && !bans.includes(cloneBan) ? [...bans, cloneBan] : bans,
-    failedPromotions: failed.filter(({ penalties }) => penalties?.failedPromotion).map(({ report }) => report.node.index),
+    failedPromotions: failed
+      .filter(({ penalties }) => penalties?.failedPromotion)
+      .map(({ report }) => report.node.index),
     blocked: active.some(({ failure }) => failure?.recovery === "block"),
     migration,
     danglingSources,
