@@ -1,4 +1,6 @@
 /** What the verifier reports. */
+import { describeAction } from "../../transition/walker.js";
+import type { Action } from "../graph.js";
 
 /** The safety properties that every transition must have. */
 export type Property = "graph" | "life-cycle" | "exclusion" | "fencing" | "order" | "placement";
@@ -7,6 +9,15 @@ export interface Violation {
   readonly property: Property;
   /** Names resources, nodes and actions, never parameter values. */
   readonly message: string;
-  /** Ids of the actions that are unsafe to execute. Empty if the fault is a missing action. */
-  readonly actions: readonly number[];
+  /** The action that is unsafe to execute. Absent if the fault is that an action is missing. */
+  readonly action?: Action;
+}
+
+/** `problem` continues a sentence whose subject is the action. */
+export function unsafe(property: Property, action: Action, problem: string): Violation {
+  return { property, action, message: `"${describeAction(action)}" ${problem}` };
+}
+
+export function unordered(property: Property, first: Action, then: Action): Violation {
+  return unsafe(property, then, `does not wait for "${describeAction(first)}"`);
 }

@@ -1,0 +1,91 @@
+/** Checks that no instance is ever active twice, and that no clone ever has too many promoted instances. */
+import { OcfRc } from "../../model/ocf.js";
+import type { Action } from "../graph.js";
+import type { OperationHistory } from "../input.js";
+import { isPresumedStopped, nodeName, type Replay, type Timeline } from "./replay.js";
+import { unsafe, type Violation } from "./violation.js";
+
+export function* checkSingleActivity(replay: Replay): Iterable<Violation> {
+  const starting = replay.timelines.filter(
+    ({ instance, changes }) => instance.kind !== "anonymous" && changes.some(({ effect }) => effect === "start"),
+  );
+  if (starting.length === 0) return;
+  const recorded = recordedAsRunning(replay, starting);
+  for (const timeline of starting) {
+    const { instance, changes } = timeline;
+    const holders = [...instance.active.map(({ node }) => node), ...(recorded.get(instance.historyId) ?? [])];
+    for (const [position, { action, node }] of changes.filter(({ effect }) => effect === "start").entries()) {
+      if (position > 0) yield unsafe("exclusion", action, "is the second start of the instance");
+      const resumesMigration = action.operation === "migrate_from" && instance.migration?.target === node;
+      const source = resumesMigration ? instance.migration?.source : undefined;
+      const holder = holders.find((on) => on !== node && on !== source && !isReleased(replay, timeline, on, action));
+      if (holder === undefined) continue;
+      yield unsafe("exclusion", action, `can run while the resource is active on ${nodeName(replay, holder)}`);
+    }
+  }
+}
+
+/**
+ * The online nodes whose latest record says that an instance runs, by history id. This reads the input instead of the
+ * observation, so that an instance that the observe stage has missed is not started twice.
+ */
+function recordedAsRunning({ model }: Replay, timelines: readonly Timeline[]): ReadonlyMap<string, readonly number[]> {
+  const running = new Map(timelines.map(({ instance }) => [instance.historyId, [] as number[]]));
+  for (const { name, histories } of model.input.states) {
+    const node = model.observation.nodes.find((each) => each.name === name);
+    if (node?.presence !== "online") continue;
+    for (const { resource, operations } of histories) {
+      if (running.has(resource) && endsRunning(operations)) running.get(resource)?.push(node.index);
+    }
+  }
+  return running;
+}
+
+/** Only the unambiguous case: the last one-time operation is a successful start or probe, and nothing failed since. */
+function endsRunning(records: readonly OperationHistory[]): boolean {
+  const showsRunning = ({ operation, rc, status }: OperationHistory) =>
+    (operation === "start" || operation === "monitor") && status === 0 && rc === OcfRc.ok;
+  const last = Math.max(...records.filter(({ interval }) => interval === 0).map(({ callId }) => callId));
+  return last >= 0 && records.every((record) => (record.callId >= 0 && record.callId < last) || showsRunning(record));
+}
+
+/** Whether the instance has certainly given up its role on `node` when `action`, a start or promote, begins. */
+function isReleased(replay: Replay, { instance, changes }: Timeline, node: number, action: Action): boolean {
+  const { model, precedence, fencing } = replay;
+  const demoteSuffices = action.kind === "resource" && action.operation === "promote";
+  const release = changes.find(
+    (change) => change.node === node && (change.effect === "stop" || (demoteSuffices && change.effect === "demote")),
+  );
+  return (
+    isPresumedStopped(model, instance, model.observation.nodes[node]) ||
+    precedence.precedes(release?.action, action) ||
+    precedence.precedes(fencing[node], action)
+  );
+}
+
+/** Pacemaker Explained, "Clone Options". */
+export function* checkPromotionLimits(replay: Replay): Iterable<Violation> {
+  const { settings, observation } = replay.model;
+  for (const { id, clone } of settings.primitives) {
+    const timelines = (observation.instancesOf.get(id) ?? []).map(({ index }) => replay.timelines[index] as Timeline);
+    for (const { action, node, effect } of timelines.flatMap(({ changes }) => changes)) {
+      if (effect !== "promote") continue;
+      const promoted = timelines.flatMap((timeline) => promotedDuring(replay, timeline, action));
+      if (promoted.length > (clone?.promotedMax ?? 0)) yield unsafe("exclusion", action, "can exceed promoted-max");
+      else if (promoted.filter((other) => other === node).length > (clone?.promotedNodeMax ?? 0)) {
+        yield unsafe("exclusion", action, "can exceed promoted-node-max");
+      }
+    }
+  }
+}
+
+/** The nodes on which the instance can be promoted by the time that `promotion` completes. */
+function promotedDuring(replay: Replay, timeline: Timeline, promotion: Action): number[] {
+  const still = timeline.instance.active.filter(
+    ({ node, role }) => role === "Promoted" && !isReleased(replay, timeline, node, promotion),
+  );
+  const already = timeline.changes.filter(
+    ({ effect, action }) => effect === "promote" && !replay.precedence.precedes(promotion, action),
+  );
+  return [...new Set([...still, ...already].map(({ node }) => node))];
+}

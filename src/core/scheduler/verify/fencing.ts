@@ -1,0 +1,43 @@
+/**
+ * Checks that only unclean nodes are fenced, and that starts and promotions wait for what their resource `requires`
+ * (Pacemaker Explained, "Resource Meta-Attributes").
+ */
+import type { ObservedNode } from "../observe/observation.js";
+import { activations, isPresumedStopped, type Replay, type RoleChange, type Timeline } from "./replay.js";
+import { unsafe, type Violation } from "./violation.js";
+
+export function* checkFencing(replay: Replay): Iterable<Violation> {
+  const { nodes } = replay.model.observation;
+  for (const { index, unclean } of nodes) {
+    const action = replay.fencing[index];
+    if (action && !unclean) yield unsafe("fencing", action, "targets a node that is not unclean");
+  }
+  const lost = nodes.filter(({ unclean, presence }) => unclean && presence !== "online");
+  for (const timeline of replay.timelines) {
+    for (const change of activations(timeline)) {
+      const problem = unmetRequirement(replay, timeline, change, lost);
+      if (problem) yield unsafe("fencing", change.action, problem);
+    }
+  }
+}
+
+function unmetRequirement(
+  { model, precedence, fencing, unfencing }: Replay,
+  { instance }: Timeline,
+  { action, node, effect }: RoleChange,
+  lost: readonly ObservedNode[],
+): string | undefined {
+  const { input, settings, observation } = model;
+  const { requires } = instance.resource;
+  const needsUnfencing = effect === "start" && requires === "unfencing" && observation.nodes[node]?.unfence;
+  if (needsUnfencing && !precedence.precedes(unfencing[node], action)) return "does not wait for unfencing";
+  // This partition already owns what runs in it, so it may restart or move that.
+  const replicas = observation.instancesOf.get(instance.resource.id) ?? [];
+  const isOwned = replicas.some(({ active }) => active.some((on) => observation.nodes[on.node]?.presence === "online"));
+  if (isOwned || requires === "nothing" || instance.resource.isFenceDevice) return undefined;
+  if (!input.quorate && settings.options["no-quorum-policy"] !== "ignore") return "needs quorum";
+  const unfenced = lost.find(
+    (other) => !isPresumedStopped(model, instance, other) && !precedence.precedes(fencing[other.index], action),
+  );
+  return unfenced && `can run before ${unfenced.name} is fenced`;
+}

@@ -1,0 +1,51 @@
+/** Checks that the graph can be executed, and that each instance follows the OCF life cycle. */
+import { nodeName, type Replay, type RoleChange, type Timeline } from "./replay.js";
+import { unordered, unsafe, type Violation } from "./violation.js";
+
+export function* checkGraph({ precedence, undeliverable }: Replay): Iterable<Violation> {
+  for (const action of precedence.unrunnable) {
+    yield unsafe("graph", action, "can never run because of a cycle or an invalid action id");
+  }
+  for (const action of undeliverable) {
+    yield unsafe("graph", action, "is for an unknown resource or a node that is not online");
+  }
+}
+
+export function* checkLifeCycles(replay: Replay): Iterable<Violation> {
+  for (const timeline of replay.timelines) {
+    for (const [position, change] of timeline.changes.entries()) {
+      const previous = timeline.changes.slice(0, position).findLast(({ node }) => node === change.node);
+      const firsts = [...(previous ? [previous.action] : []), ...(change.effect === "start" ? timeline.probes : [])];
+      const first = replay.precedence.firstNotPreceding(firsts, change.action);
+      if (first) yield unordered("life-cycle", first, change.action);
+      const problem = lifeCycleProblem(replay, timeline, change, previous);
+      if (problem) yield unsafe("life-cycle", change.action, problem);
+    }
+  }
+}
+
+function lifeCycleProblem(
+  replay: Replay,
+  timeline: Timeline,
+  { node, effect }: RoleChange,
+  previous: RoleChange | undefined,
+): string | undefined {
+  const { resource, blocked, active } = timeline.instance;
+  if (!resource.managed || blocked || replay.model.observation.nodes[node]?.maintenance) {
+    return "changes a resource that is unmanaged, blocked or in maintenance";
+  }
+  const isActive = previous ? previous.effect !== "stop" : active.some((activity) => activity.node === node);
+  if ((effect === "promote" || effect === "demote") && !isActive) return "is for an instance that is not active there";
+  const unknown = effect === "start" ? missingProbe(replay, timeline) : undefined;
+  return unknown === undefined ? undefined : `has no probe on ${nodeName(replay, unknown)}`;
+}
+
+/** A node on which the instance could be running unnoticed. */
+function missingProbe({ model }: Replay, { instance, probes }: Timeline): number | undefined {
+  if (!model.settings.options["enable-startup-probes"]) return undefined;
+  const probed = new Set(probes.map(({ node }) => node));
+  return instance.unprobed.find((index) => {
+    const node = model.observation.nodes[index];
+    return node && !node.unclean && !probed.has(node.name) && !model.instances[instance.index]?.undiscovered.has(index);
+  });
+}

@@ -1,0 +1,121 @@
+/** Checks the state after the transition against the hard constraints. */
+import { INFINITY } from "../../model/score.js";
+import type { Source } from "../compile/model.js";
+import type { Capacity, Colocation, Limit, Relation, Selector, Value } from "../solve/problem.js";
+import { activations, nodeName, type Replay, type Timeline, timelinesOf } from "./replay.js";
+import { unsafe, type Violation } from "./violation.js";
+
+/** An instance on a node where it is active after the transition. */
+interface Place extends Value {
+  readonly timeline: Timeline;
+}
+
+/**
+ * No action may create a breach. An existing breach must be repaired, unless an instance that takes part in it is fixed
+ * or in `blocked`.
+ */
+export function* checkPlacement(replay: Replay, blocked: ReadonlySet<number>): Iterable<Violation> {
+  const { variables, relations } = replay.model.problem;
+  const isStuck = (index: number) => blocked.has(index) || variables[index]?.fixed === true;
+  for (const place of matching(replay, { variables: [...variables.keys()] })) {
+    const ban = banOf(replay, place);
+    if (ban) yield* report(replay, place, ban, isStuck(place.timeline.instance.index));
+  }
+  for (const [place, id] of bannedByLocation(replay)) {
+    yield* report(replay, place, `constraint ${id}`, isStuck(place.timeline.instance.index));
+  }
+  for (const relation of relations) {
+    const places = breaches(replay, relation);
+    if (places.length === 0) continue;
+    const { kind, source } = relation;
+    const rule = "id" in source ? `the ${kind} of ${source.kind} ${source.id}` : `a ${kind}`;
+    const excused = participants(relation).some(isStuck);
+    for (const place of places) yield* report(replay, place, rule, excused);
+  }
+}
+
+function* report(replay: Replay, { timeline, node }: Place, rule: string, excused: boolean): Iterable<Violation> {
+  const cause = activations(timeline).findLast((change) => change.node === node);
+  if (cause) yield unsafe("placement", cause.action, `violates ${rule}`);
+  else if (!excused) {
+    const message = `${timeline.instance.historyId} stays on ${nodeName(replay, node)}, which violates ${rule}`;
+    yield { property: "placement", message };
+  }
+}
+
+function matching(replay: Replay, { variables, role }: Selector): Place[] {
+  const places: Place[] = [];
+  for (const timeline of timelinesOf(replay, variables)) {
+    for (const { node, promoted } of timeline.final) {
+      if (role === undefined || promoted === (role === "promoted")) places.push({ timeline, node, promoted });
+    }
+  }
+  return places;
+}
+
+/** The candidates should already reflect the target role and the node's state. Checking those too covers compile. */
+function banOf({ model }: Replay, { timeline, node, promoted }: Place): string | undefined {
+  const { index, resource } = timeline.instance;
+  if (resource.targetRole === "Stopped" || (promoted && resource.targetRole === "Unpromoted")) return "its target-role";
+  const state = model.observation.nodes[node];
+  if (state?.standby || state?.shutdown || state?.unclean) return "the state of the node";
+  const candidates = model.problem.variables[index]?.candidates ?? [];
+  return candidates.some((value) => value.node === node && (value.promoted || !promoted)) ? undefined : "a ban";
+}
+
+/** Unconditional bans, read from the configuration to check the compile stage. Yields the constraint's id as well. */
+function* bannedByLocation(replay: Replay): Iterable<readonly [Place, string]> {
+  for (const ban of replay.model.input.configuration.constraints) {
+    if (ban.kind !== "location" || ban.score > -INFINITY || ban.role || ban.until) continue;
+    for (const place of matching(replay, { variables: replay.model.instancesOf(ban.resource) })) {
+      if (nodeName(replay, place.node) === ban.node) yield [place, ban.id];
+    }
+  }
+}
+
+function participants(relation: Relation<Source>): readonly number[] {
+  if (relation.kind === "capacity") return [...relation.demands.keys()];
+  if (relation.kind === "limit") return relation.members.variables;
+  return [...relation.dependent.variables, ...relation.primary.variables];
+}
+
+function breaches(replay: Replay, relation: Relation<Source>): readonly Place[] {
+  switch (relation.kind) {
+    case "colocation":
+      return colocationBreaches(replay, relation);
+    case "requirement":
+      return matching(replay, relation.primary).length < relation.minimum ? matching(replay, relation.dependent) : [];
+    case "limit":
+      return limitBreaches(replay, relation);
+    case "capacity":
+      return capacityBreaches(replay, relation);
+  }
+}
+
+function colocationBreaches(replay: Replay, { dependent, primary, score, classes }: Colocation<Source>): Place[] {
+  if (Math.abs(score) < INFINITY) return [];
+  const classOf = ({ node }: Place) => classes?.[node] ?? node;
+  const occupied = new Set(matching(replay, primary).map(classOf));
+  return matching(replay, dependent).filter((place) => occupied.has(classOf(place)) !== score > 0);
+}
+
+function limitBreaches(replay: Replay, { members, total, perNode }: Limit<Source>): Place[] {
+  const places = matching(replay, members);
+  if (total !== undefined && new Set(places.map(({ timeline }) => timeline)).size > total) return places;
+  if (perNode === undefined) return [];
+  const counts = sumByNode(places, () => 1);
+  return places.filter(({ node }) => (counts[node] ?? 0) > perNode);
+}
+
+function capacityBreaches(replay: Replay, { available, demands }: Capacity<Source>): Place[] {
+  const demandOf = ({ timeline }: Place) => demands.get(timeline.instance.index) ?? 0;
+  const places = matching(replay, { variables: [...demands.keys()] }).filter((place) => demandOf(place) > 0);
+  const used = sumByNode(places, demandOf);
+  return places.filter(({ node }) => (used[node] ?? 0) > (available[node] ?? 0));
+}
+
+function sumByNode(places: readonly Place[], weight: (place: Place) => number): readonly number[] {
+  const sums: number[] = [];
+  for (const place of places) sums[place.node] = (sums[place.node] ?? 0) + weight(place);
+  return sums;
+}

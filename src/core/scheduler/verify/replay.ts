@@ -1,0 +1,113 @@
+/** Reads a transition graph back: which actions belong to which instance, and in which state they leave it. */
+import { isProbe } from "../../cib/operation-result.js";
+import type { Model } from "../compile/model.js";
+import type { FenceAction, ResourceAction, TransitionGraph } from "../graph.js";
+import type { ObservedInstance, ObservedNode } from "../observe/observation.js";
+import type { Value } from "../solve/problem.js";
+import { Precedence } from "./precedence.js";
+
+/** An action that changes the role of an instance on a node. */
+export interface RoleChange {
+  readonly action: ResourceAction;
+  readonly node: number;
+  readonly effect: "start" | "stop" | "promote" | "demote";
+}
+
+export interface Timeline {
+  readonly instance: ObservedInstance;
+  /** In an order that the graph allows. */
+  readonly changes: readonly RoleChange[];
+  readonly probes: readonly ResourceAction[];
+  /** Where the instance is active after the transition. */
+  readonly final: readonly Value[];
+}
+
+export interface Replay {
+  readonly model: Model;
+  readonly graph: TransitionGraph;
+  readonly precedence: Precedence;
+  /** Parallel to the instances of the observation. */
+  readonly timelines: readonly Timeline[];
+  /** The action that fences, or unfences, each node. */
+  readonly fencing: readonly (FenceAction | undefined)[];
+  readonly unfencing: readonly (FenceAction | undefined)[];
+  /** Operations for an unknown instance, or on a node that is not online. */
+  readonly undeliverable: readonly ResourceAction[];
+}
+
+const EFFECTS = new Map<string, RoleChange["effect"]>([
+  ["start", "start"],
+  ["migrate_from", "start"],
+  ["stop", "stop"],
+  ["migrate_to", "stop"],
+  ["promote", "promote"],
+  ["demote", "demote"],
+]);
+
+export function replayGraph(model: Model, graph: TransitionGraph): Replay {
+  const { nodes, instances } = model.observation;
+  const precedence = new Precedence(graph);
+  const fencing: FenceAction[] = [];
+  const unfencing: FenceAction[] = [];
+  const undeliverable: ResourceAction[] = [];
+  const drafts = instances.map((instance) => ({ instance, changes: [] as RoleChange[], probes: [] as ResourceAction[] }));
+  const findInstance = instanceFinder(instances);
+  for (const action of graph.actions) {
+    if (action.kind === "pseudo" || action.kind === "forget") continue;
+    const node = model.settings.nodesByName.get(action.node)?.index ?? -1;
+    if (action.kind === "fence") {
+      (action.action === "on" ? unfencing : fencing)[node] = action;
+      continue;
+    }
+    const draft = drafts[findInstance(action.resource, node) ?? -1];
+    const effect = EFFECTS.get(action.operation);
+    if (!draft || nodes[node]?.presence !== "online") undeliverable.push(action);
+    else if (effect) draft.changes.push({ action, node, effect });
+    else if (isProbe(action)) draft.probes.push(action);
+  }
+  const timelines = drafts.map(({ instance, changes, probes }) => {
+    changes.sort((a, b) => precedence.depth(a.action.id) - precedence.depth(b.action.id));
+    const initial = instance.active
+      .filter(({ node }) => !fencing[node] && !isPresumedStopped(model, instance, nodes[node]))
+      .map(({ node, role }): Value => ({ node, promoted: role === "Promoted" }));
+    return { instance, changes, probes, final: changes.reduce(applyChange, initial) };
+  });
+  return { model, graph, precedence, timelines, fencing, unfencing, undeliverable };
+}
+
+/** Instances of an anonymous clone share their history id, and differ by node. */
+function instanceFinder(instances: readonly ObservedInstance[]): (id: string, node: number) => number | undefined {
+  const byId = new Map<string, Map<number | undefined, number>>();
+  for (const { historyId, node, index } of instances) {
+    byId.set(historyId, (byId.get(historyId) ?? new Map()).set(node, index));
+  }
+  return (id, node) => byId.get(id)?.get(node) ?? byId.get(id)?.get(undefined);
+}
+
+function applyChange(places: Value[], { node, effect }: RoleChange): Value[] {
+  const others = places.filter((place) => place.node !== node);
+  return effect === "stop" ? others : [...others, { node, promoted: effect === "promote" }];
+}
+
+/**
+ * Whether the instance may be recovered from a node without a stop or fencing: its lease has expired, or its `requires`
+ * does not ask for fencing (Pacemaker Explained, "Resource Meta-Attributes").
+ */
+export function isPresumedStopped(model: Model, { resource }: ObservedInstance, node: ObservedNode | undefined): boolean {
+  if (!node || node.presence === "online") return false;
+  if (resource.requires === "lease") return model.input.leases !== "running";
+  return node.unclean !== undefined && (resource.requires === "nothing" || resource.requires === "quorum");
+}
+
+/** The changes that start or promote the instance. */
+export function activations({ changes }: Timeline): RoleChange[] {
+  return changes.filter(({ effect }) => effect === "start" || effect === "promote");
+}
+
+export function timelinesOf({ timelines }: Replay, instances: readonly number[]): Timeline[] {
+  return instances.map((index) => timelines[index] as Timeline);
+}
+
+export function nodeName({ model }: Replay, node: number): string {
+  return model.observation.nodes[node]?.name ?? "";
+}
