@@ -1,6 +1,6 @@
 /**
- * What the DC decided on, for whoever asks later why (`crm history transition N scores`): the whole question of each decision that led to
- * something to be done, in a file. The node that decided has it, and no other.
+ * Saves the input of each scheduler run that led to actions or failed verification, for `crm history transition N scores`
+ * and for bug reports. Only the node that was DC has the file.
  *
  * They are found beside the daemon's socket (client/decided-on.ts); what is there is a link, so that they outlast a restart of the machine.
  * Never: a decision waits for it, or anything fails with it. The files are written by the store worker.
@@ -18,7 +18,7 @@ const KEPT = 100;
 const PAUSE_MS: Millis = 1000;
 
 function isWorthSaving(answer: Answer): boolean {
-  return answer.kind === "decided" && answer.decision.graph.actions.length > 0;
+  return answer.kind === "decided" && (answer.decision.graph.actions.length > 0 || answer.decision.error !== undefined);
 }
 
 export class DecisionFiles {

@@ -15,8 +15,8 @@ import { type NodeName, sortedNames } from "../core/model/names.js";
 import { sameData } from "../core/model/same-data.js";
 import type { ClusterState } from "../core/node/requests.js";
 import { currentView, instanceViews } from "../core/scheduler/current.js";
-import type { Action, Placement } from "../core/scheduler/graph.js";
-import { schedule } from "../core/scheduler/schedule.js";
+import type { Action } from "../core/scheduler/graph.js";
+import { type Placement, schedule } from "../core/scheduler/schedule.js";
 import type { World } from "./world.js";
 
 /** What is still amiss in the partitions that may act, in sentences; empty when settled. */

@@ -583,7 +583,10 @@ export class World<State> {
         return;
       case "think":
         this.queue.after(this.options.thinkingMs ?? 0, () => {
-          this.#hand(daemon, { kind: "thought", ticket: effect.ticket, answer: think(effect.question) });
+          const answer = think(effect.question);
+          const error = answer.kind === "decided" ? answer.decision.error : undefined;
+          if (error) throw new Violation("every transition passes verification", { node: daemon.node, error });
+          this.#hand(daemon, { kind: "thought", ticket: effect.ticket, answer });
         });
         return;
       case "ask-witness":

@@ -25,7 +25,7 @@ export interface ClusterStatus {
   readonly quorum?: QuorumWord;
   /** Of addresses that nodes outside of the view could still hold. Absent: nobody could hold any. */
   readonly leases?: LeaseWord;
-  /** Why the last scheduler run failed. While this is set, nothing is started, stopped or recovered. */
+  /** Why the last scheduler run failed. A failed verification affects some resources; an exception affects all. */
   readonly schedulerError?: string;
 }
 
@@ -183,5 +183,5 @@ export const NEW_NODE_STATUS: NodeStatus = {
 export function schedulerText(error: string | undefined): string {
   if (error === undefined) return "the scheduler works again";
   const remedy = "if a configuration change caused this, undo it with `crm configure rollback`";
-  return `the scheduler failed (${error}): resources are left as they are; ${remedy}`;
+  return `the scheduler failed (${error}): the affected resources are left as they are; ${remedy}`;
 }

@@ -46,7 +46,7 @@ export function becomeDc(turn: Turn, view: View): void {
       nextWalk: 1,
       backoff: NO_BACKOFF,
       schedulerFailures: 0,
-      heldBack: "",
+      warnings: [],
       wanted: undefined,
       thinking: undefined,
       basis: undefined,

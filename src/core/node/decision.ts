@@ -9,7 +9,6 @@
 
 import { leavesRecord, migrationEnds } from "../cib/operation-result.js";
 import { clusterProperty } from "../cib/option-tables.js";
-import { plainProperties } from "../cib/plain-values.js";
 import { lastFailureKey, type NodeStatus, type OperationRecord, operationKey, schedulerText } from "../cib/status.js";
 import { fencerDeadline, nextFencingTry } from "../fencing/fencer.js";
 import type { FencerState } from "../fencing/fencer-state.js";
@@ -17,12 +16,10 @@ import { memberNames } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import { invariant } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
-import { mayRecover } from "../scheduler/cluster/options.js";
 import { instanceViews } from "../scheduler/current.js";
 import type { Change, ForgetAction, ResourceAction, SummaryLine } from "../scheduler/graph.js";
+import { clusterOptions } from "../scheduler/resolve/cluster-options.js";
 import type { TableFacts } from "../scheduler/table-input.js";
-import { readOptions } from "../scheduler/unpack/options.js";
-import { nextCallId } from "../transition/assumed.js";
 import { forgottenBy } from "../transition/forgetting.js";
 import {
   actionStarted,
@@ -126,7 +123,7 @@ export function takeDecision(turn: Turn, ticket: number, decision: Decision): vo
   const { thinking, wanted } = turn.dc;
   if (thinking?.ticket !== ticket) return;
   turn.updateDc({ thinking: undefined, schedulerFailures: 0 });
-  reportSchedulerError(turn, undefined);
+  reportSchedulerError(turn, decision.error);
   if (wanted === undefined) follow(turn, decision, thinking.why);
 }
 
@@ -151,7 +148,7 @@ function follow(turn: Turn, decision: Decision, why: string): void {
   const targets = decision.graph.actions.flatMap((action) => (action.kind === "fence" ? [action.node] : []));
   driveFencer(turn, { kind: "decided", targets });
   turn.updateDc({ recheckAt: turn.now.mono + recheckDelay(turn, decision) });
-  tellHeldBack(turn, decision);
+  logNewWarnings(turn, decision);
   if (decision.graph.actions.length === 0) {
     settle(turn);
     return;
@@ -170,24 +167,20 @@ function recheckDelay({ dc, now }: Turn, { recheckAt = Number.POSITIVE_INFINITY 
   return Math.min(interval, isFuture ? Math.max(0, recheckAt - now.wall) : retryDelay(1));
 }
 
-/** Said once, not with every look at the same thing. */
-function tellHeldBack(turn: Turn, { heldBack }: Decision): void {
-  const changes = heldBack.map(describeLine).join("; ");
-  if (changes === turn.dc.heldBack) return;
-  turn.updateDc({ heldBack: changes });
-  if (!changes) return;
-  const text = `constraints contradict each other: ${changes} would be undone again; it stays as it is until something changes`;
-  turn.trace("transition", "warn", text);
+function logNewWarnings(turn: Turn, { warnings }: Decision): void {
+  for (const warning of warnings) if (!turn.dc.warnings.includes(warning)) turn.trace("transition", "warn", warning);
+  turn.updateDc({ warnings });
 }
 
 /**
  * How long to wait for nodes that were never seen. After a start of all some boot more slowly than others: they are
  * given dc-deadtime before they count as lost (and are fenced), and nothing is started that they might be running.
  */
-function waitsForNodes(turn: Turn, { configuration, status, quorate }: TableFacts): number {
+function waitsForNodes(turn: Turn, { configuration, status, quorate, now }: TableFacts): number {
   const unseen = Object.values(status.nodes).some((node) => node.state === "unseen");
   const until = turn.state.startedAt + clusterProperty(configuration, "dc-deadtime");
-  return unseen && mayRecover(quorate, readOptions(plainProperties(configuration), true)) ? until - turn.now.mono : 0;
+  const mayRecover = quorate || clusterOptions(configuration, now)["no-quorum-policy"] === "ignore";
+  return unseen && mayRecover ? until - turn.now.mono : 0;
 }
 
 function announce(turn: Turn, walk: Walk, decision: Decision, why: string): void {
@@ -355,10 +348,13 @@ function takeCallId(turn: Turn, action: ResourceAction): number {
   return callId;
 }
 
-/** Above all that any member has done or is doing for whoever ordered it. */
+/** Higher than every recorded or running call, so that call ids order operations across nodes, which clocks cannot. */
 function firstCallId(turn: Turn): number {
-  const underWay = Object.values(turn.dc.reports).map(({ highestCallId }) => highestCallId + 1);
-  return Math.max(nextCallId(turn.state.table), ...underWay);
+  let highest = Math.max(0, ...Object.values(turn.dc.reports).map(({ highestCallId }) => highestCallId));
+  for (const { operations } of Object.values(turn.state.table.nodes)) {
+    for (const { callId } of Object.values(operations)) highest = Math.max(highest, callId);
+  }
+  return highest + 1;
 }
 
 function intentOf(action: ResourceAction, callId: number, now: number): StatusChange {

@@ -12,8 +12,7 @@ import { traceOf } from "../cib/tracing.js";
 import { actingView } from "../membership/membership.js";
 import type { ResourceId } from "../model/names.js";
 import { type ExitCode, OcfRc } from "../model/ocf.js";
-import { withoutCopyNumber } from "../scheduler/cluster/copy-number.js";
-import { digestOfNamed } from "../scheduler/plan/operation-digest.js";
+import { digestOfNamed } from "../scheduler/resolve/digest.js";
 import { tellOperation } from "./alerts.js";
 import type { OperationResult, OperationRun, OperationSpec } from "./io.js";
 import type { PeerMessage, StatusChange } from "./messages.js";
@@ -114,7 +113,7 @@ export function start(turn: Turn, call: Call): void {
 /** Asked for each run, so that it counts at once, and for what was ordered long ago, too. */
 function withTrace(turn: Turn, spec: OperationSpec): OperationRun {
   const { configuration } = newestRevision(turn.state);
-  const resource = withoutCopyNumber(spec.resource);
+  const resource = spec.resource.replace(/:\d+$/, "");
   const trace = traceOf(configuration, resource, spec);
   return trace ? { ...spec, trace: { ...trace, hidden: secretNames(configuration, resource) } } : spec;
 }

@@ -12,14 +12,13 @@
  * Time in which this process did not run counts towards no timeout.
  */
 
-import { plainProperties } from "../cib/plain-values.js";
 import { monitorRun } from "../fencing/device.js";
 import { BEATS, type Exclusions, NEVER, overdueAfter, silenceOf } from "../membership/state.js";
 import { memberNames } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import { sameData } from "../model/same-data.js";
-import { readOptions } from "../scheduler/unpack/options.js";
+import { clusterOptions } from "../scheduler/resolve/cluster-options.js";
 import { describeFault, type FaultReport, faultsExcept, isLocalFault, isPeerFault, type NodeFault } from "./faults.js";
 import type { ConnectionSample, NodeInput } from "./io.js";
 import { note } from "./journal.js";
@@ -291,9 +290,9 @@ function chooseWithdrawal({ state, now }: Turn): Exclusions["withdrawal"] {
   const margin = 2 * votes(healthy) - votes(membership.roster.nodes);
   const halfSuffices = layout.quorum.twoNode || layout.quorum.witness !== undefined;
   if (margin < 0 || (margin === 0 && !halfSuffices)) return "none";
-  const options = readOptions(plainProperties(newestRevision(state).configuration), true);
-  if (!halfSuffices && options.noQuorumPolicy !== "ignore") return "alone";
-  return options.fencingEnabled ? "passive" : "none";
+  const options = clusterOptions(newestRevision(state).configuration, now.wall);
+  if (!halfSuffices && options["no-quorum-policy"] !== "ignore") return "alone";
+  return options["stonith-enabled"] ? "passive" : "none";
 }
 
 function setFaults(turn: Turn, node: NodeName, faults: readonly NodeFault[]): void {

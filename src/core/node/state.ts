@@ -251,8 +251,8 @@ export interface DcState {
   readonly backoff: Backoff;
   /** Consecutive scheduler runs that have failed. */
   readonly schedulerFailures: number;
-  /** What people were told last that is not done because it would be undone again. */
-  readonly heldBack: string;
+  /** The warnings of the last scheduler run, so that each is logged once. */
+  readonly warnings: readonly string[];
   /** Why a new decision is due. */
   readonly wanted: string | undefined;
   /** The scheduler was asked, because of that, and has not answered yet. */
@@ -329,7 +329,7 @@ export function draftOfDc(state: DcState): Draft<DcState> {
     nextWalk: state.nextWalk,
     backoff: state.backoff,
     schedulerFailures: state.schedulerFailures,
-    heldBack: state.heldBack,
+    warnings: state.warnings,
     wanted: state.wanted,
     thinking: state.thinking,
     basis: state.basis,

@@ -7,11 +7,13 @@
 import type { Wish } from "../cib/status.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName, ResourceId } from "../model/names.js";
-import { currentView, instanceViews, placesOf, type ResourceView } from "../scheduler/current.js";
-import type { Schedule } from "../scheduler/graph.js";
-import { placementReasons, schedule } from "../scheduler/schedule.js";
-import type { TableFacts } from "../scheduler/table-input.js";
-import { assumeDone } from "../transition/assumed.js";
+import { applyGraph } from "../planner/apply-graph.js";
+import { inputView, placesOf } from "../scheduler/current.js";
+import { placementReasons } from "../scheduler/explain/explain.js";
+import type { ScheduleInput } from "../scheduler/input.js";
+import { runScheduler } from "../scheduler/pipeline.js";
+import { type Schedule, schedule, verificationError } from "../scheduler/schedule.js";
+import { type TableFacts, tableInput } from "../scheduler/table-input.js";
 import type { Refusal } from "./answers.js";
 import { assertWithinLimits } from "./guarded-view.js";
 
@@ -29,18 +31,18 @@ export type Answer =
   | { readonly kind: "decided"; readonly decision: Decision }
   | { readonly kind: "move-judged"; readonly refusal?: Refusal };
 
-export type Decision = Pick<Schedule, "graph" | "summary" | "heldBack" | "recheckAt">;
+export type Decision = Omit<Schedule, "placements">;
 
 /** May throw. The daemon turns that into a `failed` answer; in the simulator it fails the test. */
 export function think(question: Question): Answer {
   assertWithinLimits(question.input);
   switch (question.kind) {
     case "decide": {
-      const { graph, summary, heldBack, recheckAt } = schedule(question.input);
-      return { kind: "decided", decision: { graph, summary, heldBack, recheckAt } };
+      const { placements: _, ...decision } = schedule(question.input);
+      return { kind: "decided", decision };
     }
     case "judge-move": {
-      const refusal = judgeMove(question.input, question.wish);
+      const refusal = judgeMove(tableInput(question.input), question.wish);
       return { kind: "move-judged", ...(refusal ? { refusal } : {}) };
     }
     default:
@@ -49,35 +51,23 @@ export function think(question: Question): Answer {
 }
 
 /** Refused when nothing would move, or when it would go straight back: then only a pin does what was meant. */
-function judgeMove(before: TableFacts, wish: Move): Refusal | undefined {
+function judgeMove(before: ScheduleInput, wish: Move): Refusal | undefined {
   const id = wish.resource;
-  const wished = { ...before, status: { ...before.status, wishes: [...before.status.wishes, wish] } };
-  const decision = schedule(wished);
-  const moved = assumeDone(wished.status, decision.graph, before.now);
-  const places = placesAfter(before, moved, id);
+  const run = runScheduler({ ...before, wishes: [...before.wishes, wish] });
+  const moved = { ...applyGraph(run.input, run.graph).input, wishes: before.wishes };
+  const places = activeNodes(moved, id);
   if (wish.to !== undefined ? !places.includes(wish.to) : wish.from !== undefined && places.includes(wish.from)) {
     const where = wish.to === undefined ? `leave ${wish.from}` : `run on ${wish.to}`;
-    return { code: "unsafe", message: `${id} cannot ${where} now: ${whyPlaced(wished, viewOf(before, id), wish.to)}` };
+    const why = verificationError(run) ?? (placementReasons(run, id, wish.to).join("; ") || "no node is better");
+    return { code: "unsafe", message: `${id} cannot ${where} now: ${why}` };
   }
-  const free = { ...before, status: { ...moved, wishes: before.status.wishes } };
-  const after = placesAfter(before, assumeDone(free.status, schedule(free).graph, before.now), id);
+  const after = activeNodes(applyGraph(moved, runScheduler(moved).graph).input, id);
   if (after.join(" ") === places.join(" ")) return undefined;
   const message = `${id} would go straight back to ${after.join(" ")}, which the configuration prefers: use --pin to keep it there`;
   return { code: "unsafe", message };
 }
 
-/** What decided where the first of its instances is, or that it is nowhere, or not there. */
-function whyPlaced(input: TableFacts, top: ResourceView | undefined, notOn: NodeName | undefined): string {
-  const [first] = top ? instanceViews(top) : [];
-  const because = first ? placementReasons(input, first.id, notOn) : [];
-  return because.join("; ") || "no node is better";
-}
-
-function placesAfter(input: TableFacts, status: TableFacts["status"], id: ResourceId): NodeName[] {
-  const view = viewOf({ ...input, status }, id);
+function activeNodes(input: ScheduleInput, id: ResourceId): NodeName[] {
+  const view = inputView(input).resources.find((resource) => resource.id === id);
   return view ? placesOf(view) : [];
-}
-
-function viewOf(input: TableFacts, id: ResourceId): ResourceView | undefined {
-  return currentView(input).resources.find((resource) => resource.id === id);
 }

@@ -3,6 +3,7 @@ import { compile } from "./compile/compile.js";
 import type { Model } from "./compile/model.js";
 import { diff } from "./diff/diff.js";
 import type { Plan } from "./diff/plan.js";
+import { warningsOf } from "./explain/warnings.js";
 import type { TransitionGraph } from "./graph.js";
 import type { ScheduleInput } from "./input.js";
 import type { Observation } from "./observe/observation.js";
@@ -12,6 +13,7 @@ import type { Settings } from "./resolve/settings.js";
 import { sequence } from "./sequence/sequence.js";
 import type { Solution } from "./solve/problem.js";
 import { solve } from "./solve/solve.js";
+import { safeSubgraph } from "./verify/containment.js";
 import { verify } from "./verify/verify.js";
 import type { Violation } from "./verify/violation.js";
 
@@ -30,13 +32,21 @@ export interface SchedulerRun {
   readonly warnings: readonly string[];
 }
 
-export function runScheduler(input: ScheduleInput): SchedulerRun {
+const STAGES = { observe, compile, solve: (model: Model) => solve(model.problem), diff, sequence };
+
+export type Stages = typeof STAGES;
+
+/** Throws if the configuration is unsupported. The verifier's tests replace stages with faulty ones. */
+export function runScheduler(input: ScheduleInput, replacements: Partial<Stages> = {}): SchedulerRun {
+  const stages = { ...STAGES, ...replacements };
   const settings = resolve(input);
-  const observation = observe(input, settings);
-  const model = compile(input, settings, observation);
-  const solution = solve(model.problem);
-  const plan = diff(model, solution);
-  const graph = sequence(model, plan);
-  const violations = verify(model, graph);
-  return { input, settings, observation, model, solution, plan, graph, violations, warnings: [] };
+  const model = stages.compile(input, settings, stages.observe(input, settings));
+  const solution = stages.solve(model);
+  const plan = stages.diff(model, solution);
+  const proposed = stages.sequence(model, plan);
+  const blocked = plan.steps.flat().flatMap((step) => (step.blocked ? step.instance : []));
+  const violations = verify(model, proposed, new Set(blocked));
+  const graph = safeSubgraph(model, proposed, violations);
+  const warnings = warningsOf(model, solution, plan);
+  return { input, settings, observation: model.observation, model, solution, plan, graph, violations, warnings };
 }

@@ -18,8 +18,8 @@ import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import type { ClusterStatus, NodeState, NodeStatus, OperationRecord, Wish } from "../../../../src/core/cib/status.js";
 import { NEW_NODE_STATUS, operationKey } from "../../../../src/core/cib/status.js";
 import { INFINITY, type Score } from "../../../../src/core/model/score.js";
-import type { Action, Schedule, SummaryLine } from "../../../../src/core/scheduler/graph.js";
-import { schedule } from "../../../../src/core/scheduler/schedule.js";
+import type { Action, SummaryLine } from "../../../../src/core/scheduler/graph.js";
+import { type Schedule, schedule } from "../../../../src/core/scheduler/schedule.js";
 import type { TableFacts } from "../../../../src/core/scheduler/table-input.js";
 
 export const NOW = 1_800_000_000_000;
@@ -187,7 +187,9 @@ export function input({ configuration, status, quorate, now, dc }: Cluster): Tab
 }
 
 export function decide(before: Cluster): Schedule {
-  return schedule(input(before));
+  const result = schedule(input(before));
+  if (result.error) throw new Error(result.error);
+  return result;
 }
 
 /** `move vip lb1 -> lb2`, `stop api:0 lb1`, `fence lb1`. */

@@ -1,0 +1,25 @@
+/** Problems of a scheduler run that the operator should fix, although the resulting transition is safe. */
+import { at } from "../../model/collections.js";
+import type { Model } from "../compile/model.js";
+import type { Plan } from "../diff/plan.js";
+import type { Solution } from "../solve/problem.js";
+import { listed } from "./context.js";
+import { describeSource } from "./sources.js";
+
+export function warningsOf(model: Model, solution: Solution, plan: Plan): string[] {
+  return [...new Set(cycleWarnings(model, plan)), ...budgetWarnings(model, solution)];
+}
+
+function cycleWarnings({ orders }: Model, { steps }: Plan): string[] {
+  const cycles = new Set(steps.flat().flatMap(({ blocked }) => (blocked?.kind === "cycle" ? [blocked.orders] : [])));
+  return [...cycles].map((cycle) => {
+    const sources = listed(cycle.map((order) => describeSource(at(orders, order).source)).sort());
+    return `an ordering cycle blocks the resources in ${sources}: remove one of these orders or make it optional`;
+  });
+}
+
+function budgetWarnings({ observation }: Model, { exhausted }: Solution): string[] {
+  if (exhausted.length === 0) return [];
+  const names = listed(exhausted.map((index) => at(observation.instances, index).resource.id));
+  return [`the placement of ${names} is valid but may not be optimal: the search reached its step limit`];
+}

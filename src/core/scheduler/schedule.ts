@@ -1,0 +1,70 @@
+/** The scheduler as the DC sees it: the status table in, and plain data that can cross a thread boundary out. */
+import { errorSummary } from "../model/invariant.js";
+import type { NodeName } from "../model/names.js";
+import { instanceLabel } from "./diff/numbers.js";
+import { summarize } from "./explain/summary.js";
+import type { SummaryLine, TransitionGraph } from "./graph.js";
+import { runScheduler, type SchedulerRun } from "./pipeline.js";
+import { type TableFacts, tableInput } from "./table-input.js";
+
+export interface Schedule {
+  readonly graph: TransitionGraph;
+  readonly summary: readonly SummaryLine[];
+  readonly warnings: readonly string[];
+  /** Describes a bug in the scheduler that this run has contained. The graph is still safe to execute. */
+  readonly error: string | undefined;
+  /** Where each instance should run, by instance label. */
+  readonly placements: Readonly<Record<string, Placement>>;
+  /** The wall-clock time (ms) at which the result can change without an event, as when a failure or a pin expires. */
+  readonly recheckAt: number | undefined;
+}
+
+export interface Placement {
+  /** Absent if the instance should be stopped. */
+  readonly node?: NodeName;
+}
+
+export function schedule(facts: TableFacts): Schedule {
+  return scheduleOf(runScheduler(tableInput(facts)));
+}
+
+export function scheduleOf(run: SchedulerRun): Schedule {
+  const { graph, warnings, settings, observation, model } = run;
+  const times = [settings.nextRuleChange, observation.recheckAt, model.recheckAt].filter((time) => time !== undefined);
+  const recheckAt = times.length > 0 ? Math.min(...times) : undefined;
+  const result = { graph, warnings, placements: placementsOf(run), recheckAt };
+  const error = verificationError(run);
+  try {
+    return { ...result, summary: executedSummary(run), error };
+  } catch (cause) {
+    // A bug in an explanation must not prevent a failover.
+    return { ...result, summary: [], error: error ?? `cannot explain the transition: ${errorSummary(cause)}` };
+  }
+}
+
+/** One line about the violations of a run, or undefined if it has none. */
+export function verificationError({ violations: [first, ...others] }: SchedulerRun): string | undefined {
+  return first && `the verifier found that ${first.message}${others.length > 0 ? `, and ${others.length} more` : ""}`;
+}
+
+/** Leaves out the changes that were withheld because verification failed. */
+function executedSummary(run: SchedulerRun): readonly SummaryLine[] {
+  if (run.violations.length === 0) return summarize(run);
+  const subjects = new Set<string>();
+  for (const action of run.graph.actions) {
+    if (action.kind === "fence") subjects.add(action.node);
+    if (action.kind === "resource" && action.operation !== "monitor") subjects.add(action.instance);
+  }
+  return summarize(run).filter(({ subject }) => subjects.has(subject));
+}
+
+function placementsOf({ model, plan, solution }: SchedulerRun): Schedule["placements"] {
+  const { nodes, instances } = model.observation;
+  const placements = new Map<string, Placement>();
+  for (const { index, kind } of instances) {
+    const node = nodes[solution.placement[index]?.node ?? -1]?.name;
+    if (node !== undefined) placements.set(instanceLabel(model, plan, index), { node });
+    else if (kind !== "anonymous") placements.set(instanceLabel(model, plan, index), {});
+  }
+  return Object.fromEntries(placements);
+}
