@@ -39,7 +39,7 @@ export function fixedBy(context: Context, instance: ObservedInstance): Source | 
   if (multipleActivePolicy(context, instance) === "block" || (resource.group && blockedGroups.has(resource.group))) {
     return { kind: "multiple-active", policy: "block" };
   }
-  return lacksFenceDevice && resource.requires !== "lease" ? { kind: "no-fence-device" } : undefined;
+  return lacksFenceDevice ? { kind: "no-fence-device" } : undefined;
 }
 
 /** `stop-orphan-resources` overrides `is-managed`, but not maintenance (Pacemaker Explained, "Cluster Options"). */
