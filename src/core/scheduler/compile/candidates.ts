@@ -1,8 +1,8 @@
 /** Turns the preferences of each instance into the solver's candidates, and into score terms for explanations. */
+import { append } from "../../model/collections.js";
 import { addScores, INFINITY, type Score } from "../../model/score.js";
 import type { ObservedNode } from "../observe/observation.js";
 import type { Candidate, Colocation, Relation, Variable } from "../solve/problem.js";
-import { append } from "./context.js";
 import type { CompiledInstance } from "./instances.js";
 import { totalOn } from "./preference.js";
 import type { Source, Term, Unavailability } from "./source.js";
@@ -48,6 +48,7 @@ export class Candidates {
     const addBan = (source: Source) => terms.push({ score: -INFINITY, source });
     if (!observedNode.available) addBan({ kind: "node", state: unavailability(observedNode) });
     for (const promotion of promoted ? [false, true] : [false]) {
+      if (promotion) terms.push(...terms.filter((term) => term.score > -INFINITY && countsForPromotion(term)));
       for (const preference of instance.preferences) {
         const score = preference.promotion === promotion ? preference.scoreOn(node) : undefined;
         if (score !== undefined) terms.push({ score, source: preference.source });
@@ -71,8 +72,7 @@ export class Candidates {
       if (!observed.resource.clone?.promotable) continue;
       const promotion = totalOn(preferences, node, true);
       if (!this.#mayPromote(instance, node, promotion)) continue;
-      // A preference for a node is also a preference for promotion there, but stickiness is not.
-      const locations = preferences.filter(({ source }) => source.kind !== "stickiness");
+      const locations = preferences.filter(countsForPromotion);
       candidates.push({ node, promoted: true, score: score + promotion + totalOn(locations, node, false) });
     }
     return candidates;
@@ -118,6 +118,11 @@ export class Candidates {
     const colocations = this.#asDependent.get(observed.index) ?? [];
     return colocations.some(({ dependent, score }) => dependent.role === "promoted" && score >= INFINITY);
   }
+}
+
+/** A preference for a node is also a preference for promotion there, but stickiness is not. */
+function countsForPromotion({ source }: { readonly source: Source }): boolean {
+  return source.kind !== "stickiness";
 }
 
 function unavailability(node: ObservedNode): Unavailability {

@@ -1,4 +1,5 @@
 /** The compile stage: lowers the configuration and the observed state to the model that the later stages work on. */
+import { append } from "../../model/collections.js";
 import type { ScheduleInput } from "../input.js";
 import type { Observation } from "../observe/observation.js";
 import type { Settings } from "../resolve/settings.js";
@@ -6,7 +7,7 @@ import type { Capacity } from "../solve/problem.js";
 import { Candidates } from "./candidates.js";
 import { cloneLimits, cloneScope, groupOrders, groupRelations } from "./collectives.js";
 import { compileColocations } from "./colocations.js";
-import { append, type Context, groupIn, indexes, instancesIn } from "./context.js";
+import { type Context, groupIn, indexes, instancesIn } from "./context.js";
 import { compileInstances } from "./instances.js";
 import type { Model } from "./model.js";
 import { compileOrders } from "./orders.js";

@@ -98,10 +98,3 @@ export function isPromoted(instance: ObservedInstance): boolean {
 export function isActiveOn(instance: ObservedInstance, node: number): boolean {
   return instance.active.some((activity) => activity.node === node);
 }
-
-/** Adds a value to the list under a key. */
-export function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
-  const list = lists.get(key);
-  if (list) list.push(value);
-  else lists.set(key, [value]);
-}

@@ -2,14 +2,16 @@
  * Lowers location constraints to preferences of primitives (Pacemaker Explained, "Location Properties";
  * Pacemaker Explained, "Using Rules to Determine Resource Location").
  */
+
 import type { LocationConstraint, LocationRuleConstraint, ResourceDiscovery } from "../../cib/configuration.js";
 import { hasEnded } from "../../cib/pin-end.js";
+import { append } from "../../model/collections.js";
 import { compilePattern } from "../../model/pattern.js";
 import type { Role } from "../../model/role.js";
 import { INFINITY, type Score } from "../../model/score.js";
 import { locationRuleScore, ruleHolds } from "../resolve/rules.js";
 import { type PrimitiveSettings, primitivesIn, type ResourceSettings } from "../resolve/settings.js";
-import { append, type Context, cloneOf, expandSets, leadingPrimitives, resourcesNamed } from "./context.js";
+import { type Context, cloneOf, expandSets, leadingPrimitives, resourcesNamed } from "./context.js";
 import { ban, type Preference, preferNode } from "./preference.js";
 
 type AnyLocation = LocationConstraint | LocationRuleConstraint;

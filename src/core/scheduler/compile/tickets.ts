@@ -1,7 +1,9 @@
 /** Lowers the dependencies on tickets that this site may not use (Pacemaker Explained, "Configuring Ticket Dependencies"). */
+
 import type { TicketConstraint } from "../../cib/configuration.js";
+import { append } from "../../model/collections.js";
 import type { Observation, ObservedInstance } from "../observe/observation.js";
-import { append, type Context, cloneOf, expandSets, instancesIn, isPromoted } from "./context.js";
+import { type Context, cloneOf, expandSets, instancesIn, isPromoted } from "./context.js";
 import type { Source } from "./source.js";
 
 export interface TicketRestriction {
