@@ -1,6 +1,7 @@
 /** A command that could not be done: what is said on standard error, and what the process exits with. */
 
 import type { RefusalCode } from "../core/node/requests.js";
+import { UnsupportedConfigurationError } from "../core/scheduler/resolve/unsupported.js";
 import { ExitCode, refusalExitCode } from "./exit-code.js";
 
 export class CommandError extends Error {
@@ -49,6 +50,8 @@ export function errorLines({ message }: CommandError): readonly string[] {
 /** Anything else that was thrown is a fault of ours, but for what the system has against a file: where it happened is worth more than a short line. */
 export function asCommandError(error: unknown): CommandError {
   if (error instanceof CommandError) return error;
+  if (error instanceof UnsupportedConfigurationError)
+    return new CommandError(ExitCode.invalidConfiguration, error.message);
   if (isAboutFile(error)) return new CommandError(ExitCode.inputOutput, error.message);
   const where = error instanceof Error ? (error.stack ?? error.message) : String(error);
   return new CommandError(ExitCode.internal, `this is a fault of the program, please report it: ${where}`);

@@ -1,8 +1,6 @@
 /**
- * `crm_simulate`: what would the cluster do? The scheduler that the daemons run answers, and with -S the walker of the daemons
- * carries its graph out on a simulated cluster. Nothing real is touched.
- *
- * What is printed is put together first and written whole: who reads only the first lines (`| head -1`) breaks nothing.
+ * `crm_simulate` shows what the cluster would do. It runs the daemon's scheduler, and with -S executes the transition
+ * against a simulated status. The real cluster is never changed.
  */
 import { writeSync } from "node:fs";
 import { asCommandError, errorLines } from "./command-error.js";
@@ -35,10 +33,10 @@ async function run(options: SimulateOptions): Promise<number> {
     return profile(options.profile, options.repeat, (line) => write(1, `${line}\n`));
   }
   const { simulation } = await import("./crm-simulate/simulation.js");
-  const { complaints, lines } = await simulation(options);
+  const { complaints, lines, exitCode } = await simulation(options);
   if (complaints.length > 0) write(2, `${complaints.join("\n")}\n`);
   if (lines.length > 0) write(1, `${lines.join("\n")}\n`);
-  return ExitCode.ok;
+  return exitCode;
 }
 
 /** All of it, even to a pipe that is full; a reader that has gone is no error of ours. */

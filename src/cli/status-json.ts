@@ -48,7 +48,7 @@ export function statusJson(picture: StatusPicture) {
   };
 }
 
-function summary({ state, cluster }: StatusPicture) {
+function summary({ state, view }: StatusPicture) {
   const { revision } = state;
   return {
     stack: "quorate",
@@ -65,8 +65,8 @@ function summary({ state, cluster }: StatusPicture) {
       author: revision.author,
       comment: revision.comment,
     },
-    fencing: cluster.options.fencingEnabled,
-    maintenance: cluster.options.maintenance,
+    fencing: view.settings.options["stonith-enabled"],
+    maintenance: view.settings.options["maintenance-mode"],
     activity: state.activity,
   };
 }
@@ -79,8 +79,9 @@ function quorumJson(state: ClusterState) {
   return { quorate, note, ...quorumFigures(state), options, counted, changing: revision.layoutBefore !== undefined };
 }
 
-function nodeJson(node: NodeView, { state, cluster }: StatusPicture) {
-  const attributes = shownAttributes(cluster.nodeByName.get(node.name));
+function nodeJson(node: NodeView, picture: StatusPicture) {
+  const { state } = picture;
+  const attributes = shownAttributes(node.name, picture);
   const operations = state.status.nodes[node.name]?.operations ?? {};
   return {
     name: node.name,

@@ -1,19 +1,18 @@
 /** Node attributes, those that last until a restart above the permanent ones; not the ones that only the cluster itself uses. */
 import type { Values } from "../core/cib/configuration.js";
 import { resourceOfFailures } from "../core/cib/failure-attributes.js";
-import { sortedKeys } from "../core/model/names.js";
-import type { ClusterNode } from "../core/scheduler/cluster/node.js";
+import { type NodeName, sortedKeys } from "../core/model/names.js";
 import type { DisplayOptions } from "./display-options.js";
 import { heading, item, type Line } from "./lines.js";
 import { shownNodes } from "./node-lines.js";
-import type { StatusPicture } from "./status-picture.js";
+import type { ViewPicture } from "./status-picture.js";
 
 const INTERNAL = /^(#|standby$|shutdown$|terminate$|probe_complete$)/;
 
-export function attributeLines(picture: StatusPicture, options: DisplayOptions): Line[] {
+export function attributeLines(picture: ViewPicture, options: DisplayOptions): Line[] {
   if (!options.sections.has("attributes")) return [];
   const below = shownNodes(picture, options).flatMap(({ name, online }) => {
-    const attributes = online ? listedAttributes(picture.cluster.nodeByName.get(name)) : {};
+    const attributes = online ? listedAttributes(name, picture) : {};
     const lines = sortedKeys(attributes).map((key) =>
       item(2, `${key.padEnd(32)}\t: ${(attributes[key] ?? "").padEnd(10)}`),
     );
@@ -23,12 +22,13 @@ export function attributeLines(picture: StatusPicture, options: DisplayOptions):
 }
 
 /** Those that somebody else than the cluster itself works with. */
-export function listedAttributes(node: ClusterNode | undefined): Values {
+export function listedAttributes(node: NodeName, picture: ViewPicture): Values {
   const isListed = (name: string) => !INTERNAL.test(name) && resourceOfFailures(name) === undefined;
-  return Object.fromEntries(Object.entries(shownAttributes(node)).filter(([name]) => isListed(name)));
+  return Object.fromEntries(Object.entries(shownAttributes(node, picture)).filter(([name]) => isListed(name)));
 }
 
 /** Without those that only rules know, such as `#uname`. */
-export function shownAttributes(node: ClusterNode | undefined): Values {
-  return Object.fromEntries([...(node?.attributes ?? [])].filter(([name]) => !name.startsWith("#")));
+export function shownAttributes(node: NodeName, { view }: ViewPicture): Values {
+  const attributes = view.settings.nodesByName.get(node)?.attributes ?? {};
+  return Object.fromEntries(Object.entries(attributes).filter(([name]) => !name.startsWith("#")));
 }

@@ -29,9 +29,9 @@ export function backendLines(picture: StatusPicture, options: DisplayOptions): L
 }
 
 /** Of a node that is not there nobody knows. */
-export function backendsOn(name: NodeName, { cluster }: StatusPicture): Backend[] {
-  const node = cluster.nodeByName.get(name);
-  const attributes = node?.online ? shownAttributes(node) : {};
+export function backendsOn(name: NodeName, picture: StatusPicture): Backend[] {
+  const node = picture.view.nodes.find((each) => each.name === name);
+  const attributes = node?.online ? shownAttributes(name, picture) : {};
   return sortedKeys(attributes).flatMap((key) => {
     const backend = key.slice(UP.length);
     const [up, down] = [count(attributes[key]), count(attributes[DOWN + backend])];

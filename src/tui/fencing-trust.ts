@@ -9,8 +9,7 @@ import { fencingPlan, lastProof } from "../core/fencing/facts.js";
 import { countsOnWatchdogs } from "../core/fencing/watchdog.js";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
 import type { ClusterState } from "../core/node/requests.js";
-import type { Cluster } from "../core/scheduler/cluster/cluster.js";
-import { type Primitive, primitivesIn } from "../core/scheduler/cluster/resource.js";
+import type { PrimitiveSettings, Settings } from "../core/scheduler/resolve/settings.js";
 import type { StatusPicture } from "./status-picture.js";
 
 export interface FencingTrust {
@@ -26,14 +25,14 @@ export const ADD_DEVICE =
   "no device (nothing is started or recovered); add one: crm configure primitive fence-NODE stonith:AGENT params ...";
 
 /** Undefined where there is nothing to protect, or nothing to prove. */
-export function fencingTrust({ state, cluster, now }: StatusPicture): FencingTrust | undefined {
-  if (!cluster.options.fencingEnabled) {
-    return isSafeWithout(cluster)
+export function fencingTrust({ state, view, now }: StatusPicture): FencingTrust | undefined {
+  if (!view.settings.options["stonith-enabled"]) {
+    return isSafeWithout(view.settings)
       ? { style: "good", text: "off; leases do without" }
       : { style: "bad", text: "off (unsafe)" };
   }
-  if (cluster.resources.length === 0) return undefined;
-  if (!cluster.haveFencing) return { style: "bad", text: ADD_DEVICE };
+  if (view.resources.length === 0) return undefined;
+  if (!view.settings.hasFenceDevice) return { style: "bad", text: ADD_DEVICE };
   const byDevice = sortedKeys(state.layout.nodes).filter((node) => !isGuarded(node, state));
   const bare = byDevice.filter((node) => !hasDevice(node, state));
   if (bare.length > 0) return { style: "bad", text: `no device for ${bare.join(" ")}` };
@@ -47,15 +46,16 @@ export function fencingTrust({ state, cluster, now }: StatusPicture): FencingTru
   return { style: "warning", text: `tested ${formatAge(age)} ago on ${oldest.node}${howTo([oldest.node])}` };
 }
 
-function isSafeWithout({ resources }: Cluster): boolean {
-  const primitives = resources.flatMap(primitivesIn).filter(({ orphan }) => !orphan);
-  const mayRunTwice = ({ meta }: Primitive) => ["quorum", "nothing"].includes(meta.requires?.toLowerCase() ?? "");
-  return primitives.some(({ leased }) => leased) && primitives.every((each) => each.leased || mayRunTwice(each));
+function isSafeWithout({ primitives }: Settings): boolean {
+  const isLeased = ({ requires }: PrimitiveSettings) => requires === "lease";
+  const mayRunTwice = ({ meta }: PrimitiveSettings) =>
+    ["quorum", "nothing"].includes(meta.requires?.toLowerCase() ?? "");
+  return primitives.some(isLeased) && primitives.every((each) => isLeased(each) || mayRunTwice(each));
 }
 
 /** Of one node, in few words. */
-export function nodeTrust(node: NodeName, { state, cluster, now }: StatusPicture): FencingTrust | undefined {
-  if (!cluster.options.fencingEnabled || !cluster.haveFencing) return undefined;
+export function nodeTrust(node: NodeName, { state, view, now }: StatusPicture): FencingTrust | undefined {
+  if (!view.settings.options["stonith-enabled"] || !view.settings.hasFenceDevice) return undefined;
   if (isGuarded(node, state)) return { style: "good", text: "watchdog fed" };
   if (!hasDevice(node, state)) return { style: "bad", text: "no fence device" };
   const proof = lastProof(state.status.fencing, node);

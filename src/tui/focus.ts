@@ -7,31 +7,31 @@
 import type { Configuration } from "../core/cib/configuration.js";
 import { type InstanceView, instanceViews, type ResourceView } from "../core/scheduler/current.js";
 import type { DisplayOptions } from "./display-options.js";
-import type { StatusPicture } from "./status-picture.js";
+import type { ViewPicture } from "./status-picture.js";
 
-export function showsNode(node: string, { state }: StatusPicture, { onlyNode }: DisplayOptions): boolean {
-  return onlyNode === undefined || namedBy(onlyNode, state.revision.configuration).includes(node);
+export function showsNode(node: string, { state }: ViewPicture, { onlyNode }: DisplayOptions): boolean {
+  return onlyNode === undefined || namedBy(onlyNode, state?.revision.configuration).includes(node);
 }
 
-export function focusedResources(picture: StatusPicture, options: DisplayOptions): readonly ResourceView[] {
+export function focusedResources(picture: ViewPicture, options: DisplayOptions): readonly ResourceView[] {
   const { onlyNode, onlyResource } = options;
   const all = picture.view.resources;
-  const names = onlyResource === undefined ? undefined : namedBy(onlyResource, picture.state.revision.configuration);
+  const names = onlyResource === undefined ? undefined : namedBy(onlyResource, picture.state?.revision.configuration);
   const named = names ? all.flatMap((resource) => namedPart(resource, names)) : all;
   if (onlyNode === undefined) return named;
   return named.flatMap((resource) => partOn(resource, (node) => showsNode(node, picture, options)));
 }
 
 /** Whether records of a node are about something that is shown. */
-export function showsHistory(historyId: string, picture: StatusPicture, options: DisplayOptions): boolean {
+export function showsHistory(historyId: string, picture: ViewPicture, options: DisplayOptions): boolean {
   if (options.onlyResource === undefined) return true;
   const { onlyNode: _, ...ofAllNodes } = options;
   const shown = focusedResources(picture, ofAllNodes);
   return shown.flatMap(instanceViews).some((instance) => instance.historyId === historyId);
 }
 
-function namedBy(name: string, { tags = [] }: Configuration): readonly string[] {
-  return tags.find(({ id }) => id === name)?.members ?? [name];
+function namedBy(name: string, configuration: Configuration | undefined): readonly string[] {
+  return configuration?.tags?.find(({ id }) => id === name)?.members ?? [name];
 }
 
 function namedPart(resource: ResourceView, names: readonly string[]): ResourceView[] {

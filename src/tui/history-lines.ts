@@ -3,7 +3,6 @@ import { isDegraded, isProbe } from "../core/cib/operation-result.js";
 import type { OperationRecord } from "../core/cib/status.js";
 import { formatDuration } from "../core/model/duration.js";
 import { ocfWord } from "../core/model/ocf.js";
-import type { FailCount } from "../core/scheduler/fail-count.js";
 import { formatDate } from "./date.js";
 import type { DisplayOptions } from "./display-options.js";
 import { showsHistory, showsNode } from "./focus.js";
@@ -18,10 +17,10 @@ import {
 } from "./history.js";
 import { heading, item, type Line, type Style, styled } from "./lines.js";
 import { shownNodes } from "./node-lines.js";
-import type { StatusPicture } from "./status-picture.js";
+import type { StatusPicture, ViewPicture } from "./status-picture.js";
 
 /** `Operations:` with what was done, else `Migration Summary:` with the failures alone. */
-export function historyLines(picture: StatusPicture, options: DisplayOptions): Line[] {
+export function historyLines(picture: ViewPicture, options: DisplayOptions): Line[] {
   const operations = options.sections.has("operations");
   const failcounts = options.sections.has("failcounts");
   if (!operations && !failcounts) return [];
@@ -36,7 +35,7 @@ function resourceHistory({ instance, failures, records }: ResourceRecords, optio
   const operations = options.sections.has("operations");
   if (operations ? records.length + failures.count === 0 : failures.count === 0) return [];
   const counted = failures.count > 0 ? failCountText(failures) : "";
-  const threshold = `${instance.historyId}: migration-threshold=${instance.migrationThreshold}`;
+  const threshold = `${instance.historyId}: migration-threshold=${instance.resource.migrationThreshold}`;
   if (!operations) return [item(2, `${threshold}${counted}`)];
   return [
     item(2, `${threshold}${counted}:`),
@@ -44,7 +43,7 @@ function resourceHistory({ instance, failures, records }: ResourceRecords, optio
   ];
 }
 
-function failCountText({ count, lastFailure }: FailCount): string {
+function failCountText({ count, lastFailure }: ResourceRecords["failures"]): string {
   return ` fail-count=${count}${lastFailure > 0 ? ` last-failure='${formatDate(lastFailure * 1000)}'` : ""}`;
 }
 

@@ -7,11 +7,10 @@ import type { OperationRecord } from "../core/cib/status.js";
 import { compareNames, type NodeName, sortedKeys } from "../core/model/names.js";
 import { OcfRc, ocfWord } from "../core/model/ocf.js";
 import { formatScore, INFINITY } from "../core/model/score.js";
-import { type Primitive, primitivesIn } from "../core/scheduler/cluster/resource.js";
-import { effectiveFailCount, type FailCount, failureTimeoutOn } from "../core/scheduler/fail-count.js";
+import type { FailureBan as ObservedBan, ObservedInstance } from "../core/scheduler/observe/observation.js";
 import type { DisplayOptions } from "./display-options.js";
 import { showsHistory, showsNode } from "./focus.js";
-import type { StatusPicture } from "./status-picture.js";
+import type { StatusPicture, ViewPicture } from "./status-picture.js";
 
 /** The field's words for how an operation ended. */
 export const OUTCOMES = {
@@ -23,42 +22,35 @@ export const OUTCOMES = {
 
 /** Of one resource on one node. */
 export interface ResourceRecords {
-  readonly instance: Primitive;
-  readonly failures: FailCount;
+  readonly instance: ObservedInstance;
+  /** `lastFailure` is in seconds since the epoch, or 0 if unknown. */
+  readonly failures: { readonly count: number; readonly lastFailure: number };
   readonly records: readonly OperationRecord[];
 }
 
 /** Sorted by resource. */
-export function historyOn(node: NodeName, picture: StatusPicture, options: DisplayOptions): ResourceRecords[] {
-  return knownPrimitives(picture)
-    .filter(({ historyId }) => showsHistory(historyId, picture, options))
+export function historyOn(name: NodeName, picture: ViewPicture, options: DisplayOptions): ResourceRecords[] {
+  const { settings, observation } = picture.view;
+  const node = settings.nodesByName.get(name)?.index;
+  const records = recordsByResource(name, picture);
+  return observation.instances
+    .filter((instance) => (instance.node ?? node) === node && showsHistory(instance.historyId, picture, options))
     .sort((a, b) => compareNames(a.historyId, b.historyId))
     .map((instance) => ({
       instance,
-      failures: failCountOn(node, instance, picture),
-      records: doneOn(node, instance.historyId, picture),
+      failures: instance.failCounts.find((each) => each.node === node) ?? { count: 0, lastFailure: 0 },
+      records: records.get(instance.historyId) ?? [],
     }));
 }
 
-/** One for each name by which nodes know it: the copies of an anonymous clone share theirs. */
-function knownPrimitives({ cluster }: StatusPicture): Primitive[] {
-  const byHistoryId = new Map<string, Primitive>();
-  for (const instance of cluster.resources.flatMap(primitivesIn)) {
-    if (!byHistoryId.has(instance.historyId)) byHistoryId.set(instance.historyId, instance);
+/** Leaves out probes that found the resource stopped. */
+function recordsByResource(node: NodeName, { state }: ViewPicture): Map<string, OperationRecord[]> {
+  const records = new Map<string, OperationRecord[]>();
+  for (const record of finishedRecords(state?.status.nodes[node]?.operations ?? {})) {
+    if (isProbe(record) && record.rc === OcfRc.notRunning) continue;
+    records.set(record.resource, [...(records.get(record.resource) ?? []), record]);
   }
-  return [...byHistoryId.values()];
-}
-
-function failCountOn(name: NodeName, instance: Primitive, { cluster }: StatusPicture): FailCount {
-  const node = cluster.nodeByName.get(name);
-  return node ? effectiveFailCount(cluster, instance, node) : { count: 0, lastFailure: 0 };
-}
-
-/** A probe that found nothing is nothing that was done. */
-function doneOn(node: NodeName, historyId: string, { state }: StatusPicture): OperationRecord[] {
-  const records = finishedRecords(state.status.nodes[node]?.operations ?? {});
-  const foundNothing = (record: OperationRecord) => isProbe(record) && record.rc === OcfRc.notRunning;
-  return records.filter((record) => record.resource === historyId && !foundNothing(record));
+  return records;
 }
 
 /** Each call once: the record of a failure is kept a second time until it is cleaned up. */
@@ -100,38 +92,23 @@ export interface FailureBan {
   readonly until: number;
 }
 
-/** Where a resource may not run: it failed there as often as is tolerated, or cannot work there at all. */
-export function failureBans(picture: StatusPicture): FailureBan[] {
-  return picture.view.nodes.flatMap(({ name }) =>
-    knownPrimitives(picture).flatMap(
-      (instance) => countBan(name, instance, picture) ?? errorBan(name, instance, picture) ?? [],
-    ),
+/** The bans that fail counts and hard errors cause: at most one per resource and node, sorted by node. */
+export function failureBans({ view }: ViewPicture): FailureBan[] {
+  const { nodes, instances } = view.observation;
+  const banned = instances.filter(({ bans }) => bans.length > 0);
+  return nodes.flatMap(({ index, name }) =>
+    banned.flatMap(({ historyId, bans, failCounts, node = index }) => {
+      const here = bans.filter((ban) => node === index && ban.node === index && ban.kind !== "on-fail-stop");
+      const ban = here.find(({ kind }) => kind === "threshold") ?? here[0];
+      const until = failCounts.find((count) => count.node === index)?.expiresAt ?? 0;
+      return ban ? [{ resource: historyId, node: name, why: describeBan(ban), until }] : [];
+    }),
   );
 }
 
-function countBan(name: NodeName, instance: Primitive, picture: StatusPicture): FailureBan | undefined {
-  const { count, lastFailure } = failCountOn(name, instance, picture);
-  const threshold = instance.migrationThreshold;
-  if (count <= 0 || threshold <= 0 || count < threshold) return undefined;
-  const limit = threshold < INFINITY ? ` migration-threshold=${threshold}` : "";
-  const node = picture.cluster.nodeByName.get(name);
-  const timeout = node ? failureTimeoutOn(picture.cluster, instance, node) : 0;
-  const until = timeout > 0 && lastFailure > 0 ? lastFailure * 1000 + timeout : 0;
-  return { resource: instance.historyId, node: name, why: `fail-count=${formatScore(count)}${limit}`, until };
-}
-
-/** Not installed, not configured and the like: trying again there is pointless. */
-function errorBan(node: NodeName, instance: Primitive, { cluster }: StatusPicture): FailureBan | undefined {
-  const failed = cluster.failures.find(
-    ({ node: on, resource, operation }) =>
-      on.name === node &&
-      resource?.historyId === instance.historyId &&
-      operation.rc >= OcfRc.invalidParameter &&
-      operation.rc <= OcfRc.notConfigured &&
-      !(operation.rc === OcfRc.unimplemented && operation.interval > 0),
-  );
-  if (!failed) return undefined;
-  const { operation } = failed;
-  const what = isProbe(operation) ? "probe" : operation.operation;
-  return { resource: instance.historyId, node, why: `${what}: ${ocfWord(operation.rc)}`, until: 0 };
+function describeBan(ban: ObservedBan): string {
+  if (ban.kind !== "threshold")
+    return `${isProbe(ban.record) ? "probe" : ban.record.operation}: ${ocfWord(ban.record.rc)}`;
+  const limit = ban.threshold < INFINITY ? ` migration-threshold=${ban.threshold}` : "";
+  return `fail-count=${formatScore(ban.count)}${limit}`;
 }

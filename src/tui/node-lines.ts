@@ -5,7 +5,6 @@
 import type { Awaited, FencingRecord } from "../core/cib/status.js";
 import { countsOnWatchdogs } from "../core/fencing/watchdog.js";
 import { compareNames, type NodeName } from "../core/model/names.js";
-import { mayRecover } from "../core/scheduler/cluster/options.js";
 import type { NodeView } from "../core/scheduler/current.js";
 import { formatDate } from "./date.js";
 import type { DisplayOptions } from "./display-options.js";
@@ -13,10 +12,10 @@ import { fencedAction } from "./fencing-lines.js";
 import { nodeTrust } from "./fencing-trust.js";
 import { showsNode } from "./focus.js";
 import { heading, item, type Line, naming, type Span, type Style, styled } from "./lines.js";
-import type { StatusPicture } from "./status-picture.js";
+import type { StatusPicture, ViewPicture } from "./status-picture.js";
 import { counted } from "./summary-lines.js";
 
-export function nodeLines(picture: StatusPicture, options: DisplayOptions): Line[] {
+export function nodeLines(picture: ViewPicture, options: DisplayOptions): Line[] {
   const nodes = shownNodes(picture, options);
   const together = (words: string) =>
     options.detail || options.nodeFacts ? [] : nodes.filter((node) => node.words === words);
@@ -40,7 +39,7 @@ export function nodeLines(picture: StatusPicture, options: DisplayOptions): Line
   ];
 }
 
-export function shownNodes(picture: StatusPicture, options: DisplayOptions): readonly NodeView[] {
+export function shownNodes(picture: ViewPicture, options: DisplayOptions): readonly NodeView[] {
   return picture.view.nodes.filter(({ name }) => showsNode(name, picture, options));
 }
 
@@ -53,8 +52,8 @@ export function bracketed(names: readonly NodeName[]): Span[] {
   return [{ text: "[ " }, ...names.flatMap((name) => [naming("node", name), { text: " " }]), { text: "]" }];
 }
 
-export function nodeName(node: NodeView, picture: StatusPicture, options: DisplayOptions): Span[] {
-  const id = options.detail ? ` (${picture.state.layout.nodes[node.name]?.id ?? "?"})` : "";
+export function nodeName(node: NodeView, picture: ViewPicture, options: DisplayOptions): Span[] {
+  const id = options.detail ? ` (${picture.view.settings.nodesByName.get(node.name)?.id ?? "?"})` : "";
   return [{ text: "Node " }, naming("node", node.name), { text: id }];
 }
 
@@ -63,15 +62,15 @@ export function nodeWords(node: NodeView): Span {
 }
 
 /** Of a member, where watchdogs are counted on; only where details are asked for. */
-function watchdogWords({ name, online }: NodeView, { state }: StatusPicture, options: DisplayOptions): Span[] {
-  if (!options.detail || !online || !countsOnWatchdogs(state.revision.configuration)) return [];
+function watchdogWords({ name, online }: NodeView, { state }: ViewPicture, options: DisplayOptions): Span[] {
+  if (!options.detail || !online || !state || !countsOnWatchdogs(state.revision.configuration)) return [];
   const guarded = state.status.nodes[name]?.watchdogMs !== undefined;
   return [{ text: ", " }, guarded ? styled("watchdog: fed", "good") : styled("watchdog: not used", "warning")];
 }
 
 /** What a live screen has room for: is it the DC, what does it count, how well is it heard, could it be fenced. */
-function nodeFacts({ name }: NodeView, picture: StatusPicture, options: DisplayOptions): Span[] {
-  if (!options.nodeFacts) return [];
+function nodeFacts({ name }: NodeView, picture: ViewPicture, options: DisplayOptions): Span[] {
+  if (!options.nodeFacts || !isLive(picture)) return [];
   const { dc, layout, links } = picture.state;
   const own = links.filter(({ peer }) => peer === name);
   const up = own.filter((link) => link.up).length;
@@ -87,30 +86,34 @@ function nodeFacts({ name }: NodeView, picture: StatusPicture, options: DisplayO
   return facts.flatMap((fact) => [{ text: ", " }, fact]);
 }
 
+function isLive(picture: ViewPicture): picture is StatusPicture {
+  return picture.state !== undefined;
+}
+
 function wordStyle(words: string): Style {
   if (words === "online") return "good";
   return words.startsWith("UNCLEAN") || words.startsWith("OFFLINE") ? "bad" : "warning";
 }
 
 /** Why it is not recovered yet, and what is done about it. */
-export function fencingWait(node: NodeView, picture: StatusPicture, depth: number): Line[] {
-  if (node.unclean === undefined) return [];
+export function fencingWait(node: NodeView, picture: ViewPicture, depth: number): Line[] {
+  if (node.unclean === undefined || !isLive(picture)) return [];
   if (node.awaited) return [item(depth, styled(awaitedText(node.awaited, picture), "warning"))];
   const why = styled(`waiting for fencing: ${node.unclean}`, "bad");
   return [item(depth, why), item(depth, fencingProgress(node.name, picture))];
 }
 
 /** By two clocks, this machine's and the DC's: what is said of the past is never in the future. */
-function awaitedText({ since, until }: Awaited, { now, cluster }: StatusPicture): string {
+function awaitedText({ since, until }: Awaited, { now, view }: StatusPicture): string {
   const seconds = (ms: number) => `${(Math.max(0, ms) / 1000).toFixed(1)} s`;
-  const then = cluster.options.fencingEnabled ? "it is fenced" : "what it ran is recovered";
+  const then = view.settings.options["stonith-enabled"] ? "it is fenced" : "what it ran is recovered";
   return `its daemon ended ${seconds(now - since)} ago; it has until +${seconds(until - since)} to come back before ${then}`;
 }
 
-function fencingProgress(node: NodeName, { state, cluster, now }: StatusPicture): Span {
-  if (!mayRecover(cluster.quorate, cluster.options))
+function fencingProgress(node: NodeName, { state, view, now }: StatusPicture): Span {
+  if (!state.quorate && view.settings.options["no-quorum-policy"] !== "ignore")
     return styled("nothing is fenced without quorum: bring other nodes back first", "warning");
-  if (!cluster.haveFencing) return styled(`there is no fence device; ${sayItIsOff(node)}`, "warning");
+  if (!view.settings.hasFenceDevice) return styled(`there is no fence device; ${sayItIsOff(node)}`, "warning");
   const newest = [...state.status.fencing]
     .filter(({ target }) => target === node)
     .sort(byTime)

@@ -20,10 +20,10 @@ import type { DisplayOptions } from "./display-options.js";
 import { focusedResources } from "./focus.js";
 import { heading, item, type Line, naming, type Span, type Style, styled } from "./lines.js";
 import { bracketed } from "./node-lines.js";
-import type { StatusPicture } from "./status-picture.js";
+import type { ViewPicture } from "./status-picture.js";
 import { counted } from "./summary-lines.js";
 
-export function resourceLines(picture: StatusPicture, options: DisplayOptions): Line[] {
+export function resourceLines(picture: ViewPicture, options: DisplayOptions): Line[] {
   const title = options.inactive ? "Full List of Resources:" : "Active Resources:";
   const shown = focusedResources(picture, options);
   const lines = shownLines(shown, picture, options);
@@ -34,14 +34,14 @@ export function resourceLines(picture: StatusPicture, options: DisplayOptions): 
 }
 
 /** What is not wholly active, below a list by node, which has no place for it. */
-export function inactiveLines(picture: StatusPicture, options: DisplayOptions): Line[] {
+export function inactiveLines(picture: ViewPicture, options: DisplayOptions): Line[] {
   const isStopped = (instance: InstanceView) => instance.on.length === 0;
   const shown = focusedResources(picture, options).filter((resource) => instanceViews(resource).some(isStopped));
   return shown.length > 0 ? [heading("Inactive Resources:"), ...shownLines(shown, picture, options)] : [];
 }
 
 /** One resource with all that is below it, active or not. */
-export function resourceTree(resource: ResourceView, picture: StatusPicture, options: DisplayOptions): Line[] {
+export function resourceTree(resource: ResourceView, picture: ViewPicture, options: DisplayOptions): Line[] {
   return resourceItem(resource, 1, picture, { ...options, inactive: true });
 }
 
@@ -70,7 +70,7 @@ export function isActive(resource: ResourceView): boolean {
   return instanceViews(resource).some((instance) => instance.on.length > 0);
 }
 
-function shownLines(resources: readonly ResourceView[], picture: StatusPicture, options: DisplayOptions): Line[] {
+function shownLines(resources: readonly ResourceView[], picture: ViewPicture, options: DisplayOptions): Line[] {
   if (!options.brief) return resources.flatMap((resource) => resourceItem(resource, 1, picture, options));
   const loose = resources.filter((resource) => resource.kind === "primitive");
   const nested = resources.filter((resource) => resource.kind !== "primitive");
@@ -103,7 +103,7 @@ function countByNode(instances: readonly InstanceView[]): Map<NodeName, number> 
   return counts;
 }
 
-function resourceItem(resource: ResourceView, depth: number, picture: StatusPicture, options: DisplayOptions): Line[] {
+function resourceItem(resource: ResourceView, depth: number, picture: ViewPicture, options: DisplayOptions): Line[] {
   if (!options.inactive && !isActive(resource) && !isUnderWay(resource)) return [];
   switch (resource.kind) {
     case "primitive":
@@ -141,7 +141,7 @@ function managementFlags(resource: GroupView | CloneView): string[] {
   return resource.managed ? [] : ["unmanaged"];
 }
 
-function cloneLines(clone: CloneView, depth: number, picture: StatusPicture, options: DisplayOptions): Line[] {
+function cloneLines(clone: CloneView, depth: number, picture: ViewPicture, options: DisplayOptions): Line[] {
   const plain = clone.unique || options.detail ? [] : clone.copies.filter((copy) => isPlain(copy, clone));
   const apart = clone.copies.filter((copy) => !plain.includes(copy));
   const stopped = apart.filter((copy) => !isActive(copy) && !isUnderWay(copy));
@@ -200,7 +200,7 @@ function stoppedLines(
   stopped: readonly (InstanceView | GroupView)[],
   clone: CloneView,
   depth: number,
-  { view }: StatusPicture,
+  { view }: ViewPicture,
   options: DisplayOptions,
 ): Line[] {
   const taken = new Set(instanceViews(clone).flatMap((instance) => instance.on.map((on) => on.node)));
@@ -263,7 +263,7 @@ function flagSpans(flags: readonly string[]): Span[] {
 }
 
 /** What a node runs, below its own line. */
-export function resourcesOnNode(node: NodeName, picture: StatusPicture, options: DisplayOptions): Line[] {
+export function resourcesOnNode(node: NodeName, picture: ViewPicture, options: DisplayOptions): Line[] {
   const promotableIds = new Set(
     picture.view.resources
       .filter((resource) => resource.kind === "clone" && resource.promotable)

@@ -114,7 +114,7 @@ function handsTied(picture: StatusPicture): Trouble[] {
     ...degraded.map(({ node, record: { resource } }) =>
       aboutResource(`degraded resource: ${resource} on ${node}`, resource),
     ),
-    ...(picture.cluster.options.maintenance ? [plain("maintenance mode: nothing is recovered")] : []),
+    ...(picture.view.settings.options["maintenance-mode"] ? [plain("maintenance mode: nothing is recovered")] : []),
     ...failureBans(picture).map(({ resource, node }) =>
       aboutResource(`banned resource: ${resource} on ${node}`, resource),
     ),

@@ -9,15 +9,18 @@ import { errorSummary } from "../core/model/invariant.js";
 import { checkedView } from "../core/node/guarded-view.js";
 import type { ClusterState } from "../core/node/requests.js";
 import { factsOf } from "../core/node/schedule-input.js";
-import type { Cluster } from "../core/scheduler/cluster/cluster.js";
 import { type ClusterView, currentView } from "../core/scheduler/current.js";
 
-export interface StatusPicture {
+/** Enough to list nodes, resources, attributes and fail counts. `crm_simulate` has no daemon, and so no `state`. */
+export interface ViewPicture {
+  readonly view: ClusterView;
+  readonly state?: ClusterState;
+}
+
+export interface StatusPicture extends ViewPicture {
   readonly state: ClusterState;
   /** Wall clock at which it was taken. */
   readonly now: number;
-  readonly view: ClusterView;
-  readonly cluster: Cluster;
 }
 
 /** If the scheduler cannot read the configuration, the picture shows the nodes and the error, but no resources. */
@@ -25,12 +28,12 @@ export function takePicture(state: ClusterState, now: number): StatusPicture {
   const facts = factsOf(state, now);
   try {
     const view = checkedView(facts);
-    return { state, now, view, cluster: view.cluster };
+    return { state, now, view };
   } catch (error) {
     const nodes = Object.entries(state.status.nodes).map(([name, node]) => [name, { ...node, operations: {} }]);
     const status = { ...state.status, nodes: Object.fromEntries(nodes), schedulerError: errorSummary(error) };
     const configuration = { ...EMPTY_CONFIGURATION, properties: plainProperties(facts.configuration) };
     const view = currentView({ ...facts, status, configuration });
-    return { state: { ...state, status }, now, view, cluster: view.cluster };
+    return { state: { ...state, status }, now, view };
   }
 }

@@ -8,7 +8,7 @@ import { ADD_DEVICE, fencingTrust } from "./fencing-trust.js";
 import { keyRotationWarnings } from "./key-rotation.js";
 import { heading, item, type Line, line, type Span, styled } from "./lines.js";
 import { stallLines } from "./stall-lines.js";
-import type { StatusPicture } from "./status-picture.js";
+import type { StatusPicture, ViewPicture } from "./status-picture.js";
 import { witnessLines } from "./witness-lines.js";
 
 export function summaryLines(picture: StatusPicture, options: DisplayOptions): Line[] {
@@ -26,8 +26,8 @@ export function summaryLines(picture: StatusPicture, options: DisplayOptions): L
 }
 
 /** Its own section, behind the summary. */
-export function maintenanceLines({ cluster }: StatusPicture, options: DisplayOptions): Line[] {
-  if (!options.sections.has("maint-mode") || !cluster.options.maintenance) return [];
+export function maintenanceLines({ view }: ViewPicture, options: DisplayOptions): Line[] {
+  if (!options.sections.has("maint-mode") || !view.settings.options["maintenance-mode"]) return [];
   return [
     line("              ", styled("*** Resource management is DISABLED ***", "warning")),
     line("  The cluster will not attempt to start, stop or recover services"),
@@ -75,12 +75,12 @@ export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-function optionLines({ cluster }: StatusPicture): Line[] {
-  const { fencingEnabled, symmetric, noQuorumPolicy } = cluster.options;
+function optionLines({ view }: StatusPicture): Line[] {
+  const { options } = view.settings;
   return [
-    item(1, `STONITH of failed nodes ${fencingEnabled ? "enabled" : "disabled"}`),
-    item(1, `Cluster is ${symmetric ? "symmetric" : "asymmetric"}`),
-    item(1, `No quorum policy: ${noQuorumPolicy}`),
+    item(1, `STONITH of failed nodes ${options["stonith-enabled"] ? "enabled" : "disabled"}`),
+    item(1, `Cluster is ${options["symmetric-cluster"] ? "symmetric" : "asymmetric"}`),
+    item(1, `No quorum policy: ${options["no-quorum-policy"]}`),
   ];
 }
 
@@ -88,10 +88,10 @@ const NO_DEVICE_YET = { style: "warning", text: ADD_DEVICE } as const;
 
 /** What nobody may overlook, and whether fencing would work. */
 function warningLines(picture: StatusPicture): Line[] {
-  const { state, cluster } = picture;
+  const { state, view } = picture;
   const { schedulerError } = state.status;
   // Also of a cluster that has nothing to run yet: it is the next thing to do there.
-  const fencing = cluster.haveFencing ? fencingTrust(picture) : (fencingTrust(picture) ?? NO_DEVICE_YET);
+  const fencing = view.settings.hasFenceDevice ? fencingTrust(picture) : (fencingTrust(picture) ?? NO_DEVICE_YET);
   return [
     ...(state.quorate ? [] : [item(1, "Quorum: ", styled(`no, ${state.quorumNote}`, "bad"))]),
     ...(schedulerError === undefined ? [] : [item(1, styled(schedulerText(schedulerError), "bad"))]),

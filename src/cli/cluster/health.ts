@@ -96,7 +96,7 @@ function versionTroubles({ machines, version, self }: ClusterState): readonly st
 function fencingTroubles(state: ClusterState): readonly string[] {
   const picture = takePicture(state, Date.now());
   const trust = fencingTrust(picture);
-  if (!trust) return picture.cluster.haveFencing ? [] : [ADD_DEVICE];
+  if (!trust) return picture.view.settings.hasFenceDevice ? [] : [ADD_DEVICE];
   return trust.style === "good" ? [] : [trust.text];
 }
 

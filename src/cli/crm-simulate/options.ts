@@ -131,7 +131,7 @@ const SECTIONS: readonly (readonly [title: string, rows: readonly OptionRow[]])[
       { short: "O", long: "save-output", value: "FILE", summary: "the result" },
       { short: "G", long: "save-graph", value: "FILE", summary: "the transition graph as XML" },
       { short: "D", long: "save-dotfile", value: "FILE", summary: "the transition graph for Graphviz" },
-      { short: "a", long: "all-actions", summary: "with -D: also what is not part of the transition" },
+      { short: "a", long: "all-actions", summary: "with -D: also draw blocked actions" },
     ],
   ],
   [

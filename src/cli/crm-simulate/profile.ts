@@ -1,9 +1,9 @@
 /** How long the scheduler takes for each XML file of a folder (`-P DIR -N TIMES`). */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { runScheduler } from "../../core/scheduler/pipeline.js";
 import { asCommandError, CommandError } from "../command-error.js";
 import { ExitCode } from "../exit-code.js";
-import { decide } from "./decision.js";
 import { readSource } from "./source.js";
 
 /** What cannot be read is named, and the others are processed all the same. */
@@ -26,7 +26,7 @@ export async function profile(folder: string, repeat: number, print: (line: stri
 async function secondsFor(path: string, repeat: number): Promise<number> {
   const { input } = await readSource({ kind: "file", path }, false);
   const begin = performance.now();
-  for (let time = 0; time < repeat; time++) decide(input);
+  for (let time = 0; time < repeat; time++) runScheduler(input);
   return (performance.now() - begin) / 1000;
 }
 

@@ -1,10 +1,10 @@
 /** What is kept of a simulation: its input, its result, its graph. */
 import { writeFileSync } from "node:fs";
 import type { Configuration } from "../../core/cib/configuration.js";
-import type { SimulatedStatus } from "../../core/what-if/simulated-status.js";
+import type { ScheduleInput } from "../../core/scheduler/input.js";
+import type { SchedulerRun } from "../../core/scheduler/pipeline.js";
 import { CommandError, usageError } from "../command-error.js";
 import { ExitCode } from "../exit-code.js";
-import type { Decision } from "./decision.js";
 import type { SimulateOptions, Source } from "./options.js";
 import type { SimulatedSource } from "./source.js";
 
@@ -15,37 +15,42 @@ export function checkSaving({ inPlace, source }: SimulateOptions, { document }: 
   if (!document) throw usageError("--in-place: our YAML holds no status; write the result elsewhere with -O");
 }
 
-export async function saveInput(path: string, source: SimulatedSource, status: SimulatedStatus): Promise<void> {
-  writeWhole(path, await cibText(source, status));
+export async function saveInput(path: string, source: SimulatedSource, input: ScheduleInput): Promise<void> {
+  writeWhole(path, await cibText(source, input));
 }
 
-export async function saveGraphs(options: SimulateOptions, { cluster, graph }: Decision): Promise<void> {
-  if (options.saveGraph !== undefined) {
-    const { printGraph } = await import("../../core/scheduler/graph/graph-xml.js");
-    writeWhole(options.saveGraph, printGraph(cluster, graph));
-  }
-  if (options.saveDot !== undefined) {
-    const { printDot } = await import("../../core/scheduler/graph/graph-dot.js");
-    writeWhole(options.saveDot, printDot(cluster, graph, options.allActions));
-  }
+export async function saveGraphs(
+  { saveGraph, saveDot, allActions }: SimulateOptions,
+  run: SchedulerRun,
+): Promise<void> {
+  if (saveGraph === undefined && saveDot === undefined) return;
+  const { printDot, printGraphXml } = await import("./graph-formats.js");
+  if (saveGraph !== undefined) writeWhole(saveGraph, printGraphXml(run.graph));
+  if (saveDot !== undefined) writeWhole(saveDot, printDot(run.graph, allActions ? blockedSteps(run) : []));
+}
+
+function blockedSteps({ plan, observation: { instances, nodes } }: SchedulerRun): readonly string[] {
+  return plan.steps
+    .flat()
+    .filter(({ blocked }) => blocked)
+    .map(({ operation, instance, node }) => `${operation} ${instances[instance]?.historyId} on ${nodes[node]?.name}`);
 }
 
 export async function saveResult(
   options: SimulateOptions,
   source: SimulatedSource,
-  status: SimulatedStatus,
+  input: ScheduleInput,
 ): Promise<void> {
   const paths = [options.saveOutput, options.inPlace ? pathOf(options.source) : undefined];
-  for (const path of paths) if (path !== undefined) writeWhole(path, await cibText(source, status));
+  for (const path of paths) if (path !== undefined) writeWhole(path, await cibText(source, input));
 }
 
 function pathOf(source: Source): string | undefined {
   return source.kind === "file" ? source.path : undefined;
 }
 
-async function cibText({ document }: SimulatedSource, status: SimulatedStatus): Promise<string> {
+async function cibText({ document }: SimulatedSource, input: ScheduleInput): Promise<string> {
   const { printQuestion } = await import("../../formats/cib-xml/print-status.js");
-  const input = status.input();
   const configuration = withWatchdog(input.configuration, input.haveWatchdog);
   return printQuestion({ ...input, configuration }, document?.attributes ?? {});
 }

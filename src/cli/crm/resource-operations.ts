@@ -4,15 +4,13 @@
  */
 import { formatAgent } from "../../core/cib/configuration.js";
 import type { ClusterState } from "../../core/node/requests.js";
-import type { ClusterNode } from "../../core/scheduler/cluster/node.js";
-import { type Primitive, primitivesIn, type Resource } from "../../core/scheduler/cluster/resource.js";
-import type { OperationHistory } from "../../core/scheduler/input.js";
-import { operationsInForce } from "../../core/scheduler/unpack/operation-order.js";
-import { Status } from "../../core/scheduler/unpack/operation-result.js";
+import { type OperationHistory, Status } from "../../core/scheduler/input.js";
+import type { ObservedInstance, ObservedNode } from "../../core/scheduler/observe/observation.js";
 import { element, type XmlElement } from "../../formats/cib-xml/xml-element.js";
 import { formatDate } from "../../tui/date.js";
 import { takePicture } from "../../tui/status-picture.js";
 import type { Answer } from "../answer.js";
+import { schedulerInput } from "../scheduler-input.js";
 import { knownNode, knownResource } from "./object-names.js";
 
 export interface OperationQuery {
@@ -23,38 +21,49 @@ export interface OperationQuery {
 }
 
 export function operationsAnswer(state: ClusterState, { resource, node, all }: OperationQuery): Answer {
-  const { cluster } = takePicture(state, Date.now());
+  const { observation } = takePicture(state, Date.now()).view;
+  const { states } = schedulerInput(state, Date.now());
   const whole = resource === undefined ? undefined : knownResource(state, resource);
   const only = node === undefined ? undefined : knownNode(state, node);
-  const instances = cluster.resources
-    .flatMap(primitivesIn)
-    .filter((instance) => whole === undefined || isPartOf(instance, whole));
-  const done = cluster.nodes
+  const instances = observation.instances.filter((instance) => whole === undefined || isPartOf(instance, whole));
+  const done = observation.nodes
     .filter(({ name }) => only === undefined || name === only)
-    .flatMap((on) => instances.flatMap((instance) => operationsOn(instance, on, all)));
+    .flatMap((on) => {
+      const histories = states.find(({ name }) => name === on.name)?.histories ?? [];
+      const records = new Map(histories.map((history) => [history.resource, history.operations]));
+      return instances
+        .filter((instance) => (instance.node ?? on.index) === on.index)
+        .flatMap((instance) => operationsOn(instance, on, records.get(instance.historyId) ?? [], all));
+    });
   return { lines: done.map(lineOf), xml: [element("operations", {}, done.map(xmlOf))] };
 }
 
-/** Also every copy of what is cloned under that name. */
-function isPartOf(instance: Primitive, id: string): boolean {
-  for (let one: Resource | undefined = instance; one; one = one.parent) if (one.config.id === id) return true;
-  return false;
+function isPartOf({ resource }: ObservedInstance, id: string): boolean {
+  return [resource.id, resource.group?.id, resource.clone?.id].includes(id);
 }
 
 interface Done {
-  readonly instance: Primitive;
-  readonly node: ClusterNode;
+  readonly instance: ObservedInstance;
+  readonly node: ObservedNode;
   readonly operation: OperationHistory;
 }
 
-function operationsOn(instance: Primitive, node: ClusterNode, all: boolean): Done[] {
-  const remembered = instance.history.get(node) ?? [];
-  const shown = all ? remembered : instance.runningOn.includes(node) ? operationsInForce(remembered) : [];
-  return shown.map((operation) => ({ instance, node, operation }));
+function operationsOn(
+  instance: ObservedInstance,
+  node: ObservedNode,
+  records: readonly OperationHistory[],
+  all: boolean,
+): Done[] {
+  if (!all && !instance.active.some((activity) => activity.node === node.index)) return [];
+  const sorted = [...records].sort((a, b) => a.callId - b.callId);
+  const start = all
+    ? 0
+    : sorted.findLastIndex(({ operation }) => operation === "start" || operation === "migrate_from");
+  return sorted.slice(Math.max(start, 0)).map((operation) => ({ instance, node, operation }));
 }
 
 function lineOf({ instance, node, operation }: Done): string {
-  const { historyId, config, role } = instance;
+  const { historyId, resource, active } = instance;
   const { id, callId, rc, lastRcChange, execMs } = operation;
   const facts = [
     `node=${node.name}`,
@@ -63,7 +72,7 @@ function lineOf({ instance, node, operation }: Done): string {
     ...(lastRcChange === undefined ? [] : [`last-rc-change='${formatDate(lastRcChange * 1000)}'`]),
     ...(execMs === undefined ? [] : [`exec=${execMs}ms`]),
   ];
-  const is = `${historyId}\t(${formatAgent(config.agent)}):\t ${role}`;
+  const is = `${historyId}\t(${formatAgent(resource.agent)}):\t ${active[0]?.role ?? "Stopped"}`;
   return `${is}: ${id} (${facts.join(", ")}): ${statusWord(operation)}`;
 }
 
@@ -76,7 +85,7 @@ function xmlOf({ instance, node, operation }: Done): XmlElement {
     rc: String(rc),
     status: statusWord(operation),
     rsc: instance.historyId,
-    agent: formatAgent(instance.config.agent),
+    agent: formatAgent(instance.resource.agent),
     ...(lastRcChange === undefined ? {} : { "last-rc-change": formatDate(lastRcChange * 1000) }),
     ...(execMs === undefined ? {} : { "exec-time": String(execMs) }),
   });

@@ -54,10 +54,12 @@ export function valueAnswer(state: ClusterState, kind: ValueKind, id: string, na
 }
 
 function valuesInForce(state: ClusterState, kind: ValueKind, id: string): Values {
-  const resource = takePicture(state, Date.now()).cluster.byId.get(id);
+  const { resourcesById, nodesByName, nodes } = takePicture(state, Date.now()).view.settings;
+  const resource = resourcesById.get(id);
+  const node = nodesByName.get(state.self) ?? nodes[0];
   if (kind === "meta") return resource?.meta ?? {};
   if (resource?.kind !== "primitive") return {};
-  if (kind === "param") return resource.params;
+  if (kind === "param") return node ? resource.parametersOn(node) : {};
   return Object.fromEntries(Object.entries(resource.utilization).map(([name, number]) => [name, String(number)]));
 }
 

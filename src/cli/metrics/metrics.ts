@@ -52,7 +52,7 @@ const METRICS: readonly Metric[] = [
   {
     name: "maintenance_mode",
     help: "Whether the whole cluster is left alone",
-    samples: ({ cluster }) => [[{}, cluster.options.maintenance]],
+    samples: ({ view }) => [[{}, view.settings.options["maintenance-mode"]]],
   },
   {
     name: "configuration_changed_seconds",

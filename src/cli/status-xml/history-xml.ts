@@ -27,8 +27,8 @@ function resourceHistory({ instance, failures, records }: ResourceRecords): XmlE
     "resource_history",
     {
       id: instance.historyId,
-      orphan: instance.orphan,
-      "migration-threshold": instance.migrationThreshold,
+      orphan: instance.kind === "orphan",
+      "migration-threshold": instance.resource.migrationThreshold,
       "fail-count": count > 0 ? count : undefined,
       "last-failure": lastFailure > 0 ? formatDate(lastFailure * 1000) : undefined,
     },

@@ -3,7 +3,7 @@
  * (api-result.rng), so that whoever reads that reads ours. Everything is in it unless sections are left out; of what we know and the schema
  * does not (leases, links, the witness), `--output-as=json` tells.
  */
-import type { LocationConstraint } from "../../core/cib/configuration.js";
+import type { LocationConstraint, Values } from "../../core/cib/configuration.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
 import type { XmlElement } from "../../formats/cib-xml/xml-element.js";
@@ -14,7 +14,6 @@ import { formatDate } from "../../tui/date.js";
 import type { DisplayOptions, Section } from "../../tui/display-options.js";
 import { focusedResources } from "../../tui/focus.js";
 import { shownNodes } from "../../tui/node-lines.js";
-import { healthOf } from "../../tui/status/node-list.js";
 import type { StatusPicture } from "../../tui/status-picture.js";
 import { resourceCounts } from "../../tui/summary-lines.js";
 import { API_VERSION } from "../result-xml.js";
@@ -88,20 +87,20 @@ function countsXml(picture: StatusPicture): XmlElement[] {
   ];
 }
 
-function optionsXml({ cluster: { options } }: StatusPicture): XmlElement {
+function optionsXml({ view }: StatusPicture): XmlElement {
+  const { options } = view.settings;
   return xml("cluster_options", {
-    "stonith-enabled": options.fencingEnabled,
-    "symmetric-cluster": options.symmetric,
-    "no-quorum-policy": options.noQuorumPolicy,
-    "maintenance-mode": options.maintenance,
-    "stop-all-resources": options.stopAll,
-    "stonith-timeout-ms": options.fencingTimeout,
-    "priority-fencing-delay-ms": options.priorityFencingDelay,
+    "stonith-enabled": options["stonith-enabled"],
+    "symmetric-cluster": options["symmetric-cluster"],
+    "no-quorum-policy": options["no-quorum-policy"],
+    "maintenance-mode": options["maintenance-mode"],
+    "stop-all-resources": options["stop-all-resources"],
+    "stonith-timeout-ms": options["stonith-timeout"],
+    "priority-fencing-delay-ms": options["priority-fencing-delay"],
   });
 }
 
-function nodeXml(node: NodeView, { state, view, cluster }: StatusPicture): XmlElement {
-  const known = cluster.nodeByName.get(node.name);
+function nodeXml(node: NodeView, { state, view }: StatusPicture): XmlElement {
   const instances = view.resources.flatMap(instanceViews);
   return xml("node", {
     name: node.name,
@@ -112,7 +111,7 @@ function nodeXml(node: NodeView, { state, view, cluster }: StatusPicture): XmlEl
     maintenance: node.maintenance,
     pending: node.pending,
     unclean: node.unclean !== undefined,
-    health: known && healthOf(known, cluster),
+    health: healthColor(view.settings.nodesByName.get(node.name)?.attributes ?? {}),
     shutdown: node.shutdown,
     expected_up: node.state !== "left",
     is_dc: node.name === state.dc,
@@ -121,8 +120,17 @@ function nodeXml(node: NodeView, { state, view, cluster }: StatusPicture): XmlEl
   });
 }
 
-function attributesXml({ name }: NodeView, { cluster }: StatusPicture): XmlElement[] {
-  const shown = listedAttributes(cluster.nodeByName.get(name));
+/** The worst of a node's health attributes. A negative score counts as red. */
+function healthColor(attributes: Values): string {
+  const values = Object.entries(attributes).flatMap(([name, value]) =>
+    name.startsWith("#health") ? value.toLowerCase() : [],
+  );
+  if (values.some((value) => value === "red" || value.startsWith("-"))) return "red";
+  return values.includes("yellow") ? "yellow" : "green";
+}
+
+function attributesXml({ name }: NodeView, picture: StatusPicture): XmlElement[] {
+  const shown = listedAttributes(name, picture);
   const attributes = sortedKeys(shown).map((each) => xml("attribute", { name: each, value: shown[each] }));
   return attributes.length > 0 ? [xml("node", { name }, attributes)] : [];
 }

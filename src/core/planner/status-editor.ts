@@ -17,7 +17,7 @@ import {
   Status,
 } from "../scheduler/input.js";
 import { countFailure } from "../transition/fail-counts.js";
-import { failCountAttributes } from "../transition/forgetting.js";
+import { failureAttributesOf } from "../transition/forgetting.js";
 
 /** A completed operation of a resource agent. */
 export interface OperationResult extends Pick<OperationHistory, "digest" | "migrateSource" | "migrateTarget"> {
@@ -92,13 +92,13 @@ export class StatusEditor {
       exitReason: "",
       lastRcChange: Math.floor(now / 1000),
     };
-    const [history = { resource, agent, operations: [] }] = this.historiesOf(name, resource);
-    let operations = withRecord(history.operations, record);
+    const history = histories.get(resource);
+    let operations = withRecord(history?.operations ?? [], record);
     if (isFailedOperation({ ...result, outcome: "complete" }) && !isProbe(record)) {
       operations = [...operations.filter((old) => !isLastFailure(old)), { ...record, id: lastFailureKey(resource) }];
       this.setAttributes(name, countFailure(configuration, state.attributes, { ...result, resource }, 0, now));
     }
-    histories.set(history.resource, { ...history, agent, operations });
+    histories.set(resource, { ...history, resource, agent, operations });
   }
 
   /** Removes the record of a recurring operation. */
@@ -108,23 +108,17 @@ export class StatusEditor {
 
   forget({ node: name, resource, what }: ForgetAction): void {
     const node = this.node(name);
-    const counters = failCountAttributes(node.state.attributes, (id) => id === resource);
+    const counters = failureAttributesOf(node.state.attributes, resource);
     const attributes = Object.entries(node.state.attributes).filter(([key]) => !counters.includes(key));
     node.state = { ...node.state, attributes: Object.fromEntries(attributes) };
     if (what === "failures") this.removeRecords(name, resource, isLastFailure);
-    else for (const history of this.historiesOf(name, resource)) node.histories.delete(history.resource);
+    else node.histories.delete(resource);
   }
 
   private removeRecords(name: NodeName, resource: ResourceId, matches: (record: OperationHistory) => boolean): void {
-    for (const history of this.historiesOf(name, resource)) {
-      const operations = history.operations.filter((record) => !matches(record));
-      this.node(name).histories.set(history.resource, { ...history, operations });
-    }
-  }
-
-  private historiesOf(name: NodeName, resource: ResourceId): readonly ResourceHistory[] {
-    const history = this.node(name).histories.get(resource);
-    return history ? [history] : [];
+    const { histories } = this.node(name);
+    const history = histories.get(resource);
+    if (history) histories.set(resource, { ...history, operations: history.operations.filter((old) => !matches(old)) });
   }
 
   private node(name: NodeName): EditedNode {

@@ -13,12 +13,18 @@ export interface Forgotten {
 }
 
 export function forgottenBy({ resource, what }: ForgetAction, { attributes, operations }: NodeStatus): Forgotten {
-  const isIts = (id: ResourceId) => id === resource;
   const keys = Object.keys(operations).filter((key) => {
     const record = operations[key];
-    return record && isIts(record.resource) && (what === "history" || key === lastFailureKey(resource));
+    return record?.resource === resource && (what === "history" || key === lastFailureKey(resource));
   });
-  return { attributes: failCountAttributes(attributes, isIts), operations: keys };
+  return { attributes: failureAttributesOf(attributes, resource), operations: keys };
+}
+
+/** The attributes that count failures of a resource, or of one instance if the id has a number (`ip:1`). */
+export function failureAttributesOf(attributes: NodeStatus["attributes"], id: ResourceId): readonly string[] {
+  const resource = id.replace(/:\d+$/, "");
+  const names = failCountAttributes(attributes, (other) => other === resource);
+  return resource === id ? names : names.filter((name) => name.split("#")[0]?.endsWith(id));
 }
 
 /** The fail counts, and the times of the last failures, of all resources that the condition admits; perhaps of one operation only. */

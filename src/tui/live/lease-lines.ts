@@ -5,7 +5,7 @@
 import { sortedNames } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/node/requests.js";
 import { factsOf } from "../../core/node/schedule-input.js";
-import { primitivesIn } from "../../core/scheduler/cluster/resource.js";
+import { instanceViews } from "../../core/scheduler/current.js";
 import type { Placement } from "../../core/scheduler/graph.js";
 import { schedule } from "../../core/scheduler/schedule.js";
 import { item, type Line, naming, type Span } from "../lines.js";
@@ -20,16 +20,19 @@ export function heirsOf(state: ClusterState): Heirs {
   return schedule({ ...factsOf(state, leases.until), leases: "over" }).placements;
 }
 
-export function leaseLines({ state, view, cluster, now }: StatusPicture, heirs: Heirs): Line[] {
+export function leaseLines({ state, view, now }: StatusPicture, heirs: Heirs): Line[] {
   const { leases } = state.status;
   if (!leases || leases.over) return [];
   const gone = view.nodes.filter((node) => node.state === "lost" || node.state === "unseen").map(({ name }) => name);
-  const waiting = cluster.resources
-    .flatMap(primitivesIn)
-    .filter(({ leased, runningOn }) => leased && !runningOn.some(({ online }) => online));
+  const leased = new Set(
+    view.observation.instances.flatMap((each) => (each.resource.requires === "lease" ? each.historyId : [])),
+  );
+  const waiting = view.resources
+    .flatMap(instanceViews)
+    .filter(({ historyId, on }) => leased.has(historyId) && on.every(({ node }) => gone.includes(node)));
   const left = (Math.max(0, leases.until - now) / 1000).toFixed(1);
-  return waiting.map(({ id, historyId, runningOn }) => {
-    const holders = runningOn.length > 0 ? sortedNames(runningOn.map(({ name }) => name)) : gone;
+  return waiting.map(({ id, historyId, on }) => {
+    const holders = on.length > 0 ? sortedNames(on.map(({ node }) => node)) : gone;
     const where = holders.flatMap((name, index): Span[] => [{ text: index > 0 ? " or " : "" }, naming("node", name)]);
     const heir = heirs[id]?.node;
     const then =

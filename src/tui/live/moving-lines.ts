@@ -5,8 +5,6 @@
 import { isProbe } from "../../core/cib/operation-result.js";
 import type { FencingRecord, OperationRecord } from "../../core/cib/status.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
-import { primitivesIn } from "../../core/scheduler/cluster/resource.js";
-import { operationOptions } from "../../core/scheduler/unpack/operation-options.js";
 import { fencedAction } from "../fencing-lines.js";
 import { heading, item, type Line, naming, styled } from "../lines.js";
 import type { StatusPicture } from "../status-picture.js";
@@ -25,12 +23,10 @@ export function movingLines(picture: StatusPicture, heirs: Heirs): Line[] {
   return lines.length > 0 ? [heading("Under way:"), ...lines] : [];
 }
 
-function operationLine(node: NodeName, record: OperationRecord, { cluster, now }: StatusPicture): Line {
+function operationLine(node: NodeName, record: OperationRecord, { view, now }: StatusPicture): Line {
   const { operation, resource, interval, lastRcChange } = record;
-  const primitive = cluster.resources.flatMap(primitivesIn).find(({ historyId }) => historyId === resource);
-  const most = primitive
-    ? ` of at most ${operationOptions(cluster, primitive, operation, interval).timeout / 1000} s`
-    : "";
+  const primitive = view.observation.instances.find(({ historyId }) => historyId === resource)?.resource;
+  const most = primitive ? ` of at most ${primitive.operation(operation, interval).timeout / 1000} s` : "";
   const what = [`${operation} `, naming("resource", resource), " on ", naming("node", node)];
   return item(1, ...what, since(lastRcChange, now), most);
 }

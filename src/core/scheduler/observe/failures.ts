@@ -58,7 +58,7 @@ export function recordExpiry(
   return expiryAfter(resource, Math.max(record.lastRcChange ?? 0, counted ? latestFailure(counters) : 0));
 }
 
-function latestFailure(counters: readonly Counter[]): number {
+export function latestFailure(counters: readonly Counter[]): number {
   return Math.max(0, ...counters.map(({ lastFailure }) => lastFailure));
 }
 

@@ -3,7 +3,15 @@ import { type AgentName, isSameAgent } from "../../cib/configuration.js";
 import type { OperationHistory, ResourceHistory } from "../input.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
 import { driftOf } from "./drift.js";
-import { type Counter, countExpiry, failureBans, recordExpiry, thresholdBans, totalCount } from "./failures.js";
+import {
+  type Counter,
+  countExpiry,
+  failureBans,
+  latestFailure,
+  recordExpiry,
+  thresholdBans,
+  totalCount,
+} from "./failures.js";
 import { foldHistory, type LocalState, NO_HISTORY } from "./history.js";
 import type { Activity, Cleanup, FailCount, FailureBan, Monitor, ObservedNode } from "./observation.js";
 import { resultOf } from "./results.js";
@@ -94,7 +102,15 @@ function penaltiesOf(resource: PrimitiveSettings, report: Report, state: Readonl
   const count = totalCount(counted);
   const expiries = state.failures.map(({ record }) => recordExpiry(resource, counters, record));
   return {
-    failCount: count > 0 ? { node: node.index, count, expiresAt: expiry < Infinity ? expiry : undefined } : undefined,
+    failCount:
+      count > 0
+        ? {
+            node: node.index,
+            count,
+            lastFailure: latestFailure(counted),
+            expiresAt: expiry < Infinity ? expiry : undefined,
+          }
+        : undefined,
     bans: [
       ...current.flatMap((failure) => failureBans(failure, node.index)),
       ...thresholdBans(resource, counted, node.index),

@@ -90,11 +90,11 @@ function isFencingWished({ wishes }: ScheduleInput, name: string): boolean {
 /** Whether this partition may fence a node now (Pacemaker Explained, "Fencing and Quorum"). */
 export function canFence(
   input: ScheduleInput,
-  { options, primitives }: Settings,
+  { options, hasFenceDevice }: Settings,
   nodes: readonly ObservedNode[],
   target: ObservedNode,
 ): boolean {
-  if (!input.haveWatchdog && !primitives.some(({ isFenceDevice }) => isFenceDevice)) return false;
+  if (!hasFenceDevice) return false;
   // Quorate rule: a node never fences itself, because no other node could confirm the result.
   if (!nodes.some(({ index, presence }) => index !== target.index && presence === "online")) return false;
   if (isFencingWished(input, target.name)) return true;

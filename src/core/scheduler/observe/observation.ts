@@ -148,6 +148,8 @@ export interface Monitor {
 export interface FailCount {
   readonly node: NodeIndex;
   readonly count: Score;
+  /** Seconds since the epoch; 0 if unknown. */
+  readonly lastFailure: number;
   /** Wall-clock time (ms) at which `failure-timeout` resets the count. */
   readonly expiresAt: number | undefined;
 }

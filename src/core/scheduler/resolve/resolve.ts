@@ -30,6 +30,7 @@ export function resolve(input: ScheduleInput): Settings {
     resources,
     primitives,
     resourcesById: new Map(resources.flatMap(withDescendants).map((resource) => [resource.id, resource])),
+    hasFenceDevice: input.haveWatchdog || primitives.some(({ isFenceDevice }) => isFenceDevice),
     unfencing: scope.unfencing,
     nextRuleChange: nextRuleChange(configuration, now),
     orphan: (id, agent) => ({

@@ -25,6 +25,8 @@ export interface Settings {
   readonly primitives: readonly PrimitiveSettings[];
   /** Resources at every level. Orphans are not included. */
   readonly resourcesById: ReadonlyMap<ResourceId, ResourceSettings>;
+  /** A fence device is configured, or the nodes have a watchdog. */
+  readonly hasFenceDevice: boolean;
   /** Fencing is enabled, and a fence device provides unfencing or a resource requires it. */
   readonly unfencing: boolean;
   /** The next time after `now` at which a date rule (of options or constraints) can change or a pin expires. */

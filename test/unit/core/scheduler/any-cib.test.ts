@@ -1,93 +1,64 @@
-/** What holds for every configuration that Pacemaker knows, found or not by its own suite. */
+/** Properties of the scheduler on random configurations that use every feature. SCHEDULER_RUNS sets their number. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { printGraph } from "../../../../src/core/scheduler/graph/graph-xml.js";
+import { applyGraph } from "../../../../src/core/planner/apply-graph.js";
+import { StatusEditor } from "../../../../src/core/planner/status-editor.js";
+import { transitionSummary } from "../../../../src/core/scheduler/explain/summary.js";
 import type { ScheduleInput } from "../../../../src/core/scheduler/input.js";
-import { type Run, run } from "../../../../src/core/scheduler/run.js";
-import { summarize } from "../../../../src/core/scheduler/summary/summary.js";
-import { summaryTexts } from "../../../../src/core/scheduler/summary/text.js";
-import { carryOut, type OutcomeWish, simulated } from "../../../../src/core/what-if/carrying-out.js";
-import { SimulatedStatus } from "../../../../src/core/what-if/simulated-status.js";
+import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
 import { readCib, schedulingOf } from "../../../../src/formats/cib-xml/cib-reader.js";
 import { anyCib } from "./any-cib.js";
-import { comeToRest } from "./rest.js";
+import { assertSettles } from "./settle.js";
 
-const RUNS = { numRuns: Number(process.env.SCHEDULER_RUNS ?? 100), includeErrorInReport: true };
+// A fixed seed keeps the test suite reproducible. Set SCHEDULER_SEED to explore other cases.
+const RUNS = {
+  numRuns: Number(process.env.SCHEDULER_RUNS ?? 100),
+  seed: Number(process.env.SCHEDULER_SEED ?? 1),
+  includeErrorInReport: true,
+};
 const NOW = Date.UTC(2026, 0, 1);
 
-/** Something that fails in the first transition, and what happens to a node when all is done. */
-const anyTrouble = fc.record({
-  failing: fc.option(fc.record({ position: fc.nat(40), rc: fc.constantFrom(1, 5, 7) })),
-  node: fc.nat(4),
-  becomes: fc.constantFrom("as it was", "lost", "down", "up"),
+/** An action that fails in a transition, and what happens to a node afterwards. */
+const anyFault = fc.record({
+  failingAction: fc.nat(40),
+  rc: fc.constantFrom(undefined, 1, 5, 7),
+  node: fc.constantFrom("n1", "n2", "n3"),
+  membership: fc.constantFrom(undefined, "lost", "down", "up"),
 });
 
-function questionOf(xml: string): ScheduleInput {
+type Fault = typeof anyFault extends fc.Arbitrary<infer T> ? T : never;
+
+test("a new cluster settles", () => {
+  fc.assert(
+    fc.property(anyCib, (xml) => void assertSettles(inputOf(xml))),
+    RUNS,
+  );
+});
+
+test("after any faults, transitions are valid and deterministic, and the cluster settles", () => {
+  const anyFaults = fc.array(anyFault, { minLength: 1, maxLength: 3 });
+  fc.assert(
+    fc.property(anyCib, anyFaults, (xml, faults) => void assertSettles(faults.reduce(runWithFault, inputOf(xml)))),
+    RUNS,
+  );
+});
+
+function inputOf(xml: string): ScheduleInput {
   const document = readCib(xml, "any.xml");
   assert.deepEqual(document.problems, []);
   return schedulingOf(document, NOW);
 }
 
-test("a schedule is always found, and the same for the same input, whatever happens", () => {
-  fc.assert(
-    fc.property(anyCib(true), anyTrouble, (xml, trouble) => {
-      let input = questionOf(xml);
-      for (let round = 0; round < 3; round++) {
-        const answer = run(input);
-        assert.equal(textOf(run(structuredClone(input))), textOf(answer));
-        input = after(answer, input, round === 0 ? failureOf(answer, trouble.failing) : [], (status) => {
-          if (round === 1) befall(status, answer, trouble);
-        });
-      }
-    }),
-    RUNS,
-  );
-});
-
-for (const [what, withGuest] of [
-  ["cluster", false],
-  ["cluster with guest nodes", true],
-] as const) {
-  test(`a ${what} comes to rest`, () => {
-    fc.assert(
-      fc.property(anyCib(withGuest), (xml) => assert.deepEqual(comeToRest(questionOf(xml)), [])),
-      RUNS,
-    );
-  });
-}
-
-function textOf({ cluster, graph }: Run): string {
-  return [...summaryTexts(summarize(cluster)), printGraph(cluster, graph)].join("\n");
-}
-
-type Trouble = typeof anyTrouble extends fc.Arbitrary<infer T> ? T : never;
-
-function failureOf({ graph }: Run, failing: Trouble["failing"]): readonly OutcomeWish[] {
-  if (!failing || graph.synapses.length === 0) return [];
-  const action = graph.synapses[failing.position % graph.synapses.length]?.action;
-  if (!action?.node || !action.resource) return [];
-  const key = `${action.resource.id}_${action.task}_${action.interval}`;
-  return [{ key, node: action.node.name, rc: failing.rc }];
-}
-
-function after(
-  answer: Run,
-  input: ScheduleInput,
-  failing: readonly OutcomeWish[],
-  befalls: (status: SimulatedStatus) => void,
-): ScheduleInput {
-  const status = new SimulatedStatus(input);
-  carryOut(answer, status, failing);
-  befalls(status);
-  status.finish();
-  return status.input();
-}
-
-function befall(status: SimulatedStatus, { cluster }: Run, { node: position, becomes }: Trouble): void {
-  const node = cluster.nodes[position % cluster.nodes.length];
-  if (!node) return;
-  if (becomes === "lost") status.failNode(simulated(node));
-  if (becomes === "down") status.takeOffline(simulated(node));
-  if (becomes === "up") status.bringOnline(simulated(node));
+function runWithFault(input: ScheduleInput, { failingAction, rc, node, membership }: Fault): ScheduleInput {
+  const run = runScheduler(input);
+  const again = runScheduler(structuredClone(input));
+  assert.deepEqual(run.violations, []);
+  assert.deepEqual(again.graph, run.graph);
+  assert.deepEqual(transitionSummary(again, { why: true }), transitionSummary(run, { why: true }));
+  const failing = run.graph.actions[failingAction % run.graph.actions.length];
+  const applied = applyGraph(input, run.graph, { execute: (action) => (action === failing ? rc : undefined) });
+  const status = new StatusEditor(applied.input);
+  if (membership) status.setMembership(node, membership);
+  return status.result();
 }

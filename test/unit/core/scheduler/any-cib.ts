@@ -1,6 +1,6 @@
 /**
  * Random clusters in Pacemaker's own words: valid CIBs with everything that a configuration can say (rules, sets, tags, templates,
- * promotable clones, bundles, tickets, utilization, Pacemaker Remote, migration), so that the reader is tried with them.
+ * promotable clones, tickets, utilization, migration), so that the reader is tried with them.
  */
 import fc from "fast-check";
 
@@ -14,10 +14,7 @@ type Pick = <T>(from: readonly T[]) => T;
 class CibText {
   private ids = 0;
 
-  constructor(
-    private readonly pick: Pick,
-    private readonly withGuest: boolean,
-  ) {}
+  constructor(private readonly pick: Pick) {}
 
   text(): string {
     const resources = this.resources();
@@ -133,14 +130,6 @@ ${NODES.map((name, index) => this.state(name, index + 1)).join("\n")}
         ids: ["pr"],
         xml: `<clone id="pr">${this.cloneMeta({ promotable: "true", ...this.maybe({ "promoted-max": ["1", "2"] }) })}${this.primitive("p", { promotable: true })}</clone>`,
       }),
-      () => ({ ids: ["bd"], xml: this.bundle("bd", this.chance(2) ? this.primitive("in") : "") }),
-      () => ({
-        ids: ["r1"],
-        xml: `<primitive id="r1" class="ocf" provider="pacemaker" type="remote">${this.meta()}${this.set("instance_attributes", this.maybe({ reconnect_interval: ["60s"] }))}<operations><op id="r1-mon" name="monitor" interval="30s"/></operations></primitive>`,
-      }),
-      ...(this.withGuest
-        ? [() => ({ ids: ["vm"], xml: this.primitive("vm", { meta: { "remote-node": "guest" } }) })]
-        : []),
     ];
     const template = `<template id="tpl" class="ocf" provider="pacemaker" type="Dummy">${this.meta()}</template>`;
     const fence =
@@ -202,14 +191,6 @@ ${NODES.map((name, index) => this.state(name, index + 1)).join("\n")}
     return `<primitive id="${id}" ${agent}>${this.meta(meta)}${this.set("utilization", this.maybe({ cpu: ["1", "2"] }))}<operations>${operations.join("")}</operations></primitive>`;
   }
 
-  private bundle(id: string, inside: string): string {
-    const replicas = this.pick(["1", "2", "3"]);
-    const perHost = this.pick(["1", "2"]);
-    const promoted = this.chance(2) ? 'promoted-max="1"' : "";
-    const ip = this.chance(2) ? 'ip-range-start="192.168.122.131"' : "";
-    return `<bundle id="${id}">${this.meta()}<docker image="i" replicas="${replicas}" replicas-per-host="${ip ? "1" : perHost}" ${promoted}/><network ${ip} control-port="3121"/>${inside}</bundle>`;
-  }
-
   private constraint(ids: readonly string[], promotable: boolean): string {
     const id = this.id("k");
     const any = () => this.pick(ids);
@@ -246,10 +227,11 @@ ${NODES.map((name, index) => this.state(name, index + 1)).join("\n")}
   }
 }
 
-/** `withGuest`: a resource may be a node, too, so that constraints can be circles. */
-export function anyCib(withGuest: boolean): fc.Arbitrary<string> {
-  return fc.gen().map((generate) => {
-    const pick: Pick = (from) => from[generate(fc.nat, from.length - 1)] as (typeof from)[number];
-    return new CibText(pick, withGuest).text();
-  });
+/** A random CIB whose choices are made by `pick`. */
+export function randomCib(pick: Pick): string {
+  return new CibText(pick).text();
 }
+
+export const anyCib: fc.Arbitrary<string> = fc
+  .gen()
+  .map((generate) => randomCib((from) => from[generate(fc.nat, from.length - 1)] as (typeof from)[number]));

@@ -2,16 +2,17 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import type { ClusterNode } from "../../../../src/core/scheduler/cluster/node.js";
-import { primitivesIn } from "../../../../src/core/scheduler/cluster/resource.js";
+import { currentView, instanceViews } from "../../../../src/core/scheduler/current.js";
 import type { Schedule } from "../../../../src/core/scheduler/graph.js";
-import { tableInput } from "../../../../src/core/scheduler/table-input.js";
-import { unpack } from "../../../../src/core/scheduler/unpack/unpack.js";
 import { anyEvent, anyHonestEvent, anyNewCluster, type Event } from "./any-cluster.js";
 import { carryOut, settled, type World } from "./carry-out.js";
 import { actionName, type Cluster, decide, input, summary, waitsFor } from "./small-cluster.js";
 
-const RUNS = { numRuns: Number(process.env.SCHEDULER_RUNS ?? 150), includeErrorInReport: true };
+const RUNS = {
+  numRuns: Number(process.env.SCHEDULER_RUNS ?? 150),
+  seed: Number(process.env.SCHEDULER_SEED ?? 1),
+  includeErrorInReport: true,
+};
 
 const anyCluster = fc
   .tuple(anyNewCluster, fc.array(anyEvent, { maxLength: 8 }))
@@ -42,7 +43,7 @@ function assertNoCycle({ graph }: Schedule): void {
   }
 }
 
-test("a cluster comes to rest", () => {
+test("a cluster settles", () => {
   fc.assert(
     fc.property(anyNewCluster, (fresh) => {
       settled(fresh);
@@ -51,7 +52,7 @@ test("a cluster comes to rest", () => {
   );
 });
 
-test("a cluster comes to rest after anything that can happen to it", () => {
+test("a cluster settles after anything that can happen to it", () => {
   fc.assert(
     fc.property(anyCluster, (any) => {
       settled(any, believed(any));
@@ -63,8 +64,8 @@ test("a cluster comes to rest after anything that can happen to it", () => {
 /** What the histories say: a world in which nobody is wrong. */
 function believed(any: Cluster): World {
   const world: World = new Set();
-  for (const instance of unpack(tableInput(input(any))).resources.flatMap(primitivesIn)) {
-    for (const { name } of instance.runningOn) world.add(`${instance.historyId}@${name}`);
+  for (const instance of currentView(input(any)).resources.flatMap(instanceViews)) {
+    for (const { node } of instance.on) world.add(`${instance.historyId}@${node}`);
   }
   return world;
 }
@@ -85,7 +86,7 @@ test("no primitive is ever started where a second one could be, in whatever orde
             now,
             world,
             (count) => (picks.next().value ?? 0) % count,
-            ({ action }) => {
+            (action) => {
               if (action.kind === "resource" && action.operation === "start" && action.agent.class !== "stonith")
                 assertOnlyOne(now, world, before, action.resource);
             },
@@ -108,10 +109,9 @@ test("nothing that could be active on an unclean node is started elsewhere befor
   fc.assert(
     fc.property(anyCluster, (any) => {
       const answer = decide(any);
-      const cluster = unpack(tableInput(input(any)));
-      const primitives = cluster.resources.flatMap(primitivesIn);
-      const runsOn = (resource: string, node: ClusterNode) =>
-        primitives.some(({ historyId, runningOn }) => historyId === resource && runningOn.includes(node));
+      const cluster = currentView(input(any));
+      const world = believed(any);
+      const runsOn = (resource: string, { name }: { name: string }) => world.has(`${resource}@${name}`);
       for (const node of cluster.nodes.filter(({ unclean }) => unclean)) {
         for (const action of answer.graph.actions) {
           if (action.kind !== "resource" || action.operation !== "start" || action.agent.class === "stonith") continue;

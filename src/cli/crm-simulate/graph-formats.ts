@@ -1,0 +1,51 @@
+/** A transition graph as XML (`--save-graph`) and in the DOT language of Graphviz (`--save-dotfile`). */
+import { formatAgent, type Values } from "../../core/cib/configuration.js";
+import type { Action, TransitionGraph } from "../../core/scheduler/graph.js";
+import { describeAction } from "../../core/transition/walker.js";
+import { element, type XmlElement } from "../../formats/cib-xml/xml-element.js";
+import { printXml } from "../../formats/cib-xml/xml-printer.js";
+
+/** One `<action>` per action. Its `after` attribute lists the ids of the actions that must succeed first. */
+export function printGraphXml({ actions }: TransitionGraph): string {
+  return printXml(element("transition_graph", {}, actions.map(actionElement)));
+}
+
+function actionElement(action: Action): XmlElement {
+  const { id, kind, after } = action;
+  const parameters = Object.entries(action.kind === "resource" ? action.params : {});
+  return element(
+    "action",
+    { id: String(id), kind, ...attributesOf(action), ...(after.length > 0 ? { after: after.join(" ") } : {}) },
+    parameters.map(([name, value]) => element("parameter", { name, value })),
+  );
+}
+
+function attributesOf(action: Action): Values {
+  switch (action.kind) {
+    case "resource": {
+      const { operation, resource, node, agent, interval, expectedRc } = action;
+      const numbers = { interval: String(interval), "expected-rc": String(expectedRc) };
+      return { operation, resource, node, agent: formatAgent(agent), ...numbers };
+    }
+    case "fence":
+      return { operation: action.action, node: action.node, reason: action.reason };
+    case "forget":
+      return { what: action.what, resource: action.resource, node: action.node };
+    case "pseudo":
+      return { name: action.task };
+  }
+}
+
+const COLORS = { resource: "green", fence: "red", forget: "blue", pseudo: "orange" } as const;
+
+/** `blocked` describes steps that are needed but cannot run. They are drawn dashed and without edges. */
+export function printDot({ actions }: TransitionGraph, blocked: readonly string[] = []): string {
+  const statements = [
+    ...actions.map(
+      (action) => `${action.id} [label=${JSON.stringify(describeAction(action))} color=${COLORS[action.kind]}]`,
+    ),
+    ...blocked.map((step) => `${JSON.stringify(`${step} (blocked)`)} [style=dashed]`),
+    ...actions.flatMap(({ id, after }) => after.map((first) => `${first} -> ${id}`)),
+  ];
+  return `digraph transition {\n${statements.map((statement) => `  ${statement}\n`).join("")}}\n`;
+}

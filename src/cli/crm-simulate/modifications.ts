@@ -1,0 +1,101 @@
+/** Applies the events that `crm_simulate` is asked to assume before it runs the scheduler. */
+import { parseBoolean } from "../../core/model/boolean.js";
+import type { NodeName } from "../../core/model/names.js";
+import { OcfRc } from "../../core/model/ocf.js";
+import { type Membership, type OperationResult, StatusEditor } from "../../core/planner/status-editor.js";
+import type { ScheduleInput, TicketState } from "../../core/scheduler/input.js";
+import { resolve } from "../../core/scheduler/resolve/resolve.js";
+import type { OperationSettings } from "../../core/scheduler/resolve/settings.js";
+import { noSuchObject, usageError } from "../command-error.js";
+import type { Modifications, Outcome } from "./options.js";
+
+export interface Modified {
+  readonly input: ScheduleInput;
+  /** One sentence per modification. */
+  readonly lines: readonly string[];
+}
+
+type Change = (input: ScheduleInput, value: string) => ScheduleInput;
+
+/** The option, its description with `%` for the value, and its effect, in the order of application. */
+const CHANGES: readonly (readonly [Exclude<keyof Modifications, "inject">, string, Change])[] = [
+  ["quorum", "Setting quorum: %", (input, value) => ({ ...input, quorate: readBoolean("quorum", value) })],
+  ["watchdog", "Setting watchdog: %", (input, value) => ({ ...input, haveWatchdog: readBoolean("watchdog", value) })],
+  ["up", "Bringing node % online", (input, node) => withMembership(withNode(input, node), node, "up")],
+  ["down", "Taking node % offline", (input, node) => withMembership(input, node, "down")],
+  ["fail", "Failing node %", (input, node) => withMembership(input, node, "lost")],
+  [
+    "grant",
+    "Granting ticket %",
+    (input, id) => withTicket(input, id, { granted: true, lastGranted: Math.floor(input.now / 1000) }),
+  ],
+  ["revoke", "Revoking ticket %", (input, id) => withTicket(input, id, { granted: false })],
+  ["standby", "Making ticket % standby", (input, id) => withTicket(input, id, { standby: true })],
+  ["activate", "Activating ticket %", (input, id) => withTicket(input, id, { standby: false })],
+];
+
+/** Throws CommandError for an unknown node or resource, or a malformed value. */
+export function modify(original: ScheduleInput, modifications: Partial<Modifications>): Modified {
+  let input = original;
+  const lines: string[] = [];
+  for (const [option, description, change] of CHANGES) {
+    for (const value of [modifications[option] ?? []].flat()) {
+      input = change(input, value);
+      lines.push(description.replace("%", () => value));
+    }
+  }
+  for (const outcome of modifications.inject ?? []) {
+    const status = new StatusEditor(input);
+    status.record(resolveOutcome(input, outcome));
+    input = status.result();
+    lines.push(`Injecting ${outcome.text} into the status`);
+  }
+  return { input, lines };
+}
+
+/** Turns an argument of `--op-inject` or `--op-fail` into a result. Throws CommandError if it names nothing. */
+export function resolveOutcome(input: ScheduleInput, { text, resource, ...outcome }: Outcome): OperationResult {
+  checkNode(input, outcome.node);
+  const primitive = resolve(input).resourcesById.get(resource.replace(/:\d+$/, ""));
+  if (primitive?.kind !== "primitive") throw noSuchObject(`${text}: there is no primitive resource '${resource}'`);
+  const unique = primitive.clone?.unique;
+  if (unique && resource === primitive.id) {
+    throw usageError(`${text}: ${resource} is in a unique clone; name an instance, such as ${resource}:0`);
+  }
+  const expectedRc = expectedResult(primitive.operation(outcome.operation, outcome.interval));
+  return { ...outcome, resource: unique ? resource : primitive.id, agent: primitive.agent, expectedRc };
+}
+
+function expectedResult({ name, interval, role }: OperationSettings): number {
+  if (name !== "monitor") return OcfRc.ok;
+  if (interval === 0 || role === "Stopped") return OcfRc.notRunning;
+  return role === "Promoted" ? OcfRc.promoted : OcfRc.ok;
+}
+
+function readBoolean(option: string, text: string): boolean {
+  const value = parseBoolean(text);
+  if (value === undefined) throw usageError(`--${option}: '${text}' is not a boolean; use 0 or 1`);
+  return value;
+}
+
+function checkNode({ nodes }: ScheduleInput, node: NodeName): void {
+  const names = nodes.map(({ name }) => name);
+  if (!names.includes(node)) throw noSuchObject(`there is no node '${node}'; the nodes are: ${names.join(", ")}`);
+}
+
+function withNode(input: ScheduleInput, name: NodeName): ScheduleInput {
+  if (input.nodes.some((node) => node.name === name)) return input;
+  return { ...input, nodes: [...input.nodes, { name, id: name }] };
+}
+
+function withMembership(input: ScheduleInput, node: NodeName, membership: Membership): ScheduleInput {
+  checkNode(input, node);
+  const status = new StatusEditor(input);
+  status.setMembership(node, membership);
+  return status.result();
+}
+
+function withTicket(input: ScheduleInput, id: string, change: Partial<TicketState>): ScheduleInput {
+  const ticket = { granted: false, standby: false, attributes: {}, ...input.tickets[id], ...change };
+  return { ...input, tickets: { ...input.tickets, [id]: ticket } };
+}

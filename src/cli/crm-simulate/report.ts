@@ -1,0 +1,85 @@
+/** The sections of `crm_simulate`'s output. The status comes from the renderer of `crm_mon`. */
+import { ocfWord } from "../../core/model/ocf.js";
+import type { AppliedGraph } from "../../core/planner/apply-graph.js";
+import type { ClusterView } from "../../core/scheduler/current.js";
+import { scoreLines } from "../../core/scheduler/explain/scores.js";
+import type { Action } from "../../core/scheduler/graph.js";
+import type { SchedulerRun } from "../../core/scheduler/pipeline.js";
+import type { Utilization } from "../../core/scheduler/resolve/settings.js";
+import { describeAction } from "../../core/transition/walker.js";
+import { attributeLines } from "../../tui/attribute-lines.js";
+import { DEFAULT_DISPLAY, withSections } from "../../tui/display-options.js";
+import { historyLines } from "../../tui/history-lines.js";
+import { item, joinSections, type Line, line, plainText } from "../../tui/lines.js";
+import { nodeLines } from "../../tui/node-lines.js";
+import { resourceLines } from "../../tui/resource-lines.js";
+import { maintenanceLines } from "../../tui/summary-lines.js";
+import type { SimulateOptions } from "./options.js";
+
+const DISPLAY = withSections({ ...DEFAULT_DISPLAY, inactive: true }, ["attributes", "failcounts"]);
+
+export function bullet(text: string): string {
+  return `  * ${text}`;
+}
+
+export function statusLines(view: ClusterView, { attributes, failCounts }: SimulateOptions): readonly string[] {
+  const picture = { view };
+  const sections = [
+    nodeLines(picture, DISPLAY),
+    resourceLines(picture, DISPLAY),
+    attributes ? attributeLines(picture, DISPLAY) : [],
+    failCounts ? historyLines(picture, DISPLAY) : [],
+  ];
+  return joinSections([maintenanceLines(picture, DISPLAY), ...sections.map(asListItem)]).map(plainText);
+}
+
+function asListItem(section: readonly Line[]): readonly Line[] {
+  return section.map((spans, index) => (index === 0 ? item(1, ...spans) : line("  ", ...spans)));
+}
+
+/** What `--show-scores` and `--show-utilization` print. Undefined without these options. */
+export function placementSection(run: SchedulerRun, { scores, utilization }: SimulateOptions) {
+  if (!scores && !utilization) return undefined;
+  const titles = [...(scores ? ["Assignment Scores"] : []), ...(utilization ? ["Utilization Information"] : [])];
+  const lines = [...(scores ? scoreLines(run) : []), ...(utilization ? utilizationLines(run) : [])];
+  return { heading: `${titles.join(" and ")}:`, lines };
+}
+
+function utilizationLines({ settings, observation, solution }: SchedulerRun): readonly string[] {
+  const nodes = settings.nodes.map(({ name, capacity }) => ({ name, capacity, remaining: { ...capacity } }));
+  const usage = observation.instances.flatMap(({ index, historyId, resource: { utilization } }) => {
+    const node = nodes[solution.placement[index]?.node ?? -1];
+    const demands = Object.entries(utilization);
+    if (!node || demands.length === 0) return [];
+    for (const [name, amount] of demands) node.remaining[name] = (node.remaining[name] ?? 0) - amount;
+    return `${historyId} utilization on ${node.name}:${amounts(utilization)}`;
+  });
+  return [
+    ...nodes.map(({ name, capacity }) => `Original: ${name} capacity:${amounts(capacity)}`),
+    ...usage,
+    ...nodes.map(({ name, remaining }) => `Remaining: ${name} capacity:${amounts(remaining)}`),
+  ];
+}
+
+function amounts(utilization: Utilization): string {
+  return Object.entries(utilization)
+    .map(([name, amount]) => ` ${name}=${amount}`)
+    .join("");
+}
+
+/** Pseudo actions are left out: they only join edges of the graph. */
+export function executionLines({ executed, abortedBy }: AppliedGraph): readonly string[] {
+  const lines = executed.filter((action) => action.kind !== "pseudo").map(actionLine);
+  if (abortedBy) {
+    const { action, rc } = abortedBy;
+    lines.push(`Transition aborted: ${describeAction(action)} returned ${rc} (${ocfWord(rc)})`);
+  }
+  return lines.map(bullet);
+}
+
+function actionLine(action: Action): string {
+  if (action.kind === "fence") return `Fencing ${action.node} (${action.action})`;
+  if (action.kind !== "resource") return `Cluster action:  ${describeAction(action)}`;
+  const interval = action.interval > 0 ? `=${action.interval}` : "";
+  return `Resource action: ${action.resource.padEnd(15)} ${action.operation}${interval} on ${action.node}`;
+}

@@ -1,0 +1,67 @@
+/** One run of `crm_simulate`: read the cluster, modify it, run the scheduler, execute the transition, save the results. */
+import { type AppliedGraph, applyGraph } from "../../core/planner/apply-graph.js";
+import { inputView, observedView } from "../../core/scheduler/current.js";
+import { transitionSummary } from "../../core/scheduler/explain/summary.js";
+import type { Action } from "../../core/scheduler/graph.js";
+import { runScheduler, type SchedulerRun } from "../../core/scheduler/pipeline.js";
+import { ExitCode } from "../exit-code.js";
+import { modify, resolveOutcome } from "./modifications.js";
+import type { Outcome, SimulateOptions } from "./options.js";
+import { bullet, executionLines, placementSection, statusLines } from "./report.js";
+import { checkSaving, saveGraphs, saveInput, saveResult } from "./saving.js";
+import { readSource, type SimulatedSource } from "./source.js";
+import { timeOf } from "./time.js";
+
+export interface SimulationOutput {
+  /** For standard output. */
+  readonly lines: readonly string[];
+  /** For standard error. */
+  readonly complaints: readonly string[];
+  /** Not 0 if the transition failed verification. */
+  readonly exitCode: number;
+}
+
+/** `given` replaces the source that the options name. Throws CommandError. */
+export async function simulation(options: SimulateOptions, given?: SimulatedSource): Promise<SimulationOutput> {
+  const savesCib = options.inPlace || options.saveInput !== undefined || options.saveOutput !== undefined;
+  const source = given ?? (await readSource(options.source, savesCib));
+  checkSaving(options, source);
+  const { now = source.input.now, notice } = timeOf(options.time, source.document?.executionDate);
+  const original = { ...source.input, now };
+  const { input, lines: modifications } = modify(original, options.modifications);
+  if (options.saveInput !== undefined) await saveInput(options.saveInput, source, input);
+  const run = options.run ? runScheduler(input) : undefined;
+  const applied = run && options.simulate ? execute(run, options.failing) : undefined;
+  if (run) await saveGraphs(options, run);
+  await saveResult(options, source, applied?.input ?? input);
+
+  const placement = run ? placementSection(run, options) : undefined;
+  if (options.quiet) return { lines: placement?.lines ?? [], ...diagnostics(run) };
+  const current = run && input === original ? observedView(run) : inputView(original);
+  const sections = [
+    [...notice, "Current cluster status:", ...statusLines(current, options)],
+    modifications.length > 0 && ["", "Performing Requested Modifications:", ...modifications.map(bullet)],
+    placement && ["", placement.heading, ...placement.lines.map(bullet)],
+    run && ["", "Transition Summary:", ...transitionSummary(run, options)],
+    applied && ["", "Executing Cluster Transition:", ...executionLines(applied)],
+    applied && ["", "Revised Cluster Status:", ...statusLines(inputView(applied.input), options)],
+  ];
+  return { lines: sections.flatMap((section) => section || []), ...diagnostics(run) };
+}
+
+function execute({ input, graph }: SchedulerRun, failing: readonly Outcome[]): AppliedGraph {
+  const results = failing.map((outcome) => resolveOutcome(input, outcome));
+  const fields = ["resource", "operation", "interval", "node"] as const;
+  const resultOf = (action: Action) =>
+    results.find((result) => action.kind === "resource" && fields.every((field) => result[field] === action[field]));
+  return applyGraph(input, graph, { execute: (action) => resultOf(action)?.rc });
+}
+
+function diagnostics(run: SchedulerRun | undefined): Omit<SimulationOutput, "lines"> {
+  const { warnings = [], violations = [] } = run ?? {};
+  const complaints = [
+    ...warnings.map((warning) => `warning: ${warning}`),
+    ...violations.map(({ message }) => `error: the transition failed verification, please report this: ${message}`),
+  ];
+  return { complaints, exitCode: violations.length > 0 ? ExitCode.internal : ExitCode.ok };
+}
