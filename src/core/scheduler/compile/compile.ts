@@ -11,7 +11,6 @@ import { type Context, groupIn, indexes, instancesIn } from "./context.js";
 import { compileInstances } from "./instances.js";
 import type { Model } from "./model.js";
 import { compileOrders } from "./orders.js";
-import { canFence } from "./policy.js";
 import type { Source } from "./source.js";
 import { compileTickets, withTicketFencing } from "./tickets.js";
 
@@ -19,9 +18,7 @@ import { compileTickets, withTicketFencing } from "./tickets.js";
 export function compile(input: ScheduleInput, settings: Settings, observation: Observation): Model {
   const observed: Context = { input, settings, observation };
   const tickets = compileTickets(observed);
-  const context = canFence(observed)
-    ? { input, settings, observation: withTicketFencing(observation, tickets) }
-    : observed;
+  const context = { input, settings, observation: withTicketFencing(observed, tickets) };
 
   const groups = settings.resources.flatMap((resource) => groupIn(resource) ?? []);
   const clones = settings.resources.filter((resource) => resource.kind === "clone");

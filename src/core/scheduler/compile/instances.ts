@@ -126,14 +126,15 @@ function nodeHealth({ settings }: Context, { resource }: ObservedInstance): Pref
  * The node attribute that `crm_attribute --promotion` sets (Pacemaker Explained, "Determining Which Instance is Promoted").
  * A group is promoted as a whole, so its first member carries the sum.
  */
-function promotionScore({ settings }: Context, { resource, number }: ObservedInstance): Preference {
+function promotionScore({ settings }: Context, { resource, historyId }: ObservedInstance): Preference {
+  // `:1` for an instance that its node knows by number.
+  const suffix = historyId.slice(resource.id.length);
   const members = leadsGroup(resource) ? primitivesIn(resource.group?.colocated ? resource.group : resource) : [];
   const scoreOn = (node: number) => {
     const attributes = settings.nodes[node]?.attributes ?? {};
-    const scores = members.flatMap(({ id }) => {
-      const numbered = number === undefined ? undefined : attributes[`master-${id}:${number}`];
-      return parseScore(numbered ?? attributes[`master-${id}`] ?? "") ?? [];
-    });
+    const scores = members.flatMap(
+      ({ id }) => parseScore(attributes[`master-${id}${suffix}`] ?? attributes[`master-${id}`] ?? "") ?? [],
+    );
     return scores.length > 0 ? scores.reduce(addScores) : undefined;
   };
   return { source: { kind: "promotion-score" }, promotion: true, scoreOn };

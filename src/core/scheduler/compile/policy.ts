@@ -10,19 +10,16 @@ import type { Source } from "./source.js";
 
 /** Facts about the whole cluster that the policy of each instance depends on. */
 const clusterFacts = memoize((context: Context) => ({
-  lacksFenceDevice: context.settings.options["stonith-enabled"] && !canFence(context),
+  lacksFenceDevice:
+    context.settings.options["stonith-enabled"] &&
+    !context.input.haveWatchdog &&
+    !context.settings.primitives.some(({ isFenceDevice }) => isFenceDevice),
   blockedGroups: new Set(
     context.observation.instances
       .filter((instance) => multipleActivePolicy(context, instance) === "block")
       .flatMap(({ resource: { group } }) => (group?.multipleActive === "block" ? group : [])),
   ),
 }));
-
-/** Whether fencing is enabled and has a device or a watchdog to work with. */
-export function canFence({ input, settings }: Context): boolean {
-  const watchdog = input.haveWatchdog && settings.options["stonith-watchdog-timeout"] !== 0;
-  return settings.options["stonith-enabled"] && (watchdog || settings.primitives.some((each) => each.isFenceDevice));
-}
 
 /** Why no action may change the instance (Pacemaker Explained, "Resource Meta-Attributes"). */
 export function fixedBy(context: Context, instance: ObservedInstance): Source | undefined {

@@ -2,6 +2,7 @@
 
 import type { TicketConstraint } from "../../cib/configuration.js";
 import { append } from "../../model/collections.js";
+import { canFence } from "../observe/nodes.js";
 import type { Observation, ObservedInstance } from "../observe/observation.js";
 import { type Context, cloneOf, expandSets, instancesIn, isPromoted } from "./context.js";
 import type { Source } from "./source.js";
@@ -47,7 +48,10 @@ function dependentsOf(context: Context, { id, resource, role, sets }: TicketCons
 }
 
 /** Marks the nodes that `loss-policy=fence` applies to as unclean (Pacemaker Explained, "Dead Man Dependency"). */
-export function withTicketFencing(observation: Observation, restrictions: TicketRestrictions): Observation {
+export function withTicketFencing(
+  { input, settings, observation }: Context,
+  restrictions: TicketRestrictions,
+): Observation {
   const lost = new Map<number, string>();
   for (const [instance, list] of restrictions) {
     const ticket = list.find(({ effect }) => effect === "fence")?.source.ticket;
@@ -56,7 +60,7 @@ export function withTicketFencing(observation: Observation, restrictions: Ticket
   if (lost.size === 0) return observation;
   const nodes = observation.nodes.map((node) => {
     const ticket = lost.get(node.index);
-    if (ticket === undefined || node.unclean) return node;
+    if (ticket === undefined || node.unclean || !canFence(input, settings, observation.nodes, node)) return node;
     return { ...node, unclean: { kind: "ticket", ticket } as const, fence: true, available: false };
   });
   return { ...observation, nodes };
