@@ -1,6 +1,6 @@
 /** Finds the steps that cannot run in this transition: directly, through a dependency, or because of an order cycle. */
 import { append, at } from "../../model/collections.js";
-import { findCycles, shortestPath } from "../../model/digraph.js";
+import { findCycles, shortestPath } from "./digraph.js";
 import type { Model } from "../compile/model.js";
 import { safetyBlocker } from "./fencing.js";
 import { isActivation } from "./lookup.js";
@@ -13,11 +13,8 @@ export function findBlocked(model: Model, steps: readonly Step[], dependencies: 
     if (blocker) blocked.set(step, blocker);
   }
   for (const { later, tolerance, origin } of dependencies) {
-    if (tolerance >= 0 || origin.kind !== "order") continue;
-    const [instance] = at(model.orders, origin.order).first.instances;
-    for (const step of later) block(blocked, [step], instance === undefined || instance === step.instance ? origin : { ...origin, instance });
-  }
-  propagate(blocked, dependencies);
+    if (tolerance < 0 && origin.kind === "order") block(blocked, later, origin);}
+propagate(blocked, dependencies);
   blockCycles(blocked, steps, dependencies);
   propagate(blocked, dependencies);
   return blocked;

@@ -7,12 +7,12 @@ import type { Dependency, Step } from "./plan.js";
 
 export function orderDependencies(model: Model, steps: Steps): Dependency[] {
   return model.orders.flatMap((order, index) => {
-    const origin = { kind: "order", order: index } as const;
-    return [...constraintOf(model, steps, order), ...restartOf(model, steps, order)].map((rule) => ({ ...rule, origin }));
-  });
-}
+    const rules = [...constraintOf(model, steps, order), ...groupRestartOf(model, steps, order)];
+return rules.map(({ instance, ...rule }): Dependency => ({ ...rule, origin: { kind: "order", order: index, instance } }));
+});}
 
-type Rule = Omit<Dependency, "origin">;
+/** `instance` is the one to blame for a negative tolerance. */
+type Rule = Omit<Dependency, "origin"> & { readonly instance?: number };
 
 function constraintOf(model: Model, steps: Steps, order: Order): Rule[] {
   const { first, then, mandatory } = order;
@@ -21,10 +21,15 @@ function constraintOf(model: Model, steps: Steps, order: Order): Rule[] {
     .map((step) => beginningOf(steps, step));
   if (then.action === "start") later.push(...stepsOf(steps, then.instances, "reload").filter((s) => isOnSide(then, s)));
   if (later.length === 0) return [];
-  const earlier = stepsOfSide(steps, first);
+  const earlier = stepsOfSide(steps, first).filter((step) => isActivation(then.action) || !isCutOff(model, step));
   const ordering = mandatory ? "mandatory" : "preferred";
-  const tolerance = mandatory ? toleranceOf(model, steps, order, earlier) : Infinity;
-  return [{ earlier, later, ordering, tolerance }, ...migrationRules(steps, order, earlier, later)];
+  const tolerance = mandatory ? toleranceOf(model, steps, order, earlier) : {tolerance: Infinity};
+  const unexpected = order.restarts ? unexpectedStops(steps, first) : [];
+return [{ earlier: [...earlier, ...unexpected], later, ordering, ...tolerance }, ...migrationRules(steps, order, earlier, later)]; }
+
+/** Dependents restart after `multiple-active=stop_unexpected` too (Pacemaker Explained, "Resource Meta-Attributes"). */
+export function unexpectedStops(steps: Steps, { instances }: OrderSide): Step[] {
+  return stepsOf(steps, instances, "stop").filter(({ cause, implied }) => !implied && cause.kind === "multiple-active");
 }
 
 /** To an instance that does not migrate, a migration is a stop and a start that both last from beginning to end. */
@@ -40,24 +45,35 @@ function migrationRules(steps: Steps, { first, then }: Order, earlier: Step[], l
   ];
 }
 
-function toleranceOf(model: Model, steps: Steps, order: Order, earlier: readonly Step[]): number {
-  const { first, then, needed } = order;
-  if (isActivation(first.action)) return countSatisfied(model, steps, first) + earlier.length - needed;
-  // A stop waits for the stops that are planned, but a dependent that keeps running elsewhere does not block it.
-  if (first.instances.some((instance) => isStuck(model, order, first, instance))) return -1;
-  // Quorate rule: a partition without quorum stops its resources without waiting for dependents that it cannot reach.
-  return model.input.quorate || isActivation(then.action) ? 0 : Infinity;
+/** Quorate rule: a partition without quorum stops its resources without waiting for dependents that it cannot reach. */
+function isCutOff({ input, observation }: Model, { implied, node }: Step): boolean {
+  return !input.quorate && implied === true && !at(observation.nodes, node).fence;
 }
 
-/** Dependents that restart go down before the instance they depend on comes up. */
-function restartOf(model: Model, steps: Steps, order: Order): Rule[] {
+type Tolerance = Pick<Rule, "tolerance" | "instance">;
+
+function toleranceOf(model: Model, steps: Steps, order: Order, earlier: readonly Step[]): Tolerance {
+  const { first, needed } = order;
+  if (!isActivation(first.action)) return stopTolerance(model, order, first);
+  const isMissing = (index: number) => at(steps, index).every(({ operation }) => !isActivation(operation)) && countSatisfied(model, steps, { ...first, instances: [index] }) === 0;
+  const tolerance = countSatisfied(model, steps, first) + earlier.length - needed;
+  return tolerance < 0 ? { tolerance, instance: first.instances.find(isMissing) } : { tolerance };
+}
+
+/** All planned stops are needed, but an instance that is meant to keep running is no obstacle. */
+function stopTolerance(model: Model, order: Order, side: OrderSide): Tolerance {
+  const instance = side.instances.find((index) => isStuck(model, order, side, index));
+  return instance === undefined ? { tolerance: 0 } : { tolerance: -1, instance };
+}
+
+/** Quorate rule: a group stops before it starts, so a member never starts underneath later members that are active. */
+function groupRestartOf(model: Model, steps: Steps, order: Order): Rule[] {
   const { first, then } = order;
   if (order.source.kind !== "group" || first.action !== "start") return [];
   const later = stepsOf(steps, first.instances, "start");
   if (later.length === 0) return [];
   const earlier = stepsOf(steps, then.instances, "stop").filter(({ implied }) => !implied);
-  const stuck = then.instances.some((instance) => isStuck(model, order, then, instance));
-  return [{ earlier, later, ordering: "preferred", tolerance: stuck ? -1 : 0 }];
+  return [{ earlier, later, ordering: "preferred", ...stopTolerance(model, order, then) }];
 }
 
 /**
@@ -81,7 +97,7 @@ export function countSatisfied(model: Model, steps: Steps, side: OrderSide): num
     instanceAt(model, index).active.some(
       (activity) =>
         isOnSide(side, activity) &&
-        (side.action !== "promote" || activity.role === "Promoted") &&
+        (side.action !== "promote" || activity.role === "Promoted") && activity.failure?.recovery !== "block" &&
         !changes.includes(activity.pending ?? "") &&
         !at(steps, index).some(({ node, operation }) => node === activity.node && changes.includes(operation)),
     ),

@@ -79,7 +79,7 @@ export interface Dependency {
   readonly tolerance: number;
   readonly origin:
     | { readonly kind: "life-cycle" } | { readonly kind: "colocation" | "occupied" }
-    | { readonly kind: "order"; readonly order: number };
+    | Extract<Blocker, { kind: "order" }>;
 }
 
 /** A one-time monitor that finds out whether the instance is active on the node. */

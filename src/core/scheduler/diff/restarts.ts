@@ -9,14 +9,14 @@ import { type Demands, lifeCycleSteps } from "./life-cycle.js";
 import {
   activityOn,
   instanceAt,
-  isActivation,
+  
   isMigrating,
   isOnSide,
   type Steps,
   stepsOf,
   stepsOfSide,
 } from "./lookup.js";
-import { countSatisfied } from "./order-dependencies.js";
+import { countSatisfied, unexpectedStops } from "./order-dependencies.js";
 import type { Step } from "./plan.js";
 
 /** What happens to the first side of an order. */
@@ -73,8 +73,8 @@ export function planSteps(model: Model, placement: Placement, { unmigratable, bl
 /** The indexes of the orders that propagate restarts, by first instance. */
 function restartingOrders(model: Model): Map<number, number[]> {
   const orders = new Map<number, number[]>();
-  model.orders.forEach(({ restarts, first, then }, index) => {
-    if (!restarts || !isActivation(then.action)) return;
+  model.orders.forEach(({ restarts, first }, index) => {
+    if (!restarts) return;
     for (const instance of first.instances) append(orders, instance, index);
   });
   return orders;
@@ -86,17 +86,16 @@ function disruptionOf(
   { first, needed }: Order,
   blocked: ReadonlySet<string>,
 ): Disruption | undefined {
-  const actions = stepsOfSide(steps, first);
+  // An instance stays available while it migrates.
+const actions = stepsOfSide(steps, first).filter(({ operation }) => operation !== "migrate_from");
   const undone = stepsOf(steps, first.instances, first.action === "promote" ? "demote" : "stop");
-  // Dependents also restart after `multiple-active=stop_unexpected` (Pacemaker Explained, "Resource Meta-Attributes").
-  const triggers = [...actions, ...undone.filter(({ cause, implied }) => !implied && cause.kind === "multiple-active")];
+  const triggers = [...actions, ...unexpectedStops(steps, first)];
   if (triggers.length === 0) return undefined;
   const isOutage = countSatisfied(model, steps, first) < needed;
   return {
     triggers: triggers.filter((step) => isOutage || !blocked.has(stepKey(step))),
     isOutage,
-    preventsMigration:
-      isActivation(first.action) && undone.length > 0 && actions.some(({ operation }) => operation !== "migrate_from"),
+    preventsMigration: undone.length > 0,
   };
 }
 
@@ -112,7 +111,7 @@ function newDemand(
   const activity = activityOn(instance, placement[dependent]?.node);
   if (!activity || !isOnSide(then, activity)) return undefined;
   const trigger = disruption.triggers.find((step) => {
-    if (step.operation === "migrate_from" && instance.resource.allowMigrate) return false;
+    
     // Quorate rule: while enough instances of a clone remain, only the local one restarts a dependent that is no clone.
     const isRemoteReplica = instanceAt(model, step.instance).resource.clone && step.node !== activity.node;
     return disruption.isOutage || !isRemoteReplica || instance.resource.clone !== undefined;

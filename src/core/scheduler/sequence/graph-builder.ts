@@ -1,6 +1,6 @@
 /** Collects actions and the orderings between them, and turns them into an acyclic graph. */
 import { at } from "../../model/collections.js";
-import { findCycles, postorder, shortestPath } from "../../model/digraph.js";
+import { findCycles, postorder, shortestPath } from "../diff/digraph.js";
 import type { Action } from "../graph.js";
 
 /** An action without its place in the graph. */

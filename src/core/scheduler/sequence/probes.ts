@@ -3,7 +3,7 @@
  * transition, so a step that waits for it never acts on a wrong assumption.
  */
 import { at, groupBy } from "../../model/collections.js";
-import { findCycles } from "../../model/digraph.js";
+import { connectedComponents } from "../solve/graphs.js";
 import type { Model } from "../compile/model.js";
 import { isActivation } from "../diff/lookup.js";
 import type { Step } from "../diff/plan.js";
@@ -44,7 +44,7 @@ export function orderRelatedProbes(transition: Transition): void {
 }
 
 /** Partitions the instances into the sets that clones, orders and colocations connect. */
-function relatedInstances({ instances, clones, orders, problem }: Model): number[][] {
+function relatedInstances({ observation: { instances }, clones, orders, problem }: Model): number[][] {
   const links = [
     ...clones.map(({ replicas }) => replicas.flat()),
     ...orders.map(({ first, then }) => [...first.instances, ...then.instances]),
@@ -52,12 +52,6 @@ function relatedInstances({ instances, clones, orders, problem }: Model): number
       "primary" in each ? [...each.primary.variables, ...each.dependent.variables] : [],
     ),
   ];
-  // Each link becomes a ring, so connected instances form a strongly connected component.
-  const edges = instances.map((): number[] => []);
-  for (const link of links) {
-    for (const [position, instance] of link.entries()) at(edges, instance).push(at(link, (position + 1) % link.length));
-  }
-  const components = findCycles(edges);
-  const linked = new Set(components.flat());
-  return [...components, ...instances.flatMap((_, index) => (linked.has(index) ? [] : [[index]]))];
+  const linked = links.map((link) => link.map((index) => at(instances, index)));
+return connectedComponents(instances, linked).map((component) => component.map(({ index }) => index));
 }
