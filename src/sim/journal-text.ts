@@ -19,7 +19,7 @@ function facts(event: JournalEvent): string {
     case "decided":
       return `${event.transition} (${event.why}): ${event.summary
         .map(({ change, subject, from, to, because }) => {
-          return [change, subject, from && `from ${from}`, to && `to ${to}`, `(${because.map(({ kind }) => kind)})`]
+          return [change, subject, from && `from ${from}`, to && `to ${to}`, `(${because.join("; ")})`]
             .filter(Boolean)
             .join(" ");
         })

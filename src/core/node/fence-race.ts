@@ -9,6 +9,7 @@ import { memberNames } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import { type ClusterView, instanceViews } from "../scheduler/current.js";
+import { nodePriority } from "../scheduler/diff/fencing.js";
 import type { FenceAction } from "../scheduler/graph.js";
 import { tryView } from "./guarded-view.js";
 import { scheduleInput } from "./schedule-input.js";
@@ -55,7 +56,7 @@ function racer(turn: Turn, view: ClusterView | undefined, node: NodeName): Racer
   const running = (view?.resources ?? []).flatMap(instanceViews).filter((one) => one.agent.class !== "stonith");
   return {
     id: turn.state.nodeIds[node] ?? 0,
-    priority: view?.cluster.nodeByName.get(node)?.priority ?? 0,
+    priority: view ? nodePriority(view.observation, view.settings.nodesByName.get(node)?.index ?? -1) : 0,
     running: running.filter(({ on }) => on.some((active) => active.node === node)).length,
   };
 }

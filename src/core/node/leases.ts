@@ -5,7 +5,7 @@
  * In: who vouches for this node, what runs here.   Out: lifetimes for the kernel; a start that puts back what was given up too early.
  * Never: an address is renewed that this node may not hold any more; what has run out is reported as running here.
  */
-import { primitivesOf } from "../cib/configuration.js";
+
 import type { Revision } from "../cib/revision.js";
 import type { NodeStatus } from "../cib/status.js";
 import { leaseMs, lifetimeUntil } from "../lease/lease.js";
@@ -73,11 +73,7 @@ function leasedIn(turn: Turn, { configuration }: Revision): readonly ResourceId[
     now: turn.now.wall,
   });
   if (!view) return turn.state.leases.leased;
-  const ids = configuration.resources.flatMap(primitivesOf).map(({ id }) => id);
-  return ids.filter((id) => {
-    const resource = view.cluster.byId.get(id);
-    return resource?.kind === "primitive" && resource.leased;
-  });
+  return view.settings.primitives.filter(({ requires }) => requires === "lease").map(({ id }) => id);
 }
 
 /** By this node's clock; what it can prove now is good for one lease. */

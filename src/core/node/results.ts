@@ -55,8 +55,8 @@ export function takeResult(turn: Turn, node: NodeName, record: OperationRecord):
 
 /** How long one of its failures counts; 0: until it is cleaned up. */
 function failureTimeoutOf(turn: Turn, id: ResourceId): Millis {
-  const resource = tryView(scheduleInput(turn))?.cluster.byId.get(id);
-  return resource?.kind === "primitive" ? resource.failureTimeout : 0;
+  const instances = tryView(scheduleInput(turn))?.observation.instances;
+  return instances?.find(({ historyId }) => historyId === id)?.resource.failureTimeout ?? 0;
 }
 
 /** A copy that could not be told something is no reason to stop: what it was told about goes on. */

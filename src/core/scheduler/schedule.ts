@@ -29,8 +29,8 @@ export function schedule(facts: TableFacts): Schedule {
 }
 
 export function scheduleOf(run: SchedulerRun): Schedule {
-  const { graph, warnings, settings, observation, model } = run;
-  const times = [settings.nextRuleChange, observation.recheckAt, model.recheckAt].filter((time) => time !== undefined);
+  const { graph, warnings, settings, observation } = run;
+  const times = [settings.nextRuleChange, observation.recheckAt].filter((time) => time !== undefined);
   const recheckAt = times.length > 0 ? Math.min(...times) : undefined;
   const result = { graph, warnings, placements: placementsOf(run), recheckAt };
   const error = verificationError(run);

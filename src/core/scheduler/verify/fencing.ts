@@ -12,7 +12,7 @@ export function* checkFencing(replay: Replay): Iterable<Violation> {
     const action = replay.fencing[index];
     if (action && !unclean) yield unsafe("fencing", action, "targets a node that is not unclean");
   }
-  const lost = nodes.filter(({ unclean, presence }) => unclean && presence !== "online");
+  const lost = nodes.filter(({ unclean, presence }) => presence === "awaited" || (unclean && presence === "offline"));
   for (const timeline of replay.timelines) {
     for (const change of activations(timeline)) {
       const problem = unmetRequirement(replay, timeline, change, lost);
@@ -36,8 +36,9 @@ function unmetRequirement(
   const isOwned = replicas.some(({ active }) => active.some((on) => observation.nodes[on.node]?.presence === "online"));
   if (isOwned || requires === "nothing" || instance.resource.isFenceDevice) return undefined;
   if (!input.quorate && settings.options["no-quorum-policy"] !== "ignore") return "needs quorum";
-  const unfenced = lost.find(
-    (other) => !isPresumedStopped(model, instance, other) && !precedence.precedes(fencing[other.index], action),
-  );
+  if (instance.kind === "anonymous" && effect === "start") return undefined;
+  const unfenced = lost
+    .filter((other) => !model.instances[instance.index]?.undiscovered.has(other.index))
+    .find((other) => !isPresumedStopped(model, instance, other) && !precedence.precedes(fencing[other.index], action));
   return unfenced && `can run before ${unfenced.name} is fenced`;
 }

@@ -30,8 +30,8 @@ function lifeCycleProblem(
   { node, effect }: RoleChange,
   previous: RoleChange | undefined,
 ): string | undefined {
-  const { resource, blocked, active } = timeline.instance;
-  if (!resource.managed || blocked || replay.model.observation.nodes[node]?.maintenance) {
+  const { kind, resource, blocked, active } = timeline.instance;
+  if ((!resource.managed && kind !== "orphan") || blocked || replay.model.observation.nodes[node]?.maintenance) {
     return "changes a resource that is unmanaged, blocked or in maintenance";
   }
   const isActive = previous ? previous.effect !== "stop" : active.some((activity) => activity.node === node);

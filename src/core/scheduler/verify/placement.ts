@@ -11,12 +11,13 @@ interface Place extends Value {
 }
 
 /**
- * No action may create a breach. An existing breach must be repaired, unless an instance that takes part in it is fixed
- * or in `blocked`.
+ * No action may create a breach. An existing breach must be repaired, unless an instance that takes part in it is fixed,
+ * is in `blocked` or has an operation in flight.
  */
 export function* checkPlacement(replay: Replay, blocked: ReadonlySet<number>): Iterable<Violation> {
   const { variables, relations } = replay.model.problem;
-  const isStuck = (index: number) => blocked.has(index) || variables[index]?.fixed === true;
+  const isBusy = (index: number) => replay.timelines[index]?.instance.active.some(({ pending }) => pending) === true;
+  const isStuck = (index: number) => blocked.has(index) || variables[index]?.fixed === true || isBusy(index);
   for (const place of matching(replay, { variables: [...variables.keys()] })) {
     const ban = banOf(replay, place);
     if (ban) yield* report(replay, place, ban, isStuck(place.timeline.instance.index));

@@ -50,7 +50,11 @@ export function replayGraph(model: Model, graph: TransitionGraph): Replay {
   const fencing: FenceAction[] = [];
   const unfencing: FenceAction[] = [];
   const undeliverable: ResourceAction[] = [];
-  const drafts = instances.map((instance) => ({ instance, changes: [] as RoleChange[], probes: [] as ResourceAction[] }));
+  const drafts = instances.map((instance) => ({
+    instance,
+    changes: [] as RoleChange[],
+    probes: [] as ResourceAction[],
+  }));
   const findInstance = instanceFinder(instances);
   for (const action of graph.actions) {
     if (action.kind === "pseudo" || action.kind === "forget") continue;
@@ -93,8 +97,13 @@ function applyChange(places: Value[], { node, effect }: RoleChange): Value[] {
  * Whether the instance may be recovered from a node without a stop or fencing: its lease has expired, or its `requires`
  * does not ask for fencing (Pacemaker Explained, "Resource Meta-Attributes").
  */
-export function isPresumedStopped(model: Model, { resource }: ObservedInstance, node: ObservedNode | undefined): boolean {
-  if (!node || node.presence === "online") return false;
+export function isPresumedStopped(
+  model: Model,
+  { resource }: ObservedInstance,
+  node: ObservedNode | undefined,
+): boolean {
+  if (node?.unclean && resource.isFenceDevice) return true;
+  if (node?.presence !== "offline") return false;
   if (resource.requires === "lease") return model.input.leases !== "running";
   return node.unclean !== undefined && (resource.requires === "nothing" || resource.requires === "quorum");
 }
