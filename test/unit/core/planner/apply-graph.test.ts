@@ -1,0 +1,73 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { applyGraph } from "../../../../src/core/planner/apply-graph.js";
+import type { Action, ResourceAction } from "../../../../src/core/scheduler/graph.js";
+import type { ScheduleInput } from "../../../../src/core/scheduler/input.js";
+import { tableInput } from "../../../../src/core/scheduler/table-input.js";
+import { cluster, input, primitive, withStatusAttributes, withWish } from "../scheduler/small-cluster.js";
+
+const CLUSTER = cluster(["n1"], {});
+const EMPTY = tableInput(input(CLUSTER));
+
+function action(id: number, operation: string, more: Partial<ResourceAction> = {}): ResourceAction {
+  const target = { node: "n1", instance: "a", resource: "a", agent: primitive("a").agent };
+  const options = { interval: 0, timeoutMs: 1000, expectedRc: 0, params: {}, digest: "old" };
+  return { kind: "resource", id, after: [], operation, ...target, ...options, ...more };
+}
+
+function records({ states }: ScheduleInput) {
+  return states.flatMap(({ histories }) => histories.flatMap(({ operations }) => operations));
+}
+
+function ids<Id>(items: readonly { readonly id: Id }[]): Id[] {
+  return items.map(({ id }) => id);
+}
+
+test("actions run after their prerequisites, in the order that the caller picks", () => {
+  const actions = [action(1, "promote", { after: [2] }), action(2, "start"), action(3, "start", { resource: "b" })];
+  assert.deepEqual(ids(applyGraph(EMPTY, { actions }).executed), [2, 3, 1]);
+  assert.deepEqual(ids(applyGraph(EMPTY, { actions }, { pick: (count) => count - 1 }).executed), [3, 2, 1]);
+  assert.deepEqual(records(EMPTY), []);
+});
+
+test("a failure is counted and aborts everything but urgent actions", () => {
+  const actions = [action(1, "start"), action(2, "start", { resource: "b" }), action(3, "notify", { urgent: true })];
+  const applied = applyGraph(EMPTY, { actions }, { execute: () => 1 });
+  assert.deepEqual(ids(applied.executed), [1, 3]);
+  assert.equal(applied.abortedBy?.action.id, 1);
+  assert.deepEqual(ids(records(applied.input)), ["a_start_0", "a_last_failure_0"]);
+  assert.equal(applied.input.states[0]?.attributes["fail-count-a#start_0"], "INFINITY");
+});
+
+test("a probe that finds the resource running aborts the transition but is not a failure", () => {
+  const actions = [action(1, "monitor", { expectedRc: 7 }), action(2, "start", { after: [1] })];
+  const applied = applyGraph(EMPTY, { actions }, { execute: () => 0 });
+  assert.deepEqual(ids(records(applied.input)), ["a_monitor_0"]);
+  assert.deepEqual(applied.input.states[0]?.attributes, {});
+});
+
+test("a cancellation removes the record of one monitor, and a role change those of all", () => {
+  const monitors = [action(1, "monitor", { interval: 5 }), action(2, "monitor", { interval: 6 })];
+  const after = (last: Action) => ids(records(applyGraph(EMPTY, { actions: [...monitors, last] }).input));
+  assert.deepEqual(after(action(3, "cancel", { interval: 5 })), ["a_monitor_6"]);
+  assert.deepEqual(after(action(3, "promote")), ["a_promote_0"]);
+});
+
+test("a reload updates the digest of the start", () => {
+  const actions = [action(1, "start"), action(2, "reload-agent", { digest: "new" })];
+  assert.equal(records(applyGraph(EMPTY, { actions }).input)[0]?.digest, "new");
+});
+
+test("fencing clears the node's history and fulfils the request to fence it", () => {
+  const requested = tableInput(input(withWish(CLUSTER, { kind: "fence", node: "n1" })));
+  const fence: Action = { kind: "fence", id: 2, after: [], node: "n1", action: "off", reason: "" };
+  const after = applyGraph(requested, { actions: [action(1, "start"), fence] }).input;
+  assert.deepEqual([records(after), after.wishes, after.states[0]?.expected], [[], [], "down"]);
+});
+
+test("forgetting the failures of a unique clone instance keeps those of the others", () => {
+  const other = { "fail-count-a:11#start_0": "1" };
+  const failed = tableInput(input(withStatusAttributes(CLUSTER, "n1", { "fail-count-a:1#start_0": "1", ...other })));
+  const forget: Action = { kind: "forget", id: 1, after: [], node: "n1", resource: "a:1", what: "failures" };
+  assert.deepEqual(applyGraph(failed, { actions: [forget] }).input.states[0]?.attributes, other);
+});
