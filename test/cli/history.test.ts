@@ -31,7 +31,7 @@ const FENCING = {
   delegate: "",
   device: "",
   state: "pending",
-  reason: "lb1 is unclean: peer is no longer part of the cluster",
+  reason: "lb1 is unclean: it left the cluster unexpectedly",
   time: BEGAN,
 } as const;
 
@@ -86,7 +86,7 @@ const JOURNAL: readonly JournalEntry[] = [
         {
           change: "fence",
           subject: "lb1",
-          because: ["lb1 is unclean: peer is no longer part of the cluster"],
+          because: ["lb1 is unclean: it left the cluster unexpectedly"],
         },
         {
           change: "move",
@@ -172,10 +172,10 @@ const FAILOVER = `
 2020-11-21 09:20:30.000  lb2  view 7@lb2: lb2 lb3; DC lb2; lost lb1
 2020-11-21 09:20:30.010  lb2  transition 7@lb2#1: fence lb1; move vip from lb1 to lb2
                               triggered by: view 7@lb2: lb2 lb3; DC lb2; lost lb1
-                              fence lb1: because lb1 is unclean: peer is no longer part of the cluster
+                              fence lb1: because lb1 is unclean: it left the cluster unexpectedly
                               move vip from lb1 to lb2: because lb2 has the highest score (0); lb1 is unclean
 2020-11-21 09:20:30.010  lb2  orders fence lb1
-2020-11-21 09:20:30.011  lb2  reboot of lb1 begins, asked for by quorated@lb2: lb1 is unclean: peer is no longer part of the cluster
+2020-11-21 09:20:30.011  lb2  reboot of lb1 begins, asked for by quorated@lb2: lb1 is unclean: it left the cluster unexpectedly
 2020-11-21 09:20:31.300  lb2  reboot of lb1 by lb3 with fence-lb1 succeeded after 1.3 s
 2020-11-21 09:20:31.301  lb2  orders start vip on lb2
 2020-11-21 09:20:31.450  lb2  start vip on lb2: ok after 120 ms
@@ -268,7 +268,7 @@ test("what an operator should know of", async () => {
     `
 2020-11-21 09:20:30.000  lb2  view 7@lb2: lb2 lb3; DC lb2; lost lb1
 2020-11-21 09:20:30.010  lb2  transition 7@lb2#1: fence lb1; move vip from lb1 to lb2
-2020-11-21 09:20:30.011  lb2  reboot of lb1 begins, asked for by quorated@lb2: lb1 is unclean: peer is no longer part of the cluster
+2020-11-21 09:20:30.011  lb2  reboot of lb1 begins, asked for by quorated@lb2: lb1 is unclean: it left the cluster unexpectedly
 2020-11-21 09:20:30.900  lb3  lb3 was not run for 700 ms: token 1000 ms is short for this machine, suggested 3500 ms
 2020-11-21 09:20:31.300  lb2  reboot of lb1 by lb3 with fence-lb1 succeeded after 1.3 s
 2020-11-21 09:21:30.000  lb2  monitor (every 10 s) vip on lb2: not running (the address is gone) after 40 ms
@@ -283,7 +283,7 @@ test("what concerns a resource, with reasons; what concerns a node", async () =>
     `
 2020-11-21 09:20:30.010  lb2  transition 7@lb2#1: fence lb1; move vip from lb1 to lb2
                               triggered by: view 7@lb2: lb2 lb3; DC lb2; lost lb1
-                              fence lb1: because lb1 is unclean: peer is no longer part of the cluster
+                              fence lb1: because lb1 is unclean: it left the cluster unexpectedly
                               move vip from lb1 to lb2: because lb2 has the highest score (0); lb1 is unclean
 2020-11-21 09:20:31.301  lb2  orders start vip on lb2
 2020-11-21 09:20:31.450  lb2  start vip on lb2: ok after 120 ms

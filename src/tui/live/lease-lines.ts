@@ -6,7 +6,7 @@ import { sortedNames } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/node/requests.js";
 import { factsOf } from "../../core/node/schedule-input.js";
 import { instanceViews } from "../../core/scheduler/current.js";
-import type { Placement } from "../../core/scheduler/graph.js";
+import type { Placement } from "../../core/scheduler/schedule.js";
 import { schedule } from "../../core/scheduler/schedule.js";
 import { item, type Line, naming, type Span } from "../lines.js";
 import type { StatusPicture } from "../status-picture.js";

@@ -88,7 +88,7 @@ test("a lost node says why it is not recovered, and where its resources may stil
     text,
     `Node List:
   * Node lb1: UNCLEAN (offline)
-    * waiting for fencing: peer is no longer part of the cluster
+    * waiting for fencing: it left the cluster unexpectedly
     * not tried yet
   * Online: [ lb2 lb3 ]
 
@@ -165,7 +165,7 @@ test("fencing that is under way, failed, or done", () => {
     screen(state, shown),
     `Node List:
   * Node lb1: UNCLEAN (offline)
-    * waiting for fencing: peer is no longer part of the cluster
+    * waiting for fencing: it left the cluster unexpectedly
     * reboot of lb1 with fence-lb1 since Sat Nov 21 09:20:30 2026
   * Online: [ lb2 lb3 ]
 

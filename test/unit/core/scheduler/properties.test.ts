@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { currentView, instanceViews } from "../../../../src/core/scheduler/current.js";
-import type { Schedule } from "../../../../src/core/scheduler/graph.js";
+import type { Schedule } from "../../../../src/core/scheduler/schedule.js";
 import { anyEvent, anyHonestEvent, anyNewCluster, type Event } from "./any-cluster.js";
 import { carryOut, settled, type World } from "./carry-out.js";
 import { actionName, type Cluster, decide, input, summary, waitsFor } from "./small-cluster.js";
