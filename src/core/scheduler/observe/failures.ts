@@ -71,17 +71,17 @@ function blocksUntilCleanup(resource: PrimitiveSettings, { operation, interval }
   return resource.operation(operation, interval).meta["on-fail"] === "block";
 }
 
-/** Pacemaker Explained, "Resource Meta-Attributes": failures that need no stop do not count towards the threshold. */
+/** Pacemaker Explained, "Resource Meta-Attributes": ignored failures do not count towards the threshold. */
 export function thresholdBans(
   resource: PrimitiveSettings,
   counters: readonly Counter[],
   node: NodeIndex,
 ): FailureBan[] {
-  const needsStop = ({ operation, interval }: Counter) => {
+  const needsRecovery = ({ operation, interval }: Counter) => {
     const { onFail } = resource.operation(operation, interval);
-    return onFail !== "ignore" && onFail !== "demote" && (interval === 0 || operation === "monitor");
+    return onFail !== "ignore" && (interval === 0 || operation === "monitor");
   };
-  const count = totalCount(counters.filter(needsStop));
+  const count = totalCount(counters.filter(needsRecovery));
   const threshold = resource.migrationThreshold;
   return threshold > 0 && count >= threshold ? [{ kind: "threshold", node, everywhere: false, count, threshold }] : [];
 }

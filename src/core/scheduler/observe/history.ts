@@ -1,7 +1,7 @@
 /** Folds the operation history of one resource on one node into its state there. */
 import { isProbe, withoutDegraded } from "../../cib/operation-result.js";
 import { OcfRc } from "../../model/ocf.js";
-import type { OperationHistory } from "../input.js";
+import { type OperationHistory, Status } from "../input.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
 import type { Failure, Recovery } from "./observation.js";
 import { chronological, resultOf } from "./results.js";
@@ -93,7 +93,10 @@ export function foldHistory(records: readonly OperationHistory[], policy: Histor
 function track(state: LocalState, record: OperationHistory, pending: boolean): void {
   const { operation } = record;
   if (record.interval > 0) {
-    state.monitors = [...state.monitors.filter((other) => !isSameOperation(other, record)), record];
+    const others = state.monitors.filter((other) => !isSameOperation(other, record));
+    // The saved copy of a failure outlives a cancelled monitor, so it cannot arm one.
+    const armed = others.length < state.monitors.length || !record.id.endsWith("_last_failure_0");
+    if (armed) state.monitors = [...others, record];
     return;
   }
   state.pending = pending ? record : undefined;
@@ -142,7 +145,10 @@ function provesRecovery(success: OperationHistory, failure: Failure, last: Opera
 
 /** Pacemaker Explained, "Operation Properties" (`on-fail`). */
 function applyFailure(state: LocalState, record: OperationHistory, { resource, managed }: HistoryPolicy): void {
-  const recovery = resource.operation(record.operation, record.interval).onFail;
+  const { onFail } = resource.operation(record.operation, record.interval);
+  // Quorate rule: a missing agent cannot be ignored, because the node can no longer manage the resource at all.
+  const agentMissing = record.status === Status.notInstalled && record.operation !== "stop";
+  const recovery = onFail === "ignore" && agentMissing ? "restart" : onFail;
   if (recovery === "ignore") {
     state.failureIgnored = true;
     // Quorate rule: a failed probe does not show that the resource is stopped, even if the failure is ignored.

@@ -37,7 +37,7 @@ export interface LocalStatus {
 interface Penalties {
   readonly failCount: FailCount | undefined;
   readonly bans: readonly FailureBan[];
-  readonly failedPromotion: OperationHistory | undefined;
+  readonly failedPromotion: boolean;
   /** Why the fail count no longer applies. */
   readonly reset: Cleanup["cause"] | undefined;
   /** When (ms) the next of these effects ends, or Infinity. */
@@ -71,20 +71,27 @@ function isReplaced(resource: PrimitiveSettings, agent: AgentName): boolean {
   return !resource.orphan && !isSameAgent(resource.agent, agent);
 }
 
+function definitionDrift(resource: PrimitiveSettings, report: Report, { definition }: Readonly<LocalState>) {
+  if (report.history && isReplaced(resource, report.history.agent)) return "restart";
+  return definition && driftOf(definition, resource, report.nodeSettings);
+}
+
 function activityOf(
   resource: PrimitiveSettings,
-  { node, nodeSettings }: Report,
-  { role, pending, failure, failureIgnored, definition }: Readonly<LocalState>,
+  report: Report,
+  state: Readonly<LocalState>,
   agent: AgentName,
 ): Activity {
+  const { node } = report;
+  const { role, pending, failure, failureIgnored } = state;
   return {
     node: node.index,
     role: role === "Promoted" ? role : resource.clone?.promotable ? "Unpromoted" : "Started",
     pending: pending?.operation,
     // The loss of a node takes precedence: fencing recovers the resource whatever `on-fail` says.
-    failure: node.presence === "offline" ? undefined : failure,
+    failure: node.unclean && node.presence !== "online" ? undefined : failure,
     failureIgnored,
-    drift: isReplaced(resource, agent) ? "restart" : definition && driftOf(definition, resource, nodeSettings),
+    drift: definitionDrift(resource, report, state),
     agent,
   };
 }
@@ -95,7 +102,8 @@ function penaltiesOf(resource: PrimitiveSettings, report: Report, state: Readonl
   const current = state.failures.filter(
     ({ record }) => record.operation === "stop" || !driftOf(record, resource, nodeSettings),
   );
-  const changed = current.at(-1) !== state.failures.at(-1) || isReplaced(resource, history?.agent ?? resource.agent);
+  const outdated = current.at(-1) !== state.failures.at(-1) || definitionDrift(resource, report, state) !== undefined;
+  const changed = outdated && resource.managed && state.failure?.recovery !== "block";
   const expiry = countExpiry(resource, counters, history?.operations ?? []);
   const reset = expiry <= now ? "expired" : changed ? "definition-changed" : undefined;
   const counted = reset ? [] : counters;
@@ -115,7 +123,7 @@ function penaltiesOf(resource: PrimitiveSettings, report: Report, state: Readonl
       ...current.flatMap((failure) => failureBans(failure, node.index)),
       ...thresholdBans(resource, counted, node.index),
     ],
-    failedPromotion: current.find(({ record }) => record.operation === "promote")?.record,
+    failedPromotion: current.some(({ record, recovery }) => record.operation === "promote" && recovery !== "demote"),
     reset: counters.length > 0 ? reset : undefined,
     expiresAt: Math.min(reset ? Infinity : expiry, ...expiries),
   };

@@ -95,7 +95,7 @@ export interface ObservedInstance extends InstanceIdentity {
   readonly failCounts: readonly FailCount[];
   /** Where failures forbid the instance to run. */
   readonly bans: readonly FailureBan[];
-  /** Nodes on which a promote has failed and has not been cleaned up. */
+  /** Nodes on which a promote has failed and has not been cleaned up, unless `on-fail=demote` allows a retry. */
   readonly failedPromotions: readonly NodeIndex[];
   /** A failure with recovery `block`: no action may be scheduled for this instance on any node. */
   readonly blocked: boolean;

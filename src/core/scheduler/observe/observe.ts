@@ -134,7 +134,7 @@ function observeInstance(context: Context, instance: ReportedInstance, index: nu
     failedPromotions: failed
       .filter(({ penalties }) => penalties?.failedPromotion)
       .map(({ report }) => report.node.index),
-    blocked: active.some(({ failure }) => failure?.recovery === "block"),
+    blocked: active.some(({ failure, node }) => failure?.recovery === "block" && !nodes[node]?.unclean),
     migration,
     danglingSources,
     lockedTo: lock && lock.expiresAt > settings.now && !nodes[lock.node.index]?.unclean ? lock.node.index : undefined,

@@ -30,16 +30,17 @@ export function resultOf(record: OperationHistory): Result {
     return exited && STATE_CODES.has(rc) ? "success" : "failure";
   }
   if (!exited) return "failure";
-  if (interval > 0 && rc === OcfRc.unimplemented) return "success";
   const expected = record.expectedRc ?? (interval > 0 && rc === OcfRc.promoted ? rc : OcfRc.ok);
   return rc === expected ? "success" : "failure";
 }
 
 /** Whether a failure rules out its node (`hard`), all nodes (`fatal`) or none (`soft`). */
-export function severityOf({ status, rc }: OperationHistory): "soft" | "hard" | "fatal" {
+export function severityOf({ status, rc, interval }: OperationHistory): "soft" | "hard" | "fatal" {
   if (HARD_STATUSES.has(status)) return "hard";
   if (status === Status.timedOut) return "soft";
   if (status === Status.fatalError || rc === OcfRc.notConfigured) return "fatal";
+  // Quorate rule: from a monitor, 3 is usually the LSB status "not running" passed through, so it is recovered in place.
+  if (interval > 0 && rc === OcfRc.unimplemented) return "soft";
   return HARD_CODES.has(rc) ? "hard" : "soft";
 }
 

@@ -50,13 +50,13 @@ export function resolveOperations(
   configs: readonly OperationConfig[],
   scope: OperationScope,
 ): Pick<PrimitiveSettings, "recurring" | "operation"> {
-  const definitions = configs
-    .map((config) => define(config, scope))
-    .filter(({ meta }) => readOperationOptions(meta).enabled);
+  const all = configs.map((config) => define(config, scope));
+  const definitions = all.filter(isEnabled);
   const resolved: OperationSettings[] = [];
   const operation = (name: string, interval: Millis) => {
     for (const cached of resolved) if (cached.interval === interval && cached.name === name) return cached;
-    const settings = resolveOperation(name, interval, definitions, scope);
+    // Quorate rule: pausing a monitor does not change the response to its earlier failures.
+    const settings = resolveOperation(name, interval, interval > 0 ? [...definitions, ...all] : definitions, scope);
     resolved.push(settings);
     return settings;
   };
@@ -64,6 +64,10 @@ export function resolveOperations(
     .filter(({ name, interval }) => interval > 0 && !STATE_CHANGES.has(name))
     .map(({ name, interval }) => operation(name, interval));
   return { operation, recurring: [...new Set(recurring)] };
+}
+
+function isEnabled({ meta }: Definition): boolean {
+  return readOperationOptions(meta).enabled;
 }
 
 function define(config: OperationConfig, { now, agent }: OperationScope): Definition {
@@ -108,7 +112,7 @@ function resolveOperation(
   return {
     name,
     interval,
-    configured: own !== undefined,
+    configured: own !== undefined && isEnabled(own),
     role,
     timeout,
     onFail: scope.fencingEnabled ? policy : withoutFencing(policy, name),
@@ -136,10 +140,10 @@ function probeDefaults(definitions: readonly Definition[]): Values {
   return timeout === undefined ? NO_VALUES : { timeout };
 }
 
-/** Quorate rule: `on-fail=stop` is invalid for a stop, because it would only repeat what has just failed. */
+/** Quorate rule: `stop` and `standby` are invalid for a stop, because they would only repeat what has just failed. */
 function isValidOnFail(onFail: OnFail, name: string, interval: Millis, role: Role | undefined): boolean {
   if (onFail === "demote") return name === "promote" || (name === "monitor" && interval > 0 && role === "Promoted");
-  return onFail !== "stop" || name !== "stop";
+  return (onFail !== "stop" && onFail !== "standby") || name !== "stop";
 }
 
 function defaultOnFail(name: string, definitions: readonly Definition[]): OnFail {
