@@ -19,17 +19,17 @@ export function compileTickets(context: Context): TicketRestrictions {
   const restrictions = new Map<ObservedInstance, TicketRestriction[]>();
   for (const constraint of context.input.configuration.constraints) {
     if (constraint.kind !== "ticket") continue;
-    const { id, ticket } = constraint;
+    const { id, ticket, lossPolicy = "stop" } = constraint;
     const state = context.input.tickets[ticket];
     if (state?.granted && !state.standby) continue;
     for (const { instances, promotedOnly } of dependentsOf(context, constraint)) {
       const usesTicket = promotedOnly ? isPromoted : (instance: ObservedInstance) => instance.active.length > 0;
-      // Standby releases a ticket gracefully, so the loss policy applies only if it was revoked while in use.
-      const policy = !state?.granted && instances.some(usesTicket) ? (constraint.lossPolicy ?? "stop") : "demote";
+      // Standby releases a ticket gracefully: nothing is fenced or frozen unless it was revoked while in use.
+      const lost = !state?.granted && instances.some(usesTicket);
+      const leaveRole = promotedOnly ? "demote" : "stop";
       for (const instance of instances) {
-        const onlyLeavesRole = policy === "demote" || (policy === "fence" && !usesTicket(instance));
-        const leaveRole = promotedOnly ? "demote" : "stop";
-        const effect = onlyLeavesRole ? leaveRole : policy;
+        const applies = { stop: true, demote: false, freeze: lost, fence: lost && usesTicket(instance) };
+        const effect = applies[lossPolicy] ? lossPolicy : leaveRole;
         append(restrictions, instance, { source: { kind: "ticket", id, ticket }, effect });
       }
     }
