@@ -4,7 +4,7 @@ import { addScores, INFINITY, type Score } from "../../model/score.js";
 import type { ObservedNode } from "../observe/observation.js";
 import type { Candidate, Colocation, Relation, Variable } from "../solve/problem.js";
 import type { CompiledInstance } from "./instances.js";
-import { totalOn } from "./preference.js";
+import { termsOn, totalOn } from "./preference.js";
 import type { Source, Term, Unavailability } from "./source.js";
 
 export class Candidates {
@@ -44,21 +44,12 @@ export class Candidates {
   terms(index: number, node: number, promoted: boolean): Term[] {
     const [instance, observedNode] = [this.instances[index], this.nodes[node]];
     if (!instance || !observedNode) return [];
-    const terms: Term[] = [];
-    const addBan = (source: Source) => terms.push({ score: -INFINITY, source });
-    if (!observedNode.available) addBan({ kind: "node", state: unavailability(observedNode) });
-    for (const promotion of promoted ? [false, true] : [false]) {
-      if (promotion) terms.push(...terms.filter((term) => term.score > -INFINITY && countsForPromotion(term)));
-      for (const preference of instance.preferences) {
-        const score = preference.promotion === promotion ? preference.scoreOn(node) : undefined;
-        if (score !== undefined) terms.push({ score, source: preference.source });
-      }
-      const total = totalOn(instance.preferences, node, promotion);
-      if (total <= -INFINITY) continue;
-      if (promotion && !this.#mayPromote(instance, node, total)) addBan({ kind: "promotion-score" });
-      if (!promotion && !this.#mayRun(instance, node, total)) addBan({ kind: "negative-score", total });
-    }
-    return terms;
+    const terms = termsOn(instance.preferences, node, false);
+    const total = totalOn(instance.preferences, node, false);
+    if (!observedNode.available) terms.unshift(banTerm({ kind: "node", state: unavailability(observedNode) }));
+    if (total > -INFINITY && !this.#mayRun(instance, node, total))
+      terms.push(banTerm({ kind: "negative-score", total }));
+    return promoted ? [...terms, ...this.#promotionTerms(instance, node)] : terms;
   }
 
   #candidates(instance: CompiledInstance): Candidate[] {
@@ -70,10 +61,8 @@ export class Candidates {
       if (!this.#mayRun(instance, node, score)) continue;
       candidates.push({ node, promoted: false, score });
       if (!observed.resource.clone?.promotable) continue;
-      const promotion = totalOn(preferences, node, true);
-      if (!this.#mayPromote(instance, node, promotion)) continue;
-      const locations = preferences.filter(countsForPromotion);
-      candidates.push({ node, promoted: true, score: score + promotion + totalOn(locations, node, false) });
+      const promotion = this.#promotionTerms(instance, node).reduce((sum, term) => addScores(sum, term.score), 0);
+      if (promotion > -INFINITY) candidates.push({ node, promoted: true, score: score + promotion });
     }
     return candidates;
   }
@@ -109,20 +98,33 @@ export class Candidates {
    * Promotion needs a reason (Pacemaker Explained, "Determining Which Instance is Promoted"): a score from the agent that
    * is not negative, a positive total, or a mandatory colocation of the promoted role.
    */
-  #mayPromote({ observed, preferences }: CompiledInstance, node: number, total: Score): boolean {
-    if (total > 0 || total <= -INFINITY) return total > 0;
-    const rated = preferences.some(
-      (each) => each.source.kind === "promotion-score" && each.scoreOn(node) !== undefined,
+  #promotionTerms({ observed, preferences }: CompiledInstance, node: number): Term[] {
+    const terms = termsOn(preferences, node, true);
+    const total = totalOn(preferences, node, true);
+    if (total <= -INFINITY) return terms;
+    const rating = terms.find(({ source }) => source.kind === "promotion-score");
+    const colocations = (this.#asDependent.get(observed.index) ?? []).filter(
+      ({ dependent, score }) => dependent.role === "promoted" && score >= INFINITY,
     );
-    if (rated) return total === 0;
-    const colocations = this.#asDependent.get(observed.index) ?? [];
-    return colocations.some(({ dependent, score }) => dependent.role === "promoted" && score >= INFINITY);
+    const eligible = rating ? total >= 0 : total > 0 || colocations.length > 0;
+    if (!eligible) return [...terms, banTerm({ kind: "promotion-score" })];
+    // Quorate rule: where the promoted role must follow an uncloned resource, a better rating does not move that resource.
+    const follows = colocations.some(
+      ({ primary, classes }) =>
+        !classes && primary.variables.some((index) => this.instances[index]?.observed.kind === "primitive"),
+    );
+    const inherited = termsOn(preferences, node, false).filter(countsForPromotion);
+    return [...inherited, ...terms.filter((term) => !(follows && term === rating))];
   }
 }
 
-/** A preference for a node is also a preference for promotion there, but stickiness is not. */
-function countsForPromotion({ source }: { readonly source: Source }): boolean {
-  return source.kind !== "stickiness";
+/** A preference for a node is also a preference for promotion there, unless it only concerns moving the instance. */
+function countsForPromotion({ score, source }: Term): boolean {
+  return score > -INFINITY && source.kind !== "stickiness" && source.kind !== "rebalance";
+}
+
+function banTerm(source: Source): Term {
+  return { score: -INFINITY, source };
 }
 
 function unavailability(node: ObservedNode): Unavailability {

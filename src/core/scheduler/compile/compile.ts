@@ -11,6 +11,7 @@ import { type Context, groupIn, indexes, instancesIn } from "./context.js";
 import { compileInstances } from "./instances.js";
 import type { Model } from "./model.js";
 import { compileOrders } from "./orders.js";
+import { withRebalancing } from "./rebalance.js";
 import type { Source } from "./source.js";
 import { compileTickets, withTicketFencing } from "./tickets.js";
 
@@ -22,7 +23,7 @@ export function compile(input: ScheduleInput, settings: Settings, observation: O
 
   const groups = settings.resources.flatMap((resource) => groupIn(resource) ?? []);
   const clones = settings.resources.filter((resource) => resource.kind === "clone");
-  const instances = compileInstances(context, tickets);
+  const instances = withRebalancing(context, compileInstances(context, tickets));
   const ordering = compileOrders(context);
   const relations = [
     ...groups.flatMap((group) => groupRelations(context, group)),

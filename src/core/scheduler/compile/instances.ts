@@ -3,6 +3,7 @@ import { addScores, INFINITY, parseScore, type Score } from "../../model/score.j
 import type { Activity, FailureBan, ObservedInstance } from "../observe/observation.js";
 import { primitivesIn } from "../resolve/settings.js";
 import { type Context, leadsGroup } from "./context.js";
+import { lastStart } from "./history.js";
 import { compileLocations, NO_LOCATIONS } from "./locations.js";
 import type { InstancePolicy } from "./model.js";
 import { belongsTo, fixedBy, multipleActivePolicy, restartOf } from "./policy.js";
@@ -52,12 +53,14 @@ export function compileInstances(context: Context, tickets: TicketRestrictions):
   });
 }
 
-/** Of several nodes, the target of a migration that can be completed, or else the first on which all is well. */
-function currentActivity({ observation }: Context, { active, migration }: ObservedInstance): Activity | undefined {
+/** Of several nodes, the target of a migration that can be completed, or else a healthy one where the cluster started it. */
+function currentActivity(context: Context, instance: ObservedInstance): Activity | undefined {
+  const { active, migration } = instance;
   if (active.length < 2) return active[0];
   if (migration?.state === "partial") return active.find(({ node }) => node === migration.target);
-  const usable = active.filter(({ node }) => observation.nodes[node]?.available);
-  return usable.find(({ failure }) => !failure) ?? usable[0] ?? active[0];
+  const usable = active.filter(({ node }) => context.observation.nodes[node]?.available);
+  const healthy = usable.filter(({ failure }) => !failure);
+  return healthy.find(({ node }) => lastStart(context, instance, node) >= 0) ?? healthy[0] ?? usable[0] ?? active[0];
 }
 
 /** Quorate rule: negative stickiness counts as 0, because it would move the resource in every transition. */

@@ -1,6 +1,6 @@
 /** Preferences: the common form of everything that scores or bans nodes for an instance. */
 import { addScores, INFINITY, type Score } from "../../model/score.js";
-import type { Source } from "./source.js";
+import type { Source, Term } from "./source.js";
 
 export interface Preference {
   readonly source: Source;
@@ -32,4 +32,12 @@ export function totalOn(preferences: readonly Preference[], node: number, promot
     if (score) total = addScores(total, score);
   }
   return total;
+}
+
+/** The terms that `totalOn` adds up. */
+export function termsOn(preferences: readonly Preference[], node: number, promotion: boolean): Term[] {
+  return preferences.flatMap((preference) => {
+    const score = preference.promotion === promotion ? preference.scoreOn(node) : undefined;
+    return score === undefined ? [] : { score, source: preference.source };
+  });
 }

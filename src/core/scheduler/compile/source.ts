@@ -24,6 +24,8 @@ export type Source =
   /** The constraint `id` limits the resource to other nodes with `resource-discovery=exclusive`. */
   | { readonly kind: "exclusive-discovery"; readonly id: string }
   | { readonly kind: "stickiness" }
+  /** The node runs fewer instances of this unique clone than the current one. */
+  | { readonly kind: "rebalance" }
   /** The other terms add up to a negative total, which rules the node out. */
   | { readonly kind: "negative-score"; readonly total: Score }
   /** A utilization attribute. */

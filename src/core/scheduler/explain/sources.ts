@@ -53,6 +53,8 @@ export function describeTerm(context: Context, subject: Assignment, { source, sc
       return {
         text: `constraint ${source.id} limits ${name} to other nodes than ${node} (resource-discovery=exclusive)`,
       };
+    case "rebalance":
+      return { text: `${node} runs fewer instances of the clone, which has no stickiness` };
     case "stickiness":
       return {
         text: `${name} is already ${subject.promoted ? "promoted" : "running"} on ${node} (stickiness ${amount})`,

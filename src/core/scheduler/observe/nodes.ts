@@ -96,7 +96,8 @@ export function canFence(
 ): boolean {
   if (!hasFenceDevice) return false;
   // Quorate rule: a node never fences itself, because no other node could confirm the result.
-  if (!nodes.some(({ index, presence }) => index !== target.index && presence === "online")) return false;
+  const hasPeer = nodes.some(({ index, presence }) => index !== target.index && presence === "online");
+  if (target.presence === "online" && !hasPeer) return false;
   if (isFencingWished(input, target.name)) return true;
   if (!options["stonith-enabled"] || options["maintenance-mode"]) return false;
   return input.quorate || options["no-quorum-policy"] === "ignore" || target.presence !== "offline";

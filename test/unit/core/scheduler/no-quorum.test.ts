@@ -81,7 +81,10 @@ describe("requires", () => {
   test("nothing: starts and goes on whatever the policy", () => {
     for (const policy of ["stop", "freeze", "demote"] as const) {
       const lines = summary(decide(withNew(partition(policy, [], [vip]), free)));
-      assert.ok(lines.includes("start free lb2"), `${policy}: ${lines.join(", ")}`);
+      assert.ok(
+        lines.some((line) => line.startsWith("start free ")),
+        `${policy}: ${lines.join(", ")}`,
+      );
       expect(settled(withNew(partition(policy), free)), []);
     }
   });
