@@ -3,7 +3,7 @@ import type { NodeState, NodeStatus } from "../cib/status.js";
 import { at } from "../model/collections.js";
 import { compareNames, type NodeName, sortedNames } from "../model/names.js";
 import { parseRole } from "../model/role.js";
-import { type ScheduleInput, Status } from "./input.js";
+import type { ScheduleInput } from "./input.js";
 import { describeUnclean } from "./observe/nodes.js";
 import type { Activity, Observation, ObservedInstance, ObservedNode } from "./observe/observation.js";
 import { observe } from "./observe/observe.js";
@@ -171,7 +171,8 @@ function instanceView(
   const managed = resource.orphan ? settings.options["stop-orphan-resources"] : resource.managed;
   const targetRole = parseRole(resource.meta["target-role"] ?? "");
   const probing = instance.probing.find((index) => !active.some(({ node }) => node === index));
-  const on = active.map((activity) => activeView(activity, at(nodes, activity.node)));
+  const shown = active.filter(({ node }) => migration?.state !== "running" || node !== migration.target);
+  const on = shown.map((activity) => activeView(activity, at(nodes, activity.node)));
   return {
     kind: "primitive",
     id,
@@ -202,11 +203,10 @@ function activeView({ role, pending, failure, failureIgnored }: Activity, node: 
   const task = PENDING_TASKS[pending ?? ""];
   return {
     node: node.name,
-    role: pending === "promote" ? "Unpromoted" : role,
+    role,
     ...(task ? { pending: task } : {}),
-    // A migration in flight needs recovery only if its transition is aborted.
-    failed: failure !== undefined && failure.record.status !== Status.pending,
+    failed: failure !== undefined,
     failureIgnored,
-    unclean: isLost(node),
+    unclean: node.unclean !== undefined || node.presence === "awaited",
   };
 }

@@ -76,6 +76,8 @@ const REPORTS: Readonly<Record<Exclude<NodeState, "unseen">, Reports>> = {
 
 function stateOf(name: NodeName, id: string, row: NodeStatus): NodeStateInput {
   const { state, awaited, wasQuorate, attributes } = row;
+  // A node that is lost during its shutdown has not shut down cleanly.
+  const { shutdown: _shutdown, ...withoutShutdown } = attributes;
   const off = state === "fenced" || state === "left";
   return {
     name,
@@ -83,7 +85,7 @@ function stateOf(name: NodeName, id: string, row: NodeStatus): NodeStateInput {
     ...REPORTS[state === "unseen" ? "left" : state],
     ...(awaited && state === "lost" ? { awaited: true } : {}),
     hadQuorum: wasQuorate ?? false,
-    attributes,
+    attributes: state === "lost" ? withoutShutdown : attributes,
     histories: off ? [] : historiesOf(name, row),
   };
 }

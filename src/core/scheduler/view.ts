@@ -64,7 +64,7 @@ export type PendingTask = "Starting" | "Stopping" | "Promoting" | "Demoting" | "
 
 export interface ActiveView {
   readonly node: NodeName;
-  /** The role before any pending promote or demote. */
+  /** `Promoted` while a promote or demote is pending. */
   readonly role: Role;
   readonly pending?: PendingTask;
   readonly failed: boolean;

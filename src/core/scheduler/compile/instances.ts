@@ -83,6 +83,11 @@ function stateBans(context: Context, instance: ObservedInstance): Preference[] {
     bans.push(ban({ kind: "multiple-active", policy: "stop_only" }));
   }
   for (const failure of instance.bans) bans.push(failureBan(failure));
+  for (const { node, failure } of instance.active) {
+    // Quorate rule: while an instance is restarted after a failed promote, another one gets its turn.
+    if (failure?.record.operation !== "promote" || failure.recovery === "demote") continue;
+    bans.push(promotionBan({ kind: "failure", node }));
+  }
   return bans;
 }
 

@@ -29,6 +29,10 @@ export function fixedBy(context: Context, instance: ObservedInstance): Source | 
     return { kind: "failure", node: (active.find(({ failure }) => failure) ?? active[0])?.node ?? 0 };
   }
   if (!isManaged(context, instance)) return { kind: "unmanaged" };
+  // Quorate rule: where a live migration leaves the resource is known only when it ends, so wait for its result.
+  if (active.some(({ node, pending }) => pending === "migrate_to" && !context.observation.nodes[node]?.unclean)) {
+    return { kind: "migrating" };
+  }
   for (const { node } of active) {
     const source = fixedByNode(context.observation.nodes[node]);
     if (source) return source;

@@ -44,6 +44,8 @@ export type Source =
   | { readonly kind: "multiple-active"; readonly policy: string }
   /** `is-managed` is false, or the resource, its node or the cluster is in maintenance. */
   | { readonly kind: "unmanaged" }
+  /** A live migration is in flight. */
+  | { readonly kind: "migrating" }
   | { readonly kind: "orphan" }
   /** An operator asked to move `resource`. */
   | { readonly kind: "move"; readonly resource: ResourceId };

@@ -49,7 +49,7 @@ function migrationSteps(change: Change): Step[] | undefined {
   if (demands.noMigration || at(model.instances, instance.index).restart) return undefined;
   if (!active.every((activity) => isFitToMigrate(model, activity))) return undefined;
   const resumes = migration?.state === "partial" && migration.target === target.node && active.length === 2;
-  if (!resumes && (migration || active.length > 1)) return undefined;
+  if (!resumes && (migration || active.length > 1 || instance.danglingSources.length > 0)) return undefined;
   const cause = resumes ? UNFINISHED_MIGRATION : PLACEMENT;
   return [
     ...(resumes ? [] : [step(change, "migrate_to", source.node, cause)]),

@@ -4,6 +4,7 @@ import { ocfWord } from "../../model/ocf.js";
 import { formatScore, INFINITY } from "../../model/score.js";
 import type { Source, Term, Unavailability } from "../compile/source.js";
 import type { OperationHistory } from "../input.js";
+import { resultOf as classify } from "../observe/results.js";
 import { type Assignment, type Context, listed, type Point } from "./context.js";
 
 /** A short name for a source, such as `constraint c-web` or `group g-web`. */
@@ -107,6 +108,8 @@ export function describeRestriction(context: Context, instance: number, source: 
     }
     case "unmanaged":
       return describeUnmanaged(context, instance);
+    case "migrating":
+      return { text: `a live migration of ${name} is in progress` };
     case "orphan":
       return { text: `${name} is no longer in the configuration` };
     case "node":
@@ -178,6 +181,9 @@ export function describeFailure(context: Context, instance: number, node: number
   const [ban] = bans.flatMap((each) => (each.node === node && "record" in each ? [each] : []));
   const record = ban?.record ?? failure?.record;
   if (!record) return { text: `${historyId} failed on ${name}`, command };
+  if (record.operation === "migrate_to" && classify(record) !== "failure") {
+    return { text: `the live migration of ${historyId} to ${record.migrateTarget} was interrupted` };
+  }
   const operation = record.operation === "monitor" && record.interval === 0 ? "probe" : record.operation;
   const effect = FAILURE_EFFECTS[(failure?.recovery === "block" ? "block" : (ban?.kind ?? failure?.recovery)) ?? ""];
   return { text: `the ${operation} of ${historyId} failed on ${name} (${resultOf(record)})${effect ?? ""}`, command };

@@ -3,6 +3,8 @@
  * After a Definition Change" and "Action History").
  */
 import type { Values } from "../../cib/configuration.js";
+import { SECRET_MARK } from "../../cib/secret-values.js";
+import { OBSCURED } from "../../cib/secrets.js";
 import type { OperationHistory } from "../input.js";
 import { digestOf, digestOfNamed, operationDigest } from "../resolve/digest.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
@@ -21,6 +23,11 @@ export function driftOf(record: OperationHistory, resource: PrimitiveSettings, n
   if (record.secureDigest && record.secureDigest === publicDigest(parameters, record.secureNames)) return undefined;
   const { restartDigest, restartNames = [] } = record;
   return restartDigest === digestOfNamed(parameters, restartNames) ? "reload" : "restart";
+}
+
+/** Status displays do not get the values of secrets, so there a different digest does not prove a change. */
+export function hasHiddenValues(parameters: Values): boolean {
+  return Object.values(parameters).some((value) => value === SECRET_MARK || value === OBSCURED);
 }
 
 /** The digest of the parameters that are not sensitive. */

@@ -2,7 +2,7 @@
 import { type AgentName, isSameAgent } from "../../cib/configuration.js";
 import type { OperationHistory, ResourceHistory } from "../input.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
-import { driftOf } from "./drift.js";
+import { driftOf, hasHiddenValues } from "./drift.js";
 import {
   type Counter,
   countExpiry,
@@ -37,7 +37,6 @@ export interface LocalStatus {
 interface Penalties {
   readonly failCount: FailCount | undefined;
   readonly bans: readonly FailureBan[];
-  readonly failedPromotion: boolean;
   /** Why the fail count no longer applies. */
   readonly reset: Cleanup["cause"] | undefined;
   /** When (ms) the next of these effects ends, or Infinity. */
@@ -99,11 +98,12 @@ function activityOf(
 /** Quorate rule: a changed definition may have fixed the cause of a failure, so the resource gets another attempt. */
 function penaltiesOf(resource: PrimitiveSettings, report: Report, state: Readonly<LocalState>, now: number): Penalties {
   const { node, nodeSettings, history, counters } = report;
+  const comparable = !hasHiddenValues(resource.parametersOn(nodeSettings));
   const current = state.failures.filter(
-    ({ record }) => record.operation === "stop" || !driftOf(record, resource, nodeSettings),
+    ({ record }) => !comparable || record.operation === "stop" || !driftOf(record, resource, nodeSettings),
   );
   const outdated = current.at(-1) !== state.failures.at(-1) || definitionDrift(resource, report, state) !== undefined;
-  const changed = outdated && resource.managed && state.failure?.recovery !== "block";
+  const changed = comparable && outdated && resource.managed && state.failure?.recovery !== "block";
   const expiry = countExpiry(resource, counters, history?.operations ?? []);
   const reset = expiry <= now ? "expired" : changed ? "definition-changed" : undefined;
   const counted = reset ? [] : counters;
@@ -123,7 +123,6 @@ function penaltiesOf(resource: PrimitiveSettings, report: Report, state: Readonl
       ...current.flatMap((failure) => failureBans(failure, node.index)),
       ...thresholdBans(resource, counted, node.index),
     ],
-    failedPromotion: current.some(({ record, recovery }) => record.operation === "promote" && recovery !== "demote"),
     reset: counters.length > 0 ? reset : undefined,
     expiresAt: Math.min(reset ? Infinity : expiry, ...expiries),
   };

@@ -90,8 +90,9 @@ function afterInterruption(before: Whereabouts, resource: PrimitiveSettings, int
   const ends = [from, to].filter((end) => end !== undefined);
   const others = before.active.filter(({ node }) => node !== from?.node && node !== to?.node);
   const resumable = resource.allowMigrate && ends.length === 2 && others.length === 0 && canResume(interruption);
-  const failure = resumable ? undefined : ({ record: departure, recovery: "restart" } as const);
-  const state = resumable ? "partial" : "failed";
+  const running = source.state.pending === departure && isHealthy(source);
+  const state = running ? "running" : resumable ? "partial" : "failed";
+  const failure = state === "failed" ? ({ record: departure, recovery: "restart" } as const) : undefined;
   return {
     ...before,
     active: [...ends.map((end) => ({ ...end, failure: end.failure ?? failure })), ...others],
@@ -100,9 +101,11 @@ function afterInterruption(before: Whereabouts, resource: PrimitiveSettings, int
 }
 
 function canResume({ source, target, waiting }: Interruption): boolean {
-  const isHealthy = ({ report: { node }, state }: LocalStatus) =>
-    node.presence === "online" && !node.unclean && !state.failure && state.pending?.operation !== "stop";
   return waiting && !source.state.pending && isHealthy(source) && target !== undefined && isHealthy(target);
+}
+
+function isHealthy({ report: { node }, state }: LocalStatus): boolean {
+  return node.presence === "online" && !node.unclean && !state.failure && state.pending?.operation !== "stop";
 }
 
 function presumedActivity({ agent }: PrimitiveSettings, { report: { node } }: LocalStatus): Activity | undefined {

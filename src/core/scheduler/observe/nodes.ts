@@ -21,7 +21,7 @@ export function observeNode(
   const fencing = settings.options["stonith-enabled"];
   const membership = fencing ? membershipWithFencing(settings, state, shutdown) : membershipWithoutFencing(state);
   let { presence, unclean } = membership;
-  if (isFencingWished(input, name) || (fencing && presence !== "offline" && isSet(attributes.terminate))) {
+  if (fencing && (isFencingWished(input, name) || (presence !== "offline" && isSet(attributes.terminate)))) {
     unclean = { kind: "requested" };
     if (presence === "awaited") presence = "offline";
   } else if (presence === "online" && !shutdown && !maintenance && fencesOnQuorumLoss(input, settings, state)) {
@@ -95,10 +95,9 @@ export function canFence(
   target: ObservedNode,
 ): boolean {
   if (!hasFenceDevice) return false;
-  // Quorate rule: a node never fences itself, because no other node could confirm the result.
-  const hasPeer = nodes.some(({ index, presence }) => index !== target.index && presence === "online");
-  if (target.presence === "online" && !hasPeer) return false;
-  if (isFencingWished(input, target.name)) return true;
+  // Quorate rule: a node never fences itself, so the last node of a partition without quorum only stops its resources.
+  const alone = !nodes.some(({ index, presence }) => index !== target.index && presence === "online");
+  if (alone && target.unclean?.kind === "no-quorum") return false;
   if (!options["stonith-enabled"] || options["maintenance-mode"]) return false;
   return input.quorate || options["no-quorum-policy"] === "ignore" || target.presence !== "offline";
 }

@@ -95,8 +95,6 @@ export interface ObservedInstance extends InstanceIdentity {
   readonly failCounts: readonly FailCount[];
   /** Where failures forbid the instance to run. */
   readonly bans: readonly FailureBan[];
-  /** Nodes on which a promote has failed and has not been cleaned up, unless `on-fail=demote` allows a retry. */
-  readonly failedPromotions: readonly NodeIndex[];
   /** A failure with recovery `block`: no action may be scheduled for this instance on any node. */
   readonly blocked: boolean;
   /** An unfinished migration. Both of its nodes are in `active`, which `multiple-active` does not apply to. */
@@ -164,10 +162,11 @@ export interface Migration {
   readonly source: NodeIndex;
   readonly target: NodeIndex;
   /**
+   * `running`: `migrate_to` is in flight on a healthy source, and the instance must be left alone until it ends.
    * `partial`: `migrate_to` succeeded and both nodes are healthy, so `migrate_from` completes the migration if the
    * instance is placed on the target. Otherwise, and if it has `failed`, the instance must be stopped on both nodes.
    */
-  readonly state: "partial" | "failed";
+  readonly state: "running" | "partial" | "failed";
 }
 
 export interface Cleanup {

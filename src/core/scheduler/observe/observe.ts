@@ -65,6 +65,7 @@ function escalateFailures(nodes: readonly ObservedNode[], instances: readonly Re
   } of instances) {
     for (const { report, state, activity } of statuses) {
       const { index, presence, maintenance } = report.node;
+      if (presence === "awaited") continue;
       if (presence === "offline") {
         if (activity && managed && !maintenance) unclean[index] ??= { kind: "active-while-offline", resource };
         continue;
@@ -77,7 +78,6 @@ function escalateFailures(nodes: readonly ObservedNode[], instances: readonly Re
   }
   return nodes.map((node, index) => ({
     ...node,
-    presence: node.presence === "awaited" && unclean[index] ? "offline" : node.presence,
     unclean: node.unclean ?? unclean[index],
     standby: node.standby || standby[index] !== undefined,
     standbyOnFail: standby[index],
@@ -131,9 +131,6 @@ function observeInstance(context: Context, instance: ReportedInstance, index: nu
     monitors,
     failCounts: failed.flatMap(({ penalties }) => penalties?.failCount ?? []),
     bans: cloneBan && !bans.includes(cloneBan) ? [...bans, cloneBan] : bans,
-    failedPromotions: failed
-      .filter(({ penalties }) => penalties?.failedPromotion)
-      .map(({ report }) => report.node.index),
     blocked: active.some(({ failure, node }) => failure?.recovery === "block" && !nodes[node]?.unclean),
     migration,
     danglingSources,

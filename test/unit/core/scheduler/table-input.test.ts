@@ -7,9 +7,9 @@ import {
   type NodeStatus,
   type OperationRecord,
 } from "../../../../src/core/cib/status.js";
+import { inputView } from "../../../../src/core/scheduler/current.js";
 import type { NodeStateInput, ScheduleInput } from "../../../../src/core/scheduler/input.js";
 import { tableInput } from "../../../../src/core/scheduler/table-input.js";
-import { unpack } from "../../../../src/core/scheduler/unpack/unpack.js";
 
 const NOW = 1_700_000_000_000;
 
@@ -42,25 +42,21 @@ function stateOf(row: Partial<NodeStatus>): NodeStateInput | undefined {
 
 const operations = { vip_start_0: STARTED };
 
-test("each state of our table in the scheduler's terms", () => {
+test("each node state of the table is observed correctly", () => {
   const seen = (row: Partial<NodeStatus>) => {
-    const node = unpack(asked({ n1: row })).nodeByName.get("n1");
-    const facts = {
-      online: node?.online,
-      unclean: node?.unclean,
-      awaited: node?.awaited,
-    };
-    return Object.entries(facts).flatMap(([name, holds]) => (holds ? [name] : []));
+    const [node] = inputView(asked({ n1: row })).observation.nodes;
+    return [node?.presence, node?.unclean?.kind];
   };
-  assert.deepEqual(seen({ state: "unseen" }), ["unclean"]);
-  assert.deepEqual(seen({ state: "member" }), ["online"]);
-  assert.deepEqual(seen({ state: "lost" }), ["unclean"]);
-  assert.deepEqual(seen({ state: "lost", awaited: { since: 0, until: NOW } }), ["unclean", "awaited"]);
-  assert.deepEqual(seen({ state: "fenced" }), []);
-  assert.deepEqual(seen({ state: "left" }), []);
+  assert.deepEqual(seen({ state: "unseen" }), ["offline", "unseen"]);
+  assert.deepEqual(seen({ state: "member" }), ["online", undefined]);
+  assert.deepEqual(seen({ state: "lost" }), ["offline", "lost"]);
+  assert.deepEqual(seen({ state: "lost", attributes: { shutdown: "1" } }), ["offline", "lost"]);
+  assert.deepEqual(seen({ state: "lost", awaited: { since: 0, until: NOW } }), ["awaited", undefined]);
+  assert.deepEqual(seen({ state: "fenced" }), ["offline", undefined]);
+  assert.deepEqual(seen({ state: "left" }), ["offline", undefined]);
 });
 
-test("what a node that is off once ran is over", () => {
+test("the history of a node that was fenced or has left is dropped", () => {
   assert.equal(stateOf({ state: "member", operations })?.histories.length, 1);
   assert.equal(stateOf({ state: "lost", operations })?.histories.length, 1);
   assert.equal(stateOf({ state: "fenced", operations })?.histories.length, 0);
@@ -84,26 +80,9 @@ test("a record keeps its key, its call and how it ended; times are whole seconds
   ]);
 });
 
-test("a migration of long ago is not handed on, one that is not over is", () => {
-  const sent: OperationRecord = {
-    ...STARTED,
-    operation: "migrate_to",
-    callId: 6,
-    migrateSource: "n1",
-    migrateTarget: "n2",
-  };
-  const arrived: OperationRecord = { ...sent, operation: "migrate_from" };
-  const stopped: OperationRecord = { ...STARTED, operation: "stop", callId: 7 };
-  const told = (...records: readonly OperationRecord[]) => {
-    const table = Object.fromEntries(records.map((record) => [`vip_${record.operation}_0`, record]));
-    const [history] = stateOf({ state: "member", operations: table })?.histories ?? [];
-    return history?.operations.map(({ operation }) => operation);
-  };
-  assert.deepEqual(told(sent), ["migrate_to"]);
-  assert.deepEqual(told(sent, { ...stopped, rc: 1 }), ["migrate_to", "stop"]);
-  assert.deepEqual(told(sent, { ...stopped, outcome: "pending" }), ["migrate_to", "stop"]);
-  assert.deepEqual(told(sent, stopped), ["stop"]);
-  assert.deepEqual(told(sent, { ...arrived, callId: 9 }), ["migrate_from"]);
-  assert.deepEqual(told(arrived, stopped), ["migrate_from", "stop"]);
-  assert.deepEqual(told({ ...arrived, rc: 1 }, stopped), ["stop"]);
+test("the records of a replaced agent are dropped", () => {
+  const failed = { ...STARTED, callId: 2, rc: 5, agent: { ...STARTED.agent, type: "IPadr2" } };
+  const [history] =
+    stateOf({ state: "member", operations: { vip_last_failure_0: failed, ...operations } })?.histories ?? [];
+  assert.deepEqual([history?.agent.type, history?.operations.map(({ id }) => id)], ["IPaddr2", ["vip_start_0"]]);
 });

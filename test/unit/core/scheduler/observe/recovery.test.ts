@@ -1,0 +1,116 @@
+/** The response to failed operations, changed definitions and node states, from history to transition. */
+import assert from "node:assert/strict";
+import { describe, test } from "node:test";
+import { inputView } from "../../../../../src/core/scheduler/current.js";
+import { digestOf } from "../../../../../src/core/scheduler/resolve/digest.js";
+import { monitor, operation } from "../small-cluster.js";
+import { BEGINNING, DOWN, expectAfter, inputOf, LOST, NO_FENCING, type Situation } from "./situation.js";
+
+const PROMOTABLE = { promotable: "true", "clone-max": "2" };
+
+function onFail(name: string, value: string): Situation {
+  return {
+    operations: [name === "monitor" ? monitor(10_000, { "on-fail": value }) : operation(name, { "on-fail": value })],
+  };
+}
+
+function counted(key: string, count = "INFINITY", time = BEGINNING): Situation {
+  return { nodes: { a: { attributes: { [`fail-count-r#${key}`]: count, [`last-failure-r#${key}`]: String(time) } } } };
+}
+
+const RESPONSES = {
+  ignore: { start: "", stop: "a:start", promote: "" },
+  block: { start: "", stop: "", promote: "" },
+  demote: { start: "a:stop a:start", stop: "a:fence b:start", promote: "a:demote a:promote" },
+  restart: { start: "a:stop a:start", stop: "a:stop b:start", promote: "a:demote a:stop a:start b:promote" },
+  stop: { start: "a:stop", stop: "a:fence b:start", promote: "a:demote a:stop b:stop" },
+  standby: { start: "a:stop b:start", stop: "a:fence b:start", promote: "a:demote a:stop c:start b:promote" },
+  fence: { start: "a:fence b:start", stop: "a:fence b:start", promote: "a:fence c:start b:promote" },
+};
+
+for (const [value, { start, stop, promote }] of Object.entries(RESPONSES)) {
+  describe(`on-fail=${value}`, () => {
+    expectAfter("a:start=1", start, onFail("start", value));
+    expectAfter("a:start a:monitor@10=7", start, onFail("monitor", value));
+    expectAfter("a:start a:stop=1", stop, onFail("stop", value));
+    expectAfter("a:start b:start a:promote=1", promote, { ...onFail("promote", value), clone: PROMOTABLE });
+  });
+}
+
+describe("ignored failures", () => {
+  expectAfter("a:start=6", "", { ...onFail("start", "ignore"), ...counted("start_0") });
+  expectAfter("a:start a:monitor@10=missing", "a:stop b:start", onFail("monitor", "ignore"));
+  expectAfter("a:start a:monitor@10=7", "", {
+    operations: [monitor(10_000, { "on-fail": "ignore", enabled: "false" })],
+  });
+  expectAfter("a:start a:report@10=1", "", counted("report_10000"));
+});
+
+describe("failed stops", () => {
+  expectAfter("a:start a:stop=1", "", { properties: NO_FENCING });
+  expectAfter("a:start a:stop=1", "", { properties: NO_FENCING, ...onFail("stop", "fence") });
+  expectAfter("a:start a:stop=1", "", { properties: NO_FENCING, input: { quorate: false } });
+  expectAfter("a:start a:stop=1", "a:fence", { input: { quorate: false } });
+  expectAfter("a:start a:stop=1", "a:fence b:start", { ...onFail("stop", "block"), nodes: { a: LOST } });
+});
+
+describe("exit codes", () => {
+  expectAfter("a:monitor=190/7", "");
+  expectAfter("a:monitor=1/7", "a:stop a:start");
+  expectAfter("a:monitor=5/7", "b:start");
+  expectAfter("a:start=4 a:stop", "b:start");
+  expectAfter("a:start=6 a:stop", "");
+  expectAfter("a:start a:monitor@10=1 a:monitor@20", "a:stop a:start");
+  expectAfter("a:monitor=9/7 b:start", "a:demote a:stop a:start a:promote", { clone: PROMOTABLE });
+  expectAfter("a:promote a:demote=1 b:start", "a:stop a:start a:promote", { clone: PROMOTABLE });
+});
+
+describe("failure-timeout", () => {
+  const meta = { "failure-timeout": "60s" };
+  expectAfter("a:start=5 a:stop", "a:start", { meta, ...counted("start_0") });
+  expectAfter("a:start=1", "a:monitor a:start", { meta, ...counted("start_0") });
+  expectAfter("a:start a:stop=1", "a:stop b:start", { meta, properties: NO_FENCING, prefer: "b" });
+  expectAfter("a:start a:stop=1", "", { meta, ...onFail("stop", "block"), prefer: "b" });
+
+  test("the next check is due when the latest failure expires", () => {
+    const input = inputOf("a:start=1 a:stop", { meta, ...counted("start_0", "1", BEGINNING + 90) });
+    assert.equal(inputView(input).observation.recheckAt, (BEGINNING + 150) * 1000);
+  });
+});
+
+describe("changed definitions", () => {
+  const params = { port: "80" };
+  expectAfter("a:start", "a:stop a:start", { params });
+  expectAfter("a:monitor=0/7", "a:stop a:start", { params });
+  expectAfter("a:start", "a:reload-agent", { params, record: { restartDigest: digestOf({}), restartNames: ["ip"] } });
+  expectAfter("a:start", "a:stop a:start", { params, record: { restartDigest: digestOf({}), restartNames: ["port"] } });
+  expectAfter("a:start", "", { params, record: { secureDigest: digestOf({}), secureNames: ["port"] } });
+  expectAfter("a:start=6 a:stop", "a:start", { params, ...counted("start_0") });
+  expectAfter("a:start=6 a:stop", "", { params: { password: "lrm://" }, ...counted("start_0") });
+  expectAfter("a:start", "a:stop a:start", { historyOnA: { agent: { class: "systemd", type: "r" } } });
+});
+
+describe("instances recorded under another id", () => {
+  const historyOnA = { resource: "r:4" };
+  expectAfter("a:start", "", { historyOnA, clone: { "clone-max": "1" } });
+  expectAfter("a:start", "a:stop", { historyOnA, clone: { "target-role": "Stopped" } });
+});
+
+describe("nodes", () => {
+  const joining = { inCluster: BEGINNING, peerOnline: 0, expected: "down", histories: [] } as const;
+  expectAfter("a:start", "a:fence b:start", { nodes: { a: DOWN } });
+  expectAfter("a:start", "a:fence b:start", { nodes: { a: { peerOnline: false } } });
+  expectAfter("a:start", "a:fence b:start", { nodes: { a: { attributes: { terminate: "5" } } } });
+  expectAfter("a:start", "", { nodes: { c: joining }, properties: { "node-pending-timeout": "2h" } });
+  expectAfter("a:start", "c:fence", { nodes: { c: joining }, properties: { "node-pending-timeout": "60s" } });
+});
+
+describe("shutdown locks", () => {
+  const properties = { "shutdown-lock": "true" };
+  const locked = { nodes: { a: DOWN }, historyOnA: { shutdownLock: BEGINNING } };
+  expectAfter("a:start", "a:stop", { properties, nodes: { a: { attributes: { shutdown: String(BEGINNING) } } } });
+  expectAfter("a:stop", "", { ...locked, properties });
+  expectAfter("a:stop", "a:start", { ...locked, properties, nodes: {}, prefer: "b" });
+  expectAfter("a:stop", "b:start", { ...locked, properties: { ...properties, "shutdown-lock-limit": "60s" } });
+  expectAfter("a:stop", "b:start", locked);
+});
