@@ -392,9 +392,10 @@ export function orderCalls(turn: Turn, calls: readonly { readonly action: number
 
 function orderCancel(turn: Turn, action: ResourceAction): void {
   const { node, resource, interval } = action;
+  const operation = action.params.CRM_meta_name ?? "monitor";
   overtake(turn, action);
-  turn.send([node], { kind: "cancel", view: turn.dc.view.id, resource, operation: "monitor", interval });
-  const keys = [operationKey(resource, "monitor", interval)];
+  turn.send([node], { kind: "cancel", view: turn.dc.view.id, resource, operation, interval });
+  const keys = [operationKey(resource, operation, interval)];
   changeStatus(turn, [{ kind: "forget-operations", node, keys }], { kind: "nothing" });
   endAction(turn, action.id, true);
 }

@@ -34,7 +34,7 @@ export interface ResourceAction extends ActionBase {
   /** The id in the node's operation history (see OperationRecord). */
   readonly resource: ResourceId;
   readonly agent: AgentName;
-  /** `start`, `stop`, `monitor`, `promote`, `demote`, `cancel` (of a recurring monitor)... */
+  /** `start`, `stop`, `monitor`, `promote`, `demote`, `cancel` (of the recurring operation in `CRM_meta_name`)... */
   readonly operation: string;
   readonly interval: Millis;
   readonly timeoutMs: Millis;

@@ -9,6 +9,11 @@ export type DifferenceClass = "tie" | "better" | "safer";
 
 /** Cases with a different outcome, by name. */
 export const OUTCOME_DIFFERENCES: Readonly<Record<string, readonly [DifferenceClass, reason: string]>> = {
+  "group-dependents": [
+    "safer",
+    "The file system that they need stops and moves, so they restart instead of migrating.",
+  ],
+  "migrate-1": ["safer", "Its parameters have changed, which a restart applies and a live migration would not."],
   //
 };
 
@@ -18,7 +23,45 @@ export interface OrderingException {
   readonly cases: Readonly<Record<string, RegExp>>;
 }
 
+const FENCE_BEFORE_DEVICE = /^fence reboot \S+ < start (stonith-1|prmStonith\S+|fencing) /;
+const ACROSS_NODES = /^(start|stop) \S+ (\S+) < \1 \S+ (?!\2$)/;
+
 /** Orderings of Pacemaker's graph that ours omits although the outcome is the same. */
 export const ORDERING_EXCEPTIONS: readonly OrderingException[] = [
-  //
+  {
+    reason: "A fence device requires only quorum, so its start does not wait for fencing.",
+    cases: {
+      "bug-lf-2508": FENCE_BEFORE_DEVICE,
+      "rec-node-2": FENCE_BEFORE_DEVICE,
+      "rec-node-4": FENCE_BEFORE_DEVICE,
+      "rec-node-15": FENCE_BEFORE_DEVICE,
+      "rec-rsc-5": FENCE_BEFORE_DEVICE,
+      systemhealth2: FENCE_BEFORE_DEVICE,
+      systemhealth3: FENCE_BEFORE_DEVICE,
+      systemhealthm2: FENCE_BEFORE_DEVICE,
+      systemhealthn2: FENCE_BEFORE_DEVICE,
+      "unfence-definition": FENCE_BEFORE_DEVICE,
+      "unfence-parameters": FENCE_BEFORE_DEVICE,
+    },
+  },
+  {
+    reason: "An instance of an interleaved clone waits only for the instance on its own node, as the manual says.",
+    cases: {
+      "clone-interleave-1": /^start child-\d (\S+) < start (?!child-\d \1$)/,
+      "clone-max-zero": ACROSS_NODES,
+      clone_min_interleave_start_two: ACROSS_NODES,
+      inc7: ACROSS_NODES,
+      "unfence-definition": ACROSS_NODES,
+      "unfence-parameters": ACROSS_NODES,
+      "unfence-startup": ACROSS_NODES,
+    },
+  },
+  {
+    reason:
+      "An ordered anonymous clone stops one node at a time, in reverse node order rather than by instance number.",
+    cases: {
+      "bug-lf-2422": ACROSS_NODES,
+      "migrate-both-vms": ACROSS_NODES,
+    },
+  },
 ];

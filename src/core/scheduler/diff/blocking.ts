@@ -1,20 +1,25 @@
 /** Finds the steps that cannot run in this transition: directly, through a dependency, or because of an order cycle. */
 import { append, at } from "../../model/collections.js";
-import { findCycles, shortestPath } from "./digraph.js";
 import type { Model } from "../compile/model.js";
+import { findCycles, shortestPath } from "./digraph.js";
 import { safetyBlocker } from "./fencing.js";
 import { isActivation } from "./lookup.js";
 import type { Blocker, Dependency, Step } from "./plan.js";
 
-export function findBlocked(model: Model, steps: readonly Step[], dependencies: readonly Dependency[]): Map<Step, Blocker> {
+export function findBlocked(
+  model: Model,
+  steps: readonly Step[],
+  dependencies: readonly Dependency[],
+): Map<Step, Blocker> {
   const blocked = new Map<Step, Blocker>();
   for (const step of steps) {
     const blocker = policyBlocker(model, step) ?? safetyBlocker(model, step);
     if (blocker) blocked.set(step, blocker);
   }
   for (const { later, tolerance, origin } of dependencies) {
-    if (tolerance < 0 && origin.kind === "order") block(blocked, later, origin);}
-propagate(blocked, dependencies);
+    if (tolerance < 0 && origin.kind === "order") block(blocked, later, origin);
+  }
+  propagate(blocked, dependencies);
   blockCycles(blocked, steps, dependencies);
   propagate(blocked, dependencies);
   return blocked;

@@ -121,10 +121,12 @@ function mayRunUnnoticed(model: Model, step: Step, { node, reported }: Suspect):
   const instance = instanceAt(model, step.instance);
   const { requires, isFenceDevice } = instance.resource;
   if (at(model.instances, step.instance).undiscovered.has(node.index)) return false;
-if (isHeldByPartition(model, instance, step)) return false;
-// A joining node will be probed shortly.
-if (node.presence === "pending" && !node.unclean) {return model.settings.options["enable-startup-probes"] && !reported.has(instance.historyId);}
-if (isFenceDevice || requires === "nothing") return false;
+  if (isHeldByPartition(model, instance, step)) return false;
+  // A joining node will be probed shortly.
+  if (node.presence === "pending" && !node.unclean) {
+    return model.settings.options["enable-startup-probes"] && !reported.has(instance.historyId);
+  }
+  if (isFenceDevice || requires === "nothing") return false;
   if (node.presence === "awaited") return true;
   if (requires === "lease" && node.presence === "offline") return model.input.leases === "running";
   if (!node.unclean) return false;

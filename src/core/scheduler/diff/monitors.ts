@@ -27,7 +27,14 @@ export function planMonitors(model: Model, steps: Steps, usable: ReadonlySet<num
     const involved = [...instance.active, ...instance.monitors, ...own].map(({ node }) => node);
     return [...(isMonitoredEverywhere ? usable : new Set(involved))]
       .filter((node) => usable.has(node))
-      .flatMap((node) => changesOn(model, instance, node, own.filter((step) => step.node === node && !step.blocked)));
+      .flatMap((node) =>
+        changesOn(
+          model,
+          instance,
+          node,
+          own.filter((step) => step.node === node && !step.blocked),
+        ),
+      );
   });
 }
 

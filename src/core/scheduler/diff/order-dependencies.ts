@@ -2,14 +2,26 @@
 import { at } from "../../model/collections.js";
 import type { Model, Order, OrderSide } from "../compile/model.js";
 import { isAbandoned } from "./fencing.js";
-import { beginningOf, instanceAt, isActivation, isMigrating, isOnSide, type Steps, stepsOf, stepsOfSide } from "./lookup.js";
+import {
+  beginningOf,
+  instanceAt,
+  isActivation,
+  isMigrating,
+  isOnSide,
+  type Steps,
+  stepsOf,
+  stepsOfSide,
+} from "./lookup.js";
 import type { Dependency, Step } from "./plan.js";
 
 export function orderDependencies(model: Model, steps: Steps): Dependency[] {
   return model.orders.flatMap((order, index) => {
     const rules = [...constraintOf(model, steps, order), ...groupRestartOf(model, steps, order)];
-return rules.map(({ instance, ...rule }): Dependency => ({ ...rule, origin: { kind: "order", order: index, instance } }));
-});}
+    return rules.map(
+      ({ instance, ...rule }): Dependency => ({ ...rule, origin: { kind: "order", order: index, instance } }),
+    );
+  });
+}
 
 /** `instance` is the one to blame for a negative tolerance. */
 type Rule = Omit<Dependency, "origin"> & { readonly instance?: number };
@@ -23,9 +35,13 @@ function constraintOf(model: Model, steps: Steps, order: Order): Rule[] {
   if (later.length === 0) return [];
   const earlier = stepsOfSide(steps, first).filter((step) => isActivation(then.action) || !isCutOff(model, step));
   const ordering = mandatory ? "mandatory" : "preferred";
-  const tolerance = mandatory ? toleranceOf(model, steps, order, earlier) : {tolerance: Infinity};
+  const tolerance = mandatory ? toleranceOf(model, steps, order, earlier) : { tolerance: Infinity };
   const unexpected = order.restarts ? unexpectedStops(steps, first) : [];
-return [{ earlier: [...earlier, ...unexpected], later, ordering, ...tolerance }, ...migrationRules(steps, order, earlier, later)]; }
+  return [
+    { earlier: [...earlier, ...unexpected], later, ordering, ...tolerance },
+    ...migrationRules(steps, order, earlier, later),
+  ];
+}
 
 /** Dependents restart after `multiple-active=stop_unexpected` too (Pacemaker Explained, "Resource Meta-Attributes"). */
 export function unexpectedStops(steps: Steps, { instances }: OrderSide): Step[] {
@@ -45,9 +61,13 @@ function migrationRules(steps: Steps, { first, then }: Order, earlier: Step[], l
   ];
 }
 
-/** Quorate rule: a partition without quorum stops its resources without waiting for dependents that it cannot reach. */
-function isCutOff({ input, observation }: Model, { implied, node }: Step): boolean {
-  return !input.quorate && implied === true && !at(observation.nodes, node).fence;
+/** Quorate rule: a partition without quorum stops its resources without waiting for dependents beyond its control. */
+function isMinority({ input, settings }: Model): boolean {
+  return !input.quorate && settings.options["no-quorum-policy"] !== "ignore";
+}
+
+function isCutOff(model: Model, { implied, node }: Step): boolean {
+  return implied === true && isMinority(model) && !at(model.observation.nodes, node).fence;
 }
 
 type Tolerance = Pick<Rule, "tolerance" | "instance">;
@@ -55,7 +75,9 @@ type Tolerance = Pick<Rule, "tolerance" | "instance">;
 function toleranceOf(model: Model, steps: Steps, order: Order, earlier: readonly Step[]): Tolerance {
   const { first, needed } = order;
   if (!isActivation(first.action)) return stopTolerance(model, order, first);
-  const isMissing = (index: number) => at(steps, index).every(({ operation }) => !isActivation(operation)) && countSatisfied(model, steps, { ...first, instances: [index] }) === 0;
+  const isMissing = (index: number) =>
+    at(steps, index).every(({ operation }) => !isActivation(operation)) &&
+    countSatisfied(model, steps, { ...first, instances: [index] }) === 0;
   const tolerance = countSatisfied(model, steps, first) + earlier.length - needed;
   return tolerance < 0 ? { tolerance, instance: first.instances.find(isMissing) } : { tolerance };
 }
@@ -85,8 +107,9 @@ function isStuck(model: Model, order: Order, side: OrderSide, index: number): bo
   const { active, blocked } = instanceAt(model, index);
   return active.some((activity) => {
     if (!isOnSide(side, activity) || (side.action === "demote" && activity.role !== "Promoted")) return false;
-    const isAwaited = at(model.observation.nodes, activity.node).presence === "awaited" && model.input.quorate;
-    return blocked || isAwaited || order.source.kind === "group";
+    const { presence, fence } = at(model.observation.nodes, activity.node);
+    if (fence) return false;
+    return blocked || (!isMinority(model) && (presence === "awaited" || order.source.kind === "group"));
   });
 }
 
@@ -97,7 +120,8 @@ export function countSatisfied(model: Model, steps: Steps, side: OrderSide): num
     instanceAt(model, index).active.some(
       (activity) =>
         isOnSide(side, activity) &&
-        (side.action !== "promote" || activity.role === "Promoted") && activity.failure?.recovery !== "block" &&
+        (side.action !== "promote" || activity.role === "Promoted") &&
+        activity.failure?.recovery !== "block" &&
         !changes.includes(activity.pending ?? "") &&
         !at(steps, index).some(({ node, operation }) => node === activity.node && changes.includes(operation)),
     ),

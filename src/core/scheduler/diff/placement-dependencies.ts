@@ -4,7 +4,14 @@
  */
 import { groupBy } from "../../model/collections.js";
 import type { Model, Source } from "../compile/model.js";
-import { type Capacity, type Colocation, type Limit, MANDATORY_SCORE, type Placement, type Selector } from "../solve/problem.js";
+import {
+  type Capacity,
+  type Colocation,
+  type Limit,
+  MANDATORY_SCORE,
+  type Placement,
+  type Selector,
+} from "../solve/problem.js";
 import { beginningOf, instanceAt, type Steps, stepsOf } from "./lookup.js";
 import type { Dependency, Step } from "./plan.js";
 

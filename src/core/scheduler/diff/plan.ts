@@ -78,7 +78,8 @@ export interface Dependency {
   /** How many earlier steps may be blocked before the later ones are. If negative, they are blocked anyway. */
   readonly tolerance: number;
   readonly origin:
-    | { readonly kind: "life-cycle" } | { readonly kind: "colocation" | "occupied" }
+    | { readonly kind: "life-cycle" }
+    | { readonly kind: "colocation" | "occupied" }
     | Extract<Blocker, { kind: "order" }>;
 }
 

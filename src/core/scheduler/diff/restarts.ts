@@ -6,16 +6,7 @@ import { append, at } from "../../model/collections.js";
 import type { Model, Order } from "../compile/model.js";
 import type { Placement } from "../solve/problem.js";
 import { type Demands, lifeCycleSteps } from "./life-cycle.js";
-import {
-  activityOn,
-  instanceAt,
-  
-  isMigrating,
-  isOnSide,
-  type Steps,
-  stepsOf,
-  stepsOfSide,
-} from "./lookup.js";
+import { activityOn, instanceAt, isMigrating, isOnSide, type Steps, stepsOf, stepsOfSide } from "./lookup.js";
 import { countSatisfied, unexpectedStops } from "./order-dependencies.js";
 import type { Step } from "./plan.js";
 
@@ -87,7 +78,7 @@ function disruptionOf(
   blocked: ReadonlySet<string>,
 ): Disruption | undefined {
   // An instance stays available while it migrates.
-const actions = stepsOfSide(steps, first).filter(({ operation }) => operation !== "migrate_from");
+  const actions = stepsOfSide(steps, first).filter(({ operation }) => operation !== "migrate_from");
   const undone = stepsOf(steps, first.instances, first.action === "promote" ? "demote" : "stop");
   const triggers = [...actions, ...unexpectedStops(steps, first)];
   if (triggers.length === 0) return undefined;
@@ -111,7 +102,6 @@ function newDemand(
   const activity = activityOn(instance, placement[dependent]?.node);
   if (!activity || !isOnSide(then, activity)) return undefined;
   const trigger = disruption.triggers.find((step) => {
-    
     // Quorate rule: while enough instances of a clone remain, only the local one restarts a dependent that is no clone.
     const isRemoteReplica = instanceAt(model, step.instance).resource.clone && step.node !== activity.node;
     return disruption.isOutage || !isRemoteReplica || instance.resource.clone !== undefined;

@@ -3,10 +3,10 @@
  * transition, so a step that waits for it never acts on a wrong assumption.
  */
 import { at, groupBy } from "../../model/collections.js";
-import { connectedComponents } from "../solve/graphs.js";
 import type { Model } from "../compile/model.js";
 import { isActivation } from "../diff/lookup.js";
 import type { Step } from "../diff/plan.js";
+import { connectedComponents } from "../solve/graphs.js";
 import type { Transition } from "./transition.js";
 
 /** Nothing starts before all nodes have been probed for it (Pacemaker Explained, "Monitoring Resources for Failure"). */
@@ -53,5 +53,5 @@ function relatedInstances({ observation: { instances }, clones, orders, problem 
     ),
   ];
   const linked = links.map((link) => link.map((index) => at(instances, index)));
-return connectedComponents(instances, linked).map((component) => component.map(({ index }) => index));
+  return connectedComponents(instances, linked).map((component) => component.map(({ index }) => index));
 }

@@ -47,10 +47,10 @@ function why(before: Cluster, subject: string): string[] {
 }
 
 describe("probes", () => {
-  test("every node is asked before anything starts, and only once", () => {
+  test("every node is probed before anything starts, and only once", () => {
     const answer = decide(cluster(LBS, { resources: [fenceDevice(), vip] }));
     for (const node of LBS) assert.ok(waitsFor(answer, "start vip on lb2", `monitor vip on ${node}`));
-    const probe = answer.graph.actions.find((action) => action.kind === "resource" && action.resource === "vip");
+    const probe = answer.graph.actions.find((action) => action.kind === "resource" && action.operation === "monitor");
     assert.deepEqual(probe?.kind === "resource" && [probe.operation, probe.interval, probe.expectedRc], [
       "monitor",
       0,
@@ -59,7 +59,7 @@ describe("probes", () => {
     assert.deepEqual(actionNames(decide(running())), []);
   });
 
-  test("each is told its own node, and beside that the same", () => {
+  test("probes of one resource differ only in their node variables", () => {
     const { graph } = decide(cluster(LBS, { resources: [fenceDevice(), vip] }));
     const probes = graph.actions.flatMap((action) =>
       action.kind === "resource" && action.resource === "vip" && action.expectedRc === 7 ? [action] : [],
@@ -79,7 +79,7 @@ describe("probes", () => {
       const start = settled(cluster(LBS, { resources, constraints: [location("vip", "lb2", 100)] }));
       return decide(withOperation(start, "lb3", "vip", "monitor", { expectedRc: 7 }));
     };
-    assert.deepEqual(actionNames(found("stop_unexpected")).sort(), ["stop vip on lb3", "vip_start_0"]);
+    assert.deepEqual(actionNames(found("stop_unexpected")).sort(), ["stop vip on lb3"]);
     assert.deepEqual(actionNames(found("stop_only")).sort(), ["stop vip on lb2", "stop vip on lb3"]);
     assert.deepEqual(actionNames(found("block")), []);
     assert.deepEqual(actionNames(found("stop_start")), ["stop vip on lb2", "stop vip on lb3", "start vip on lb2"]);
@@ -92,16 +92,17 @@ describe("probes", () => {
     assert.deepEqual(summary(decide(end)), []);
   });
 
-  test("nothing that runs well is stopped, for an order or a better place, before all nodes have answered", () => {
+  test("a healthy resource stops only after the probes of related resources", () => {
     const [db, web] = [primitive("db"), primitive("web")];
     const places = [location("db", "lb2", 100), location("web", "lb3", 10)];
     const before = settled(
       cluster(LBS, { resources: [fenceDevice(), db, web], constraints: [...places, order("db", "web")] }),
     );
     const back = withNode(before, "lb2", { operations: {} });
-    for (const probe of ["monitor db on lb2", "monitor web on lb2", "monitor fence on lb2"]) {
+    for (const probe of ["monitor db on lb2", "monitor web on lb2"]) {
       assert.ok(waitsFor(decide(back), "stop web on lb3", probe), probe);
     }
+    assert.ok(!waitsFor(decide(back), "stop web on lb3", "monitor fence on lb2"));
   });
 });
 
@@ -118,13 +119,13 @@ describe("monitors", () => {
     assert.deepEqual(actionNames(decide(settled(later))), []);
   });
 
-  test("a new timeout begins the monitor anew without a restart", () => {
+  test("a new timeout re-arms the monitor without a restart", () => {
     const changed = { ...vip, operations: [monitor(10_000, { timeout: "7s" })] };
     const later = withConfiguration(running(), { resources: [fenceDevice(), changed] });
     assert.deepEqual(actionNames(decide(later)), ["monitor_10000 vip on lb2"]);
   });
 
-  test("in maintenance they end, and begin again afterwards; unmanaged they go on", () => {
+  test("maintenance pauses them, but is-managed=false does not", () => {
     const maintained = withProperty(running(), { "maintenance-mode": "true" });
     assert.deepEqual(actionNames(decide(maintained)), ["cancel_10000 vip on lb2"]);
     const after = withProperty(settled(maintained), { "maintenance-mode": "false" });
@@ -170,7 +171,7 @@ describe("recovery", () => {
   test("a failed monitor: stop, start, and the monitor again", () => {
     const failed = failsOnLb2(running());
     assert.deepEqual(summary(decide(failed)), ["recover vip lb2"]);
-    assert.deepEqual(why(failed, "vip"), ["monitor failed on lb2: not running"]);
+    assert.deepEqual(why(failed, "vip"), ["the monitor of vip failed on lb2 (not running)"]);
     assert.deepEqual(actionNames(decide(failed)), ["stop vip on lb2", "start vip on lb2", "monitor_10000 vip on lb2"]);
     assert.ok(waitsFor(decide(failed), "start vip on lb2", "stop vip on lb2"));
   });
@@ -193,7 +194,7 @@ describe("recovery", () => {
     assert.deepEqual(summary(decide(withNode(stopped, "lb2", { operations: cleaned }))), ["start vip lb2"]);
   });
 
-  test("a monitor that says that something unmanaged has stopped is believed; no recovery", () => {
+  test("an unmanaged resource that is found stopped is not recovered", () => {
     const failed = withMeta(failsOnLb2(running()), "vip", { "is-managed": "false" });
     assert.deepEqual(summary(decide(failed)), []);
     const view = currentView(input(failed)).resources[1];
@@ -208,7 +209,7 @@ describe("recovery", () => {
     assert.deepEqual(summary(decide(withProperty(failed, { "stonith-enabled": "false" }))), []);
   });
 
-  test("a failure older than the failure-timeout is none", () => {
+  test("a failure older than the failure-timeout is ignored", () => {
     const forgiving = { ...vip, meta: { "failure-timeout": "60s" } };
     const start = settled(cluster(LBS, { resources: [fenceDevice(), forgiving] }));
     const failed = failsOnLb2(start);
@@ -221,7 +222,7 @@ describe("recovery", () => {
     assert.deepEqual(summary(decide(failed)), ["recover vip lb2 -> lb3"]);
   });
 
-  test("a start under way when the DC was lost is asked for again, a stop is waited for", () => {
+  test("a pending start is planned again, and a pending stop is awaited", () => {
     const starting = withOperation(running(), "lb2", "vip", "start", { outcome: "pending", rc: 193 });
     assert.deepEqual(actionNames(decide(starting)), ["start vip on lb2", "monitor_10000 vip on lb2"]);
     const stopping = withOperation(running(), "lb2", "vip", "stop", { outcome: "pending", rc: 193 });
@@ -244,7 +245,7 @@ describe("recovery", () => {
     assert.deepEqual(summary(decide(settled(asked))), []);
   });
 
-  test("asked of a group, all of its members restart", () => {
+  test("restarting a group restarts all members", () => {
     const web = group("web", [primitive("ip"), primitive("proxy")]);
     const before = settled(cluster(LBS, { resources: [fenceDevice(), web] }));
     const asked = withWish(before, { kind: "restart", resource: "web", after: { lb2: 99 } });
@@ -289,26 +290,24 @@ describe("orders", () => {
     assert.deepEqual(summary(decide(withMeta(before, "db", { "target-role": "Stopped" }))), ["stop db lb1"]);
   });
 
-  test("not symmetrical: nothing is said of stopping", () => {
+  test("asymmetrical: the dependent keeps running", () => {
     const before = settled(ordered({ symmetrical: false }));
     assert.deepEqual(summary(decide(withMeta(before, "db", { "target-role": "Stopped" }))), ["stop db lb1"]);
   });
 
-  test("what depends on something unmanaged may run; what it depends on is stopped when it is asked to", () => {
+  test("an unmanaged dependent does not block a stop", () => {
     const before = settled(ordered());
     const unmanaged = withMeta(before, "web", { "is-managed": "false" });
     assert.deepEqual(summary(decide(withMeta(unmanaged, "db", { "target-role": "Stopped" }))), ["stop db lb1"]);
   });
 
-  test("constraints that contradict each other do not lock the cluster", () => {
+  test("an order cycle blocks only the resources in it", () => {
     const before = cluster(["lb1"], {
       resources: [fenceDevice(), db, web],
       constraints: [order("db", "web"), order("web", "db")],
     });
     const answer = decide(before);
-    assert.deepEqual(summary(answer), ["start fence lb1", "start db lb1", "start web lb1"]);
-    assert.ok(waitsFor(answer, "start web on lb1", "start db on lb1"));
-    assert.ok(!waitsFor(answer, "start db on lb1", "start web on lb1"));
+    assert.deepEqual(summary(answer), ["start fence lb1"]);
   });
 
   test("a group starts member by member, and a restart of one restarts those behind it", () => {
@@ -320,7 +319,7 @@ describe("orders", () => {
     assert.ok(waitsFor(decide(failed), "stop proxy on lb1", "stop log on lb1"));
   });
 
-  test("a copy that starts or stops on another node is no reason to restart what depends on the clone", () => {
+  test("a clone instance that starts or stops on another node does not restart a dependent", () => {
     const resources = [fenceDevice(), clone("dbs", db), web];
     const constraints = [order("dbs", "web"), colocation("web", "dbs"), location("web", "lb2", 100)];
     const start = settled(cluster(["lb1", "lb2"], { resources, constraints }));
@@ -334,7 +333,7 @@ describe("orders", () => {
     assert.deepEqual(summary(decide(off)), ["stop db:0 lb1", "stop db:1 lb2", "stop web lb2"]);
   });
 
-  test("interleaved clones look at the copy on their own node only", () => {
+  test("interleaved clones depend only on the instance on the same node", () => {
     const clones = (interleave: string) =>
       cluster(["lb1", "lb2"], {
         resources: [fenceDevice(), clone("dbs", db), clone("webs", web, { interleave })],
@@ -365,15 +364,15 @@ describe("fencing", () => {
     const answer = decide(lost);
     assert.deepEqual(summary(answer), ["fence lb2", "move vip lb2 -> lb3"]);
     assert.ok(waitsFor(answer, "start vip on lb3", "fence lb2"));
-    assert.ok(actionNames(answer).includes("vip_stop_0"), "its stop is implied, not executed");
+    assert.ok(!actionNames(answer).includes("stop vip on lb2"), "its stop is implied, not executed");
   });
 
   test("a fence device starts elsewhere at once", () => {
     const answer = decide(withState(running(), "lb1", "lost"));
-    assert.ok(!waitsFor(answer, "start fence on lb2", "fence lb1"));
+    assert.ok(!waitsFor(answer, "start fence on lb3", "fence lb1"));
   });
 
-  test("a node that was lost before it was ever asked holds back everything that is not running", () => {
+  test("a node that was lost before it was probed delays every start", () => {
     const lost = withState(cluster(LBS, { resources: [fenceDevice(), vip] }), "lb3", "lost");
     const answer = decide(lost);
     assert.ok(waitsFor(answer, "start vip on lb2", "fence lb3"));
@@ -412,7 +411,7 @@ describe("fencing", () => {
     }
   });
 
-  test("an administrator's word counts more than a daemon that may come back", () => {
+  test("a fencing request overrides the wait for a daemon", () => {
     const asked = withWish(withAwaited(running(), "lb2"), { kind: "fence", node: "lb2" });
     assert.deepEqual(summary(decide(asked)), ["fence lb2", "move vip lb2 -> lb3"]);
   });
@@ -439,7 +438,7 @@ describe("fencing", () => {
     }
   });
 
-  test("a fenced node that comes back is asked again", () => {
+  test("a fenced node that rejoins is probed again", () => {
     const back = withNode(running(), "lb3", { state: "member", operations: {} });
     assert.deepEqual(actionNames(decide(back)), ["monitor fence on lb3", "monitor vip on lb3"]);
   });

@@ -1,0 +1,101 @@
+/** Blocked steps and their causes, restart propagation, and leases. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { INFINITY } from "../../../../../src/core/model/score.js";
+import type { Leases } from "../../../../../src/core/scheduler/input.js";
+import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
+import { schedule } from "../../../../../src/core/scheduler/schedule.js";
+import { tableInput } from "../../../../../src/core/scheduler/table-input.js";
+import { settled } from "../carry-out.js";
+import {
+  type Cluster,
+  cluster,
+  fenceDevice,
+  group,
+  input,
+  location,
+  order,
+  primitive,
+  waitsFor,
+  withAwaited,
+  withConfiguration,
+  withMeta,
+  withOperation,
+  withState,
+} from "../small-cluster.js";
+
+const NODES = ["n1", "n2", "n3"];
+const properties = { "stonith-enabled": "false" };
+const [a, b, c] = [primitive("a"), primitive("b"), primitive("c")];
+
+/** Each step as `stop a`, followed by the kind of its blocker if it has one. */
+function steps(before: Cluster, leases?: Leases): string[] {
+  const { plan, observation, violations } = runScheduler(tableInput({ ...input(before), leases }));
+  assert.deepEqual(violations, []);
+  return plan.steps
+    .flat()
+    .map(
+      ({ operation, instance, blocked }) =>
+        `${operation} ${observation.instances[instance]?.historyId}${blocked ? ` (${blocked.kind})` : ""}`,
+    );
+}
+
+test("a failed stop blocks the stops of everything underneath", () => {
+  const running = settled(cluster(NODES, { properties, resources: [group("g", [a, b, c])] }));
+  const failed = withOperation(withMeta(running, "g", { "target-role": "Stopped" }), "n1", "c", "stop", { rc: 1 });
+  assert.deepEqual(steps(failed), ["stop a (order)", "stop b (order)"]);
+});
+
+test("an unmanaged member holds its group, except when quorum is lost", () => {
+  const running = settled(cluster(NODES, { properties, resources: [group("g", [a, b])] }));
+  const held = withConfiguration(running, { resources: [group("g", [a, { ...b, meta: { "is-managed": "false" } }])] });
+  assert.deepEqual(steps(withMeta(held, "g", { "target-role": "Stopped" })), ["stop a (order)"]);
+  assert.deepEqual(steps({ ...held, quorate: false }), ["stop a"]);
+});
+
+test("without quorum, a stop does not wait for a dependent on a lost node", () => {
+  const constraints = [order("a", "b"), location("a", "n1", 10), location("b", "n3", 10)];
+  const running = settled(cluster(NODES, { resources: [a, b, fenceDevice()], constraints }));
+  assert.deepEqual(steps({ ...withState(running, "n3", "lost"), quorate: false }), [
+    "stop a",
+    "stop b (unfenced)",
+    "stop fence",
+  ]);
+});
+
+test("a cycle is told apart from the resources that only depend on it", () => {
+  const constraints = [order("a", "b"), order("b", "a"), order("b", "c")];
+  const fresh = cluster(NODES, { properties, resources: [a, b, c, primitive("d")], constraints });
+  assert.deepEqual(steps(fresh), ["start a (cycle)", "start b (cycle)", "start c (order)", "start d"]);
+});
+
+test("a resource that an awaited node could be running is not started", () => {
+  assert.deepEqual(steps(withAwaited(cluster(NODES, { properties, resources: [a] }), "n3")), ["start a (unreachable)"]);
+});
+
+test("a live migration does not restart dependents, but a move does", () => {
+  const running = settled(cluster(NODES, { properties, resources: [a, b] }));
+  const banned = withConfiguration(running, { constraints: [order("a", "b"), location("a", "n1", -INFINITY)] });
+  assert.deepEqual(steps(banned), ["stop a", "start a", "stop b", "start b"]);
+  assert.deepEqual(steps(withMeta(banned, "a", { "allow-migrate": "true" })), [
+    "migrate_to a",
+    "migrate_from a",
+    "stop a",
+  ]);
+});
+
+const vip = primitive("vip", { meta: { requires: "lease" } });
+
+test("without fencing, a leased address waits until the lease has expired", () => {
+  const lost = withState(settled(cluster(NODES, { properties, resources: [vip] })), "n1", "lost");
+  assert.deepEqual(steps(lost, "running"), ["start vip (lease)"]);
+  assert.deepEqual(steps(lost, "over"), ["start vip"]);
+});
+
+test("after its lease has expired, an address no longer waits for fencing, but the rest of its group does", () => {
+  const constraints = [location("g", "n3", 20), location("g", "n2", 10)];
+  const running = settled(cluster(NODES, { resources: [fenceDevice(), group("g", [vip, a])], constraints }));
+  const waits = (leases: Leases, id: string) =>
+    waitsFor(schedule({ ...input(withState(running, "n3", "lost")), leases }), `start ${id} on n2`, "fence n3");
+  assert.deepEqual([waits("running", "vip"), waits("over", "vip"), waits("over", "a")], [true, false, true]);
+});
