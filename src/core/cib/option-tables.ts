@@ -97,7 +97,9 @@ export const CLUSTER_PROPERTIES = [
     "Cancel recurring operations that are no longer in the configuration",
     { newName: "cancel-removed-actions" },
   ),
-  option("remove-after-stop", BOOLEAN, "false", "Forget what a resource did on a node once it has stopped there"),
+  option("remove-after-stop", BOOLEAN, "false", "Forget what a resource did on a node once it has stopped there", {
+    noEffect: "the history of a stopped resource is always kept",
+  }),
   option("cluster-delay", DURATION, "60s", "How long a command may take on its way to a node and back", {
     noEffect: "the token decides when a node that does not answer is lost",
   }),
