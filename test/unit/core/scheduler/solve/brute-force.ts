@@ -1,0 +1,160 @@
+/** A literal reading of solve/problem.ts that tries every placement. It shares no code with the solver. */
+import type {
+  Colocation,
+  Placement,
+  Problem,
+  Relation,
+  Selector,
+  Value,
+} from "../../../../../src/core/scheduler/solve/problem.js";
+
+type AnyProblem = Problem<unknown>;
+const MANDATORY = 1_000_000;
+
+function matching({ variables, role }: Selector, placement: Placement): { index: number; node: number }[] {
+  return variables.flatMap((index) => {
+    const value = placement[index];
+    return value && (!role || value.promoted === (role === "promoted")) ? [{ index, node: value.node }] : [];
+  });
+}
+
+function isWith({ primary, classes }: Colocation<unknown>, node: number, placement: Placement): boolean {
+  return matching(primary, placement).some((other) =>
+    classes ? classes[other.node] === classes[node] : other.node === node,
+  );
+}
+
+function holds(problem: AnyProblem, relation: Relation<unknown>, placement: Placement): boolean {
+  const free = (selector: Selector) =>
+    matching(selector, placement).filter(({ index }) => !problem.variables[index]?.fixed);
+  switch (relation.kind) {
+    case "colocation":
+      if (Math.abs(relation.score) < MANDATORY) return true;
+      return free(relation.dependent).every(({ node }) => isWith(relation, node, placement) === relation.score > 0);
+    case "requirement":
+      return free(relation.dependent).length === 0 || matching(relation.primary, placement).length >= relation.minimum;
+    case "limit": {
+      const { members, total = Infinity, perNode = Infinity } = relation;
+      const all = matching(members, placement);
+      return free(members).every(
+        ({ node }) => all.length <= total && all.filter((m) => m.node === node).length <= perNode,
+      );
+    }
+    case "capacity":
+      return relation.available.every((available, node) => {
+        const here = [...relation.demands].filter(([index, demand]) => demand > 0 && placement[index]?.node === node);
+        const used = here.reduce((sum, [, demand]) => sum + demand, 0);
+        return used <= available || here.every(([index]) => problem.variables[index]?.fixed);
+      });
+  }
+}
+
+const same = (a: Value | undefined, b: Value | undefined) => a?.node === b?.node && a?.promoted === b?.promoted;
+
+function domains({ variables }: AnyProblem): (Value | undefined)[][] {
+  return variables.map(({ fixed, current, candidates }) => (fixed ? [current] : [undefined, ...candidates]));
+}
+
+export function isValid(problem: AnyProblem, placement: Placement): boolean {
+  return (
+    domains(problem).every((domain, index) => domain.some((value) => same(value, placement[index]))) &&
+    problem.relations.every((relation) => holds(problem, relation, placement))
+  );
+}
+
+/** The priority and depth of each goal, as one number that is lower for earlier tiers. */
+function ranks({ variables, relations }: AnyProblem): (index: number, promoted: boolean) => number {
+  const key = (index: number, promoted: boolean) => `${variables[index]?.resource}/${promoted}`;
+  const goals = new Map<string, { priority: number; depth: number; upstream: Set<string> }>();
+  const edges: [string, string, number][] = [];
+  for (const [index, { priority, candidates }] of variables.entries()) {
+    for (const promoted of [false, ...candidates.map((candidate) => candidate.promoted)]) {
+      goals.set(key(index, promoted), { priority, depth: 0, upstream: new Set([key(index, promoted)]) });
+    }
+    edges.push([key(index, true), key(index, false), 0]);
+  }
+  for (const relation of relations) {
+    const score = "score" in relation ? relation.score : MANDATORY;
+    if (!("primary" in relation) || Math.abs(score) < MANDATORY) continue;
+    const { dependent, primary } = relation;
+    for (const from of dependent.variables.map((index) => key(index, dependent.role === "promoted"))) {
+      for (const index of primary.variables) {
+        edges.push([from, key(index, primary.role === "promoted"), score < 0 ? 1 : 0]);
+        if (score > 0 && primary.role === "unpromoted") edges.push([from, key(index, true), 1]);
+      }
+    }
+  }
+  // The first half of the rounds finds the cycles, and the second half the depths.
+  for (let round = 0; round < 2 * goals.size; round++) {
+    for (const [from, to, step] of edges) {
+      const [dependent, primary] = [goals.get(from), goals.get(to)];
+      if (!dependent || !primary) continue;
+      primary.priority = Math.max(primary.priority, dependent.priority);
+      if (round < goals.size) for (const goal of primary.upstream) dependent.upstream.add(goal);
+      else dependent.depth = Math.max(dependent.depth, primary.depth + (primary.upstream.has(from) ? 0 : step));
+    }
+  }
+  return (index, promoted) => {
+    const { priority = 0, depth = 0 } = goals.get(key(index, promoted)) ?? {};
+    return depth - priority * goals.size;
+  };
+}
+
+/** Returns a function that lists the criteria of the objective for a placement, most important first. */
+export function judge(problem: AnyProblem): (placement: Placement) => number[] {
+  const { variables, relations } = problem;
+  const rank = ranks(problem);
+  const tiers = [...new Set(variables.flatMap((_, index) => [rank(index, false), rank(index, true)]))].sort(
+    (a, b) => a - b,
+  );
+  return (placement) => {
+    const counts = tiers.flatMap(() => [0, 0, 0]);
+    let score = 0;
+    let kept = 0;
+    for (const [index, { fixed, current, candidates, anchored, resource }] of variables.entries()) {
+      const value = placement[index];
+      if (fixed || !value) continue;
+      const count = (promoted: boolean, part: number) => {
+        const position = 3 * tiers.indexOf(rank(index, promoted)) + part;
+        counts[position] = (counts[position] ?? 0) + 1;
+      };
+      const cloned = variables.filter((other) => other.resource === resource).length > 1;
+      count(false, cloned || candidates.some(({ node }) => node === current?.node) ? 1 : 2);
+      if (value.promoted) count(true, 1);
+      if (anchored && value.node === current?.node) count(false, 0);
+      score += candidates.find((candidate) => same(candidate, value))?.score ?? 0;
+      kept += Number(value.node === current?.node) + Number(same(value, current));
+    }
+    for (const relation of relations) {
+      if (relation.kind !== "colocation") continue;
+      for (const { index, node } of matching(relation.dependent, placement)) {
+        if (!isWith(relation, node, placement)) continue;
+        if (Math.abs(relation.score) < MANDATORY) score += relation.score;
+        else if (variables[index]?.fixed) score += Math.sign(relation.score) * MANDATORY;
+      }
+    }
+    return [...counts, score, kept];
+  };
+}
+
+/** The criteria of the best valid placement. */
+export function optimum(problem: AnyProblem): number[] {
+  const criteriaOf = judge(problem);
+  const values = domains(problem);
+  const lastVariable = (relation: Relation<unknown>) =>
+    "primary" in relation
+      ? Math.max(...relation.primary.variables, ...relation.dependent.variables)
+      : values.length - 1;
+  const due = values.map((_, index) => problem.relations.filter((relation) => lastVariable(relation) === index));
+  let best: number[] = [];
+  const extend = (placement: Placement) => {
+    if (due[placement.length - 1]?.some((relation) => !holds(problem, relation, placement))) return;
+    for (const value of values[placement.length] ?? []) extend([...placement, value]);
+    if (placement.length < values.length) return;
+    const criteria = criteriaOf(placement);
+    const decisive = criteria.findIndex((value, position) => value !== best[position]);
+    if (decisive >= 0 && (criteria[decisive] ?? 0) > (best[decisive] ?? -Infinity)) best = criteria;
+  };
+  extend([]);
+  return best;
+}
