@@ -35,6 +35,7 @@ export class Candidates {
         priority: observed.resource.priority,
         current: current && { node: current.node, promoted: current.role === "Promoted" },
         fixed: instance.fixed !== undefined,
+        stickiness: current ? instance.stickiness : Math.max(0, observed.resource.stickiness),
         anchored: instance.stickiness >= INFINITY,
       };
     });

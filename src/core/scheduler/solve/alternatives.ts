@@ -1,32 +1,8 @@
 /** Answers "why not there?" for explanations, from the same problem that decided the placement. */
-import { Domains } from "./domains.js";
-import { append, at, reachable } from "./graphs.js";
-import { buildNetwork, type Option, STOPPED } from "./network.js";
-import type { Alternative, Assumption, Placement, Problem, Relation, Value, Variable } from "./problem.js";
+import { append } from "../../model/collections.js";
+import { reachable } from "./graphs.js";
+import type { Alternative, Assumption, Placement, Problem, Relation, Variable } from "./problem.js";
 import { solve } from "./solve.js";
-
-/**
- * Returns a function that lists the mandatory relations that forbid a value for a variable while all other variables
- * stay as in `placement`. Dependents that the variable would leave behind are not considered. Each call is cheap.
- */
-export function obstacleFinder<S>(
-  problem: Problem<S>,
-  placement: Placement,
-): (variable: number, value: Value) => Relation<S>[] {
-  const network = buildNetwork(problem);
-  const optionOf = (value: Value | undefined): Option =>
-    value ? { node: value.node, promoted: value.promoted, utility: 0n } : STOPPED;
-  const domains = new Domains(network, { steps: 0 }, ({ index }) => [optionOf(placement[index])]);
-  return (variable, value) => {
-    const vertex = at(network.vertices, variable);
-    const previous = domains.of(vertex);
-    const option = optionOf(value);
-    domains.set(vertex, [option]);
-    const violated = vertex.mandatory.filter((constraint) => !domains.allows(constraint, vertex, option));
-    domains.set(vertex, previous);
-    return [...new Set(violated.map(({ relation }) => relation as Relation<S>))];
-  };
-}
 
 /**
  * Solves the problem again with the assumption as its highest priority. As always, a primary does not stop for its

@@ -5,8 +5,9 @@
  * solves the forest exactly. Of the instances under a limit, only as many count as the limit admits. All other
  * constraints are assumed to turn out well. After a change, only the path to the root is computed again.
  */
+
+import { at } from "../../model/collections.js";
 import type { Domains } from "./domains.js";
-import { at } from "./graphs.js";
 import { type Constraint, matches, type Option, STOPPED, type Vertex } from "./network.js";
 
 interface Subtree {

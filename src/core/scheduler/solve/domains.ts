@@ -4,7 +4,7 @@
  * A variable is decided when one option is left. Counters are optimistic: a constraint that attracts counts every
  * remaining option, and any other counts only decided variables. So they are exact once all variables are decided.
  */
-import { at } from "./graphs.js";
+import { at } from "../../model/collections.js";
 import { type Constraint, matches, type Network, type Option, STOPPED, type Vertex } from "./network.js";
 
 export type Domain = readonly Option[];

@@ -1,16 +1,5 @@
 /** Graph algorithms for the solver. None recurses, because a chain of constraints can be thousands long. */
-
-/** The element at an index that the caller knows to be in range. */
-export function at<T>(items: ArrayLike<T>, index: number): T {
-  return items[index] as T;
-}
-
-/** Appends to the list under `key`, creating it if necessary. */
-export function append<K, V>(lists: Map<K, V[]>, key: K, item: V): void {
-  const list = lists.get(key);
-  if (list) list.push(item);
-  else lists.set(key, [item]);
-}
+import { append, at } from "../../model/collections.js";
 
 /**
  * The strongly connected components (Tarjan's algorithm). Each is listed after those that it has an edge to, and

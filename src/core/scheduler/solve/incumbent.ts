@@ -2,12 +2,13 @@
  * The best placement found so far. It starts as the valid part of the current placement, and is only ever replaced
  * by a valid and strictly better one. That is what keeps resources from moving back and forth.
  */
+
+import { at } from "../../model/collections.js";
 import { Bound } from "./bound.js";
 import { Domains, type Meter } from "./domains.js";
-import { at } from "./graphs.js";
 import { type Block, type Layout, layoutOf } from "./layout.js";
 import { type Network, type Option, STOPPED, sameValue, type Vertex } from "./network.js";
-import { observersOf, search } from "./search.js";
+import { observersOf, type SearchResult, search } from "./search.js";
 
 /** The steps per option that placing a single block may take. They are granted even if the budget has run out. */
 const BLOCK_STEPS = 100;
@@ -49,14 +50,14 @@ export class Incumbent {
     return this.placed.chosen(vertex) === STOPPED && this.possible.of(vertex).length > 1;
   }
 
-  /** Looks for better options for `scope` while everything else stays. Returns false if the budget ran out. */
-  improve(scope: readonly Vertex[], budget = BLOCK_STEPS * countOptions(scope)): boolean {
+  /** Looks for better options for `scope` while everything else stays. */
+  improve(scope: readonly Vertex[], budget = BLOCK_STEPS * countOptions(scope)): SearchResult {
     const { placed, possible } = this;
     const observers = observersOf(scope);
     const floor = placed.total(scope) + placed.total(observers);
     const { options, exhausted } = search(placed, { scope, initial: possible, observers, floor, budget });
     if (options) placed.assign(scope, options);
-    return !exhausted;
+    return { options, exhausted };
   }
 
   /**

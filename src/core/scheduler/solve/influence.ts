@@ -2,7 +2,8 @@
  * Colocations without influence (Pacemaker Explained, "Colocation Influence"). The problem is first solved without
  * them. Then their running primaries are held where that put them, and the colocations are added.
  */
-import { append, at, reachable } from "./graphs.js";
+import { append, at } from "../../model/collections.js";
+import { reachable } from "./graphs.js";
 import { sameValue } from "./network.js";
 import { isRunning } from "./objective.js";
 import type { Colocation, Placement, Problem, Relation } from "./problem.js";

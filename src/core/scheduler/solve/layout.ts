@@ -1,5 +1,6 @@
 /** Divides the network into blocks and components, and decides the order in which variables are placed. */
-import { append, at, connectedComponents, strongComponents } from "./graphs.js";
+import { append, at } from "../../model/collections.js";
+import { connectedComponents, strongComponents } from "./graphs.js";
 import type { Network, Vertex } from "./network.js";
 
 /** Variables that are always searched together: those joined by mandatory colocations, or by the limits of a clone. */

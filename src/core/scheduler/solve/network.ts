@@ -2,7 +2,7 @@
  * The problem as a constraint network. Every relation is lowered to constraints of one form: count some variables per
  * class of nodes, and test the options of the constraint's subjects against the count of their class.
  */
-import { at } from "./graphs.js";
+import { at } from "../../model/collections.js";
 import { type Objective, objectiveOf } from "./objective.js";
 import {
   type Colocation,
@@ -80,8 +80,8 @@ export function matches(option: Value, role: Selector["role"]): boolean {
   return option.node >= 0 && (role === undefined || option.promoted === (role === "promoted"));
 }
 
-export function sameValue(a: Value, b: Value | undefined): boolean {
-  return a.node === b?.node && a.promoted === b.promoted;
+export function sameValue(a: Value | undefined, b: Value | undefined): boolean {
+  return a?.node === b?.node && a?.promoted === b?.promoted;
 }
 
 export function buildNetwork(problem: Problem<unknown>): Network {

@@ -2,7 +2,8 @@
  * Encodes the lexicographic objective of problem.ts as one integer, the utility. Each criterion gets a weight that is
  * larger than everything that the later criteria can add up to.
  */
-import { at, strongComponents } from "./graphs.js";
+import { at } from "../../model/collections.js";
+import { strongComponents } from "./graphs.js";
 import { type Candidate, MANDATORY_SCORE, type Problem, type Selector, type Variable } from "./problem.js";
 
 export interface Objective {

@@ -51,6 +51,11 @@ export interface Variable {
   readonly fixed: boolean;
   /** Infinite stickiness: it leaves its node only for an earlier priority or depth, never for a score. */
   readonly anchored?: boolean;
+  /**
+   * The score for staying on a node. The candidates on the current node already include it. The solver only uses it
+   * to predict the next problem when the budget has run out. Default: 0.
+   */
+  readonly stickiness?: number;
 }
 
 /** Matches those of `variables` that are active, and in `role` if one is given. No variable is listed twice. */

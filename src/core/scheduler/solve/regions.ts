@@ -6,15 +6,20 @@
  * merged with those that are in its way, and searched again. So a constraint costs nothing until it causes a conflict,
  * and a clone that hundreds of groups depend on does not turn them into one search.
  */
+
+import { at } from "../../model/collections.js";
 import { descending } from "./bound.js";
-import { at } from "./graphs.js";
-import type { Incumbent } from "./incumbent.js";
+import { countOptions, type Incumbent } from "./incumbent.js";
 import type { Block } from "./layout.js";
 import { type Constraint, matches, type Option, type Vertex } from "./network.js";
 import { search } from "./search.js";
 
-/** One search may use this share of the budget, so that a hard region does not starve the others. */
-const SEARCH_SHARE = 1 / 3;
+/**
+ * The steps for one search, so that a hard region does not starve the others. The second term is per option and node:
+ * enough to try a promotion on every node with all dependents following.
+ */
+const SEARCH_STEPS = 250_000;
+const SEARCH_STEPS_PER_OPTION = 15;
 
 type Region = Block[];
 
@@ -22,7 +27,6 @@ type Region = Block[];
 export function optimize(incumbent: Incumbent, component: readonly Block[], budget: number): Block[] {
   const { layout, meter, placed } = incumbent;
   const deadline = meter.steps + budget;
-  const allowance = () => Math.min(budget * SEARCH_SHARE, deadline - meter.steps);
   const regions = new Map(component.map((block): [Block, Region] => [block, [block]]));
   const ceilings = new Map<Region, bigint>();
   const abandoned = new Set<Region>();
@@ -35,17 +39,15 @@ export function optimize(incumbent: Incumbent, component: readonly Block[], budg
   for (;;) {
     const unproven = [...new Set(regions.values())].filter((region) => !isProven(region));
     const queue = new Set(unproven.filter((region) => !abandoned.has(region)));
-    if (queue.size === 0 || allowance() <= 0) return unproven.flat();
+    if (queue.size === 0 || meter.steps >= deadline) return unproven.flat();
     for (const region of queue) {
-      if (allowance() <= 0) break;
+      if (meter.steps >= deadline) break;
       const scope = layout.scopeOf(region);
-      const obstacles = incumbent.improve(scope, allowance())
-        ? findObstacles(incumbent, scope, allowance())
-        : undefined;
-      if (!obstacles) abandoned.add(region);
+      const obstacles = improveRegion(incumbent, scope, deadline)?.map((block) => regions.get(block) as Region);
+      if (!obstacles || obstacles.some((other) => abandoned.has(other))) abandoned.add(region);
       else if (obstacles.length === 0) ceilings.set(region, placed.total(scope));
       else {
-        const parts = new Set([region, ...obstacles.map((block) => regions.get(block) as Region)]);
+        const parts = new Set([region, ...obstacles]);
         const merged = ([] as Region).concat(...parts);
         for (const part of parts) queue.delete(part);
         for (const block of merged) regions.set(block, merged);
@@ -55,9 +57,22 @@ export function optimize(incumbent: Incumbent, component: readonly Block[], budg
   }
 }
 
+/** Gives a region its best options while all others stay. Returns what `findObstacles` finds after that. */
+function improveRegion(incumbent: Incumbent, scope: readonly Vertex[], deadline: number): Block[] | undefined {
+  const { meter, placed } = incumbent;
+  const limit = SEARCH_STEPS + SEARCH_STEPS_PER_OPTION * placed.network.problem.nodeCount * countOptions(scope);
+  const budget = () => Math.min(limit, deadline - meter.steps);
+  const obstacles = findObstacles(incumbent, scope, budget());
+  if (obstacles?.length === 0) return obstacles;
+  const { options, exhausted } = incumbent.improve(scope, budget());
+  if (exhausted) return undefined;
+  return options ? findObstacles(incumbent, scope, budget()) : obstacles;
+}
+
 /**
  * Looks for options that would be better for `scope` if everything else made way, and returns the blocks that are in
- * their way. The result is empty if there are no such options, and undefined if the budget did not suffice to tell.
+ * their way. The result is empty if there are no such options, and undefined if the budget ran out or nothing is in
+ * their way.
  */
 export function findObstacles(incumbent: Incumbent, scope: readonly Vertex[], budget: number): Block[] | undefined {
   const { possible, placed, layout } = incumbent;

@@ -1,7 +1,8 @@
 /** Depth-first branch and bound with propagation over some of the variables, while all others keep their domains. */
+
+import { append, at } from "../../model/collections.js";
 import { Bound, descending } from "./bound.js";
 import type { Domain, Domains } from "./domains.js";
-import { append, at } from "./graphs.js";
 import { type Constraint, type Option, STOPPED, type Vertex } from "./network.js";
 import { compareNodes } from "./ties.js";
 
@@ -83,12 +84,11 @@ class Search {
   run(): SearchResult {
     const { scope, initial } = this.request;
     for (const vertex of scope) this.change(vertex, initial.of(vertex));
-    for (const constraint of this.subjectsInScope.keys()) this.pending.add(constraint);
     this.domains.onAffected = (constraint) => {
       if (constraint.kind !== "prefer") this.pending.add(constraint);
       else for (const subject of constraint.subjects) this.bound.invalidate(subject);
     };
-    const exhausted = this.propagate() && !this.explore();
+    const exhausted = this.reviseScope() && this.propagate() && !this.explore();
     this.domains.onAffected = undefined;
     this.undo(0);
     return { options: this.best, exhausted };
@@ -152,7 +152,10 @@ class Search {
     return [...resources.values()].flatMap((instances) => {
       if (instances.length === 1) return instances;
       const favorites = instances.map((vertex) => at(this.rankOptions(vertex), 0));
-      return favorites.sort((a, b) => this.compareChoices(a, b)).map(({ vertex }) => vertex);
+      // A search for any improvement usually fails, and does so fastest if it begins with the promoted instance: giving
+      // up that node costs the stickiness of all dependents at once.
+      const leads = ({ vertex }: Choice) => (this.request.first && vertex.variable.current?.promoted ? 1 : 0);
+      return favorites.sort((a, b) => leads(b) - leads(a) || this.compareChoices(a, b)).map(({ vertex }) => vertex);
     });
   }
 
@@ -177,12 +180,21 @@ class Search {
       this.pending.delete(constraint);
       // The other kinds are symmetric, so checking the scope also protects the variables outside it.
       const subjects = constraint.kind === "need" ? constraint.subjects : this.subjectsInScope.get(constraint);
-      for (const subject of subjects ?? []) {
-        if (this.domains.of(subject).length > 1 && !this.inScope.has(subject)) continue;
-        const domain = this.domains.revise(constraint, subject);
-        if (domain?.length === 0) return false;
-        if (domain) this.change(subject, domain);
-      }
+      if (subjects && !this.revise(constraint, subjects)) return false;
+    }
+    return true;
+  }
+
+  private reviseScope(): boolean {
+    return [...this.subjectsInScope].every(([constraint, subjects]) => this.revise(constraint, subjects));
+  }
+
+  private revise(constraint: Constraint, subjects: readonly Vertex[]): boolean {
+    for (const subject of subjects) {
+      if (this.domains.of(subject).length > 1 && !this.inScope.has(subject)) continue;
+      const domain = this.domains.revise(constraint, subject);
+      if (domain?.length === 0) return false;
+      if (domain) this.change(subject, domain);
     }
     return true;
   }

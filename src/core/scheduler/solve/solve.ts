@@ -12,28 +12,57 @@ import { applyHeuristics } from "./fallback.js";
 import { countOptions, Incumbent } from "./incumbent.js";
 import { holdPrimaries } from "./influence.js";
 import type { Block } from "./layout.js";
-import { buildNetwork } from "./network.js";
-import type { Problem, Solution } from "./problem.js";
+import { buildNetwork, sameValue } from "./network.js";
+import type { Problem, Solution, Value, Variable } from "./problem.js";
 import { optimize } from "./regions.js";
+import { simplify } from "./simplify.js";
 
 export interface SolveOptions {
   /** The steps that one attempt to solve a component exactly may take. By default it grows with the component. */
   readonly budget?: number;
 }
 
-const BASE_STEPS = 600_000;
-const STEPS_PER_OPTION = 40;
-const MAX_ATTEMPTS = 6;
+const BASE_STEPS = 1_000_000;
+const STEPS_PER_OPTION = 150;
+/** The share of the budget that the heuristics may spend on top of it. */
+const HEURISTIC_SHARE = 1 / 4;
+const MAX_RERUNS = 10;
 
 /** Deterministic. Never fails: contradictory relations stop the variables that are subject to them. */
 export function solve<S>(problem: Problem<S>, options: SolveOptions = {}): Solution {
   const meter: Meter = { steps: 0 };
-  const held = holdPrimaries(problem, (partial) => solveOnce(partial, options, meter).placement);
-  return solveOnce(held, options, meter);
+  const held = holdPrimaries(problem, (partial) => solveToFixedPoint(partial, options, meter).placement);
+  return solveToFixedPoint(held, options, meter);
+}
+
+/**
+ * If the budget ran out, the next run of the scheduler could find a further improvement and move resources a second
+ * time. So that run is anticipated, until it changes nothing.
+ */
+function solveToFixedPoint(problem: Problem<unknown>, options: SolveOptions, meter: Meter): Solution {
+  const first = solveOnce(problem, options, meter);
+  let { variables } = problem;
+  let latest = first;
+  for (let rerun = 0; rerun < MAX_RERUNS && latest.exhausted.length > 0; rerun++) {
+    if (variables.every(({ current }, index) => sameValue(current, latest.placement[index]))) break;
+    variables = variables.map((variable, index) => movedTo(variable, latest.placement[index]));
+    latest = solveOnce({ ...problem, variables }, options, meter);
+  }
+  return { ...latest, exhausted: first.exhausted };
+}
+
+function movedTo(variable: Variable, current: Value | undefined): Variable {
+  const bonus = (node: number, value: Value | undefined) => (node === value?.node ? (variable.stickiness ?? 0) : 0);
+  const candidates = variable.candidates.map(({ node, promoted, score }) => ({
+    node,
+    promoted,
+    score: score - bonus(node, variable.current) + bonus(node, current),
+  }));
+  return { ...variable, current, candidates };
 }
 
 function solveOnce(problem: Problem<unknown>, options: SolveOptions, meter: Meter): Solution {
-  const network = buildNetwork(problem);
+  const network = buildNetwork({ ...problem, relations: simplify(problem) });
   const incumbent = new Incumbent(network, meter);
   const exhausted = solveComponents(incumbent, options).flatMap((block) => block.map(({ index }) => index));
   const placement = network.vertices.map((vertex) => {
@@ -56,18 +85,9 @@ function solveComponents(incumbent: Incumbent, options: SolveOptions): Block[] {
   return components.flatMap((component) => solveComponent(incumbent, component, options));
 }
 
-/**
- * An attempt that ran out of budget is repeated as long as it improves the placement. Otherwise the next run of the
- * scheduler would continue the work, and move resources a second time.
- */
 function solveComponent(incumbent: Incumbent, component: readonly Block[], options: SolveOptions): Block[] {
-  const vertices = component.flat();
-  const budget = options.budget ?? BASE_STEPS + STEPS_PER_OPTION * countOptions(vertices);
-  for (let attempt = 1; ; attempt++) {
-    const before = incumbent.placed.total(vertices);
-    const unproven = optimize(incumbent, component, budget);
-    if (unproven.length === 0) return [];
-    applyHeuristics(incumbent, component, budget);
-    if (attempt === MAX_ATTEMPTS || incumbent.placed.total(vertices) === before) return unproven;
-  }
+  const budget = options.budget ?? BASE_STEPS + STEPS_PER_OPTION * countOptions(component.flat());
+  const unproven = optimize(incumbent, component, budget);
+  if (unproven.length > 0) applyHeuristics(incumbent, component, budget * HEURISTIC_SHARE);
+  return unproven;
 }

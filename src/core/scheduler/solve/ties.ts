@@ -1,6 +1,7 @@
 /** The choice between nodes that are equally good by the objective (Pacemaker Explained, "Placement Strategy"). */
+
+import { at } from "../../model/collections.js";
 import type { Domains } from "./domains.js";
-import { at } from "./graphs.js";
 import type { Vertex } from "./network.js";
 
 /** Negative if `vertex` should rather be on node `a` than on node `b`, given the variables decided so far. */

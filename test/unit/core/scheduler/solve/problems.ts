@@ -73,13 +73,17 @@ export class ProblemBuilder implements Problem<string> {
   }
 }
 
-/** The problem once a placement has been carried out, and optionally a node has been lost. */
-export function after<S>(problem: Problem<S>, placement: Placement, stickiness = 0, lost?: number): Problem<S> {
+export function withStickiness<S>(problem: Problem<S>, stickiness: number): Problem<S> {
+  return { ...problem, variables: problem.variables.map((variable) => ({ ...variable, stickiness })) };
+}
+
+/** A problem without stickiness in its scores, once a placement has been carried out and optionally a node has been lost. */
+export function after<S>(problem: Problem<S>, placement: Placement, lost?: number): Problem<S> {
   const variables = problem.variables.map((variable, index) => {
     const current = placement[index];
     const candidates = variable.candidates
       .filter(({ node }) => node !== lost)
-      .map((c) => (c.node === current?.node ? { ...c, score: c.score + stickiness } : c));
+      .map((c) => (c.node === current?.node ? { ...c, score: c.score + (variable.stickiness ?? 0) } : c));
     return { ...variable, current, candidates };
   });
   return { ...problem, variables };
