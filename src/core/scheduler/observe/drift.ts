@@ -5,7 +5,7 @@
 import type { Values } from "../../cib/configuration.js";
 import { SECRET_MARK } from "../../cib/secret-values.js";
 import { OBSCURED } from "../../cib/secrets.js";
-import type { OperationHistory } from "../input.js";
+import { type OperationHistory, Status } from "../input.js";
 import { digestOf, digestOfNamed, operationDigest } from "../resolve/digest.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
 import type { Activity } from "./observation.js";
@@ -21,6 +21,10 @@ export function driftOf(record: OperationHistory, resource: PrimitiveSettings, n
   const parameters = operation.parametersOn(node);
   // Only saved CIBs have this digest, and their sensitive values may have been masked.
   if (record.secureDigest && record.secureDigest === publicDigest(parameters, record.secureNames)) return undefined;
+  // A resource that has not finished starting cannot be reloaded.
+  if (record.status === Status.pending && record.operation === "start") return "restart";
+  // Parameters that were added to the operation itself, such as tracing, take effect only if it runs again.
+  if (digestOf(resource.parametersOn(node)) === record.digest) return "restart";
   const { restartDigest, restartNames = [] } = record;
   return restartDigest === digestOfNamed(parameters, restartNames) ? "reload" : "restart";
 }

@@ -45,7 +45,9 @@ interface Penalties {
 
 export function localStatus(resource: PrimitiveSettings, report: Report, now: number): LocalStatus {
   const { node, nodeSettings, history, counters } = report;
-  const isExpired = (record: OperationHistory) => recordExpiry(resource, counters, record) <= now;
+  const isExpired = (record: OperationHistory) =>
+    recordExpiry(resource, counters, record) <= now ||
+    (resultOf(record) === "unusable" && isOutdated(resource, report, record));
   const managed = resource.managed && !node.maintenance;
   const folded = history ? foldHistory(history.operations, { resource, managed, isExpired }) : NO_HISTORY;
   const agent = history?.agent ?? resource.agent;
@@ -70,9 +72,14 @@ function isReplaced(resource: PrimitiveSettings, agent: AgentName): boolean {
   return !resource.orphan && !isSameAgent(resource.agent, agent);
 }
 
-function definitionDrift(resource: PrimitiveSettings, report: Report, { definition }: Readonly<LocalState>) {
-  if (report.history && isReplaced(resource, report.history.agent)) return "restart";
-  return definition && driftOf(definition, resource, report.nodeSettings);
+/** Whether the operation is known to have run with other parameters than the current ones. */
+function isOutdated(
+  resource: PrimitiveSettings,
+  { nodeSettings }: Report,
+  record: OperationHistory | undefined,
+): boolean {
+  if (!record || record.operation === "stop" || hasHiddenValues(resource.parametersOn(nodeSettings))) return false;
+  return driftOf(record, resource, nodeSettings) !== undefined;
 }
 
 function activityOf(
@@ -81,8 +88,8 @@ function activityOf(
   state: Readonly<LocalState>,
   agent: AgentName,
 ): Activity {
-  const { node } = report;
-  const { role, pending, failure, failureIgnored } = state;
+  const { node, nodeSettings } = report;
+  const { role, pending, failure, failureIgnored, definition } = state;
   return {
     node: node.index,
     role: role === "Promoted" ? role : resource.clone?.promotable ? "Unpromoted" : "Started",
@@ -90,20 +97,20 @@ function activityOf(
     // The loss of a node takes precedence: fencing recovers the resource whatever `on-fail` says.
     failure: node.unclean && node.presence !== "online" ? undefined : failure,
     failureIgnored,
-    drift: definitionDrift(resource, report, state),
+    drift: isReplaced(resource, agent) ? "restart" : definition && driftOf(definition, resource, nodeSettings),
     agent,
   };
 }
 
 /** Quorate rule: a changed definition may have fixed the cause of a failure, so the resource gets another attempt. */
 function penaltiesOf(resource: PrimitiveSettings, report: Report, state: Readonly<LocalState>, now: number): Penalties {
-  const { node, nodeSettings, history, counters } = report;
-  const comparable = !hasHiddenValues(resource.parametersOn(nodeSettings));
-  const current = state.failures.filter(
-    ({ record }) => !comparable || record.operation === "stop" || !driftOf(record, resource, nodeSettings),
-  );
-  const outdated = current.at(-1) !== state.failures.at(-1) || definitionDrift(resource, report, state) !== undefined;
-  const changed = comparable && outdated && resource.managed && state.failure?.recovery !== "block";
+  const { node, history, counters } = report;
+  const current = state.failures.filter(({ record }) => !isOutdated(resource, report, record));
+  const outdated =
+    current.at(-1) !== state.failures.at(-1) ||
+    isOutdated(resource, report, state.definition) ||
+    isReplaced(resource, history?.agent ?? resource.agent);
+  const changed = outdated && resource.managed && state.failure?.recovery !== "block";
   const expiry = countExpiry(resource, counters, history?.operations ?? []);
   const reset = expiry <= now ? "expired" : changed ? "definition-changed" : undefined;
   const counted = reset ? [] : counters;

@@ -82,6 +82,10 @@ describe("changed definitions", () => {
   const params = { port: "80" };
   expectAfter("a:start", "a:stop a:start", { params });
   expectAfter("a:monitor=0/7", "a:stop a:start", { params });
+  expectAfter("a:monitor=2/7", "a:monitor a:start", { params });
+  const reloadable = { restartDigest: digestOf({}), restartNames: [] };
+  expectAfter("a:start=pending", "a:stop a:start", { params, record: reloadable });
+  expectAfter("a:start", "a:stop a:start", { operations: [operation("start", { trace_ra: "1" })], record: reloadable });
   expectAfter("a:start", "a:reload-agent", { params, record: { restartDigest: digestOf({}), restartNames: ["ip"] } });
   expectAfter("a:start", "a:stop a:start", { params, record: { restartDigest: digestOf({}), restartNames: ["port"] } });
   expectAfter("a:start", "", { params, record: { secureDigest: digestOf({}), secureNames: ["port"] } });
