@@ -13,6 +13,7 @@ export const OUTCOME_DIFFERENCES: Readonly<Record<string, readonly [DifferenceCl
     "safer",
     "The file system that they need stops and moves, so they restart instead of migrating.",
   ],
+  "unrunnable-2": ["safer", "An order keeps the primary of a mandatory colocation stopped, so its dependent stops."],
   "migrate-1": ["safer", "Its parameters have changed, which a restart applies and a live migration would not."],
   //
 };

@@ -6,7 +6,7 @@ import { type CloneSettings, type GroupSettings, primitivesIn } from "../resolve
 import type { Limit, Relation } from "../solve/problem.js";
 import { type Context, indexes, instancesIn, replicasOf } from "./context.js";
 import type { CloneScope, Order } from "./model.js";
-import { OPPOSITE } from "./orders.js";
+import { OPPOSITE } from "./order-links.js";
 import type { CloneOption, Source } from "./source.js";
 
 /**

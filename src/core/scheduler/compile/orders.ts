@@ -2,8 +2,7 @@
  * Lowers order constraints and their sets (Pacemaker Explained, "Ordering Properties"). A mandatory order also
  * restricts placement, so that the solver does not count on an instance that could never start.
  */
-import type { OrderAction, OrderConstraint, OrderSetConstraint } from "../../cib/configuration.js";
-import { firstInOrder, lastInOrder, neighbours } from "../../cib/resource-set.js";
+import type { OrderConstraint, OrderSetConstraint } from "../../cib/configuration.js";
 import { INFINITY } from "../../model/score.js";
 import type { ObservedInstance } from "../observe/observation.js";
 import { primitivesIn, type ResourceSettings } from "../resolve/settings.js";
@@ -20,26 +19,8 @@ import {
   trailingPrimitives,
 } from "./context.js";
 import type { Order, Serialization } from "./model.js";
+import { type Link, orderLinks, type Side } from "./order-links.js";
 import type { Source } from "./source.js";
-
-export const OPPOSITE = { start: "stop", stop: "start", promote: "demote", demote: "promote" } as const;
-
-interface Side {
-  readonly resources: readonly ResourceSettings[];
-  readonly action: OrderAction;
-  /** `require-all=false`: when this side comes first, one of its resources is enough. */
-  readonly any?: boolean;
-}
-
-/** An order between resources, in one direction. */
-interface Link {
-  readonly first: Side;
-  readonly then: Side;
-  readonly kind: OrderConstraint["orderKind"];
-  readonly symmetrical: boolean;
-  readonly interleaved?: boolean;
-  readonly source: Source;
-}
 
 /** At least `needed` of these instances must have performed the first action. */
 interface Prerequisite {
@@ -59,70 +40,12 @@ export function compileOrders(context: Context): CompiledOrders {
   const constraints = context.input.configuration.constraints.flatMap((constraint) =>
     constraint.kind === "order" || constraint.kind === "order-set" ? constraint : [],
   );
-  const links = constraints
-    .flatMap((each) => (each.kind === "order" ? plainLink(context, each) : setLinks(context, each)))
-    .filter(({ kind }) => kind !== "Serialize")
-    .flatMap(splitInterleaved)
-    .filter(({ first, then }) => first.resources.length > 0 && then.resources.length > 0)
-    .flatMap((link) => (link.symmetrical ? [link, reverse(link)] : link));
+  const links = orderLinks(context, constraints);
   return {
     orders: links.flatMap((link) => ordersOf(context, link)),
     relations: links.flatMap((link) => relationsOf(context, link)),
     serializations: constraints.flatMap((constraint) => serializationsOf(context, constraint)),
   };
-}
-
-function plainLink(context: Context, constraint: OrderConstraint): Link {
-  const { id, orderKind: kind, symmetrical, firstAction, thenAction } = constraint;
-  const first = side(resourcesNamed(context, constraint.first), firstAction, constraint.requireAll === false);
-  const then = side(resourcesNamed(context, constraint.then), thenAction);
-  return { first, then, kind, symmetrical, source: { kind: "constraint", id } };
-}
-
-/** Pacemaker Explained, "Ordering Sets of Resources"; Pacemaker Explained, "Resource Set OR Logic". */
-function setLinks(context: Context, { id, orderKind, symmetrical, sets }: OrderSetConstraint): Link[] {
-  const source: Source = { kind: "constraint", id };
-  const link = (first: Side, then: Side, kind = orderKind): Link => ({ first, then, kind, symmetrical, source });
-  const expanded = expandSets(context, sets);
-  const within = expanded
-    .filter(({ sequential }) => sequential !== false)
-    .flatMap(({ members, action, kind }) =>
-      neighbours(members).map(([first, then]) => link(side([first], action), side([then], action), kind)),
-    );
-  const between = neighbours(expanded).map(([set, next]) => {
-    const any = set.requireAll === false;
-    return link(side(any ? set.members : lastInOrder(set), set.action, any), side(firstInOrder(next), next.action));
-  });
-  return [...within, ...between];
-}
-
-/** Only promotable clones have promote and demote actions to order. */
-function side(resources: readonly ResourceSettings[], action: OrderAction = "start", any = false): Side {
-  const changesRole = action === "promote" || action === "demote";
-  return { resources: changesRole ? resources.filter((each) => cloneOf(each)?.promotable) : resources, action, any };
-}
-
-/** Separates the pairs of clones that are ordered node by node (Pacemaker Explained, "Clone Options"). */
-function splitInterleaved(link: Link): Link[] {
-  const { first, then } = link;
-  const local = (resource: ResourceSettings) => !first.any && cloneOf(resource)?.cloneMin === 0;
-  const interleaves = (resource: ResourceSettings) => cloneOf(resource)?.interleave === true;
-  if (!then.resources.some(interleaves)) return [link];
-  const only = (whole: Side, test: typeof local, result: boolean): Side => ({
-    ...whole,
-    resources: whole.resources.filter((resource) => test(resource) === result),
-  });
-  return [
-    { ...link, first: only(first, local, true), then: only(then, interleaves, true), interleaved: true },
-    { ...link, first: only(first, local, true), then: only(then, interleaves, false) },
-    { ...link, first: only(first, local, false) },
-  ];
-}
-
-/** Pacemaker Explained, "Symmetric and asymmetric ordering". */
-function reverse(link: Link): Link {
-  const opposite = ({ resources, action }: Side): Side => ({ resources, action: OPPOSITE[action] });
-  return { ...link, first: opposite(link.then), then: opposite(link.first) };
 }
 
 function activates({ action }: Side): boolean {

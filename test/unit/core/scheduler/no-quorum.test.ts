@@ -1,4 +1,4 @@
-/** What a partition without quorum does, by `no-quorum-policy`: lb1 (the DC) and lb2 are here, lb3 is out of sight. */
+/** What a partition without quorum does, by `no-quorum-policy`: lb1 (the DC) and lb2 are in it, lb3 is unreachable. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import type { Primitive, Resource } from "../../../../src/core/cib/configuration.js";
@@ -59,15 +59,15 @@ function expect(before: Cluster, lines: readonly string[]): void {
 }
 
 const STOPS = ["stop fence lb1", "stop vip lb1", "stop db lb2"];
-const SHOTS = ["fence lb1", "fence lb2"];
+const FENCING = ["fence lb1", "fence lb2"];
 
-describe("what runs, what is lost, and what is new", () => {
+describe("running, lost and new resources", () => {
   const wanted: Record<Policy, readonly string[]> = {
     stop: STOPS,
     freeze: [],
     ignore: ["fence lb3", "move app lb3 -> lb2", "start new lb1"],
     demote: STOPS,
-    suicide: [...SHOTS, ...STOPS],
+    suicide: [...FENCING, ...STOPS],
   };
   for (const policy of POLICIES) {
     test(policy, () => expect(withNew(partition(policy), primitive("new")), wanted[policy]));
@@ -89,7 +89,7 @@ describe("requires", () => {
     }
   });
 
-  test("nothing: not on a node that is about to be shot", () => {
+  test("nothing: not on a node that is about to be fenced", () => {
     assert.ok(!actionNames(decide(withNew(partition("suicide"), free))).some((name) => name.startsWith("start")));
   });
 
@@ -106,13 +106,13 @@ describe("requires", () => {
 });
 
 describe("freeze", () => {
-  test("what fails is recovered where it runs, and moves within the partition", () => {
+  test("a failed resource is recovered where it runs, and moves within the partition", () => {
     const failing = withOperation(partition("freeze"), "lb2", "db", "monitor", { interval: 10_000, rc: 7 });
     expect(failing, ["recover db lb2"]);
     expect(withNodeAttribute(partition("freeze"), "lb2", { standby: "on" }), ["move db lb2 -> lb1"]);
   });
 
-  test("what runs with the others stays there, also where it would need no shot", () => {
+  test("a resource of the other partition is not recovered, even if it needs no fencing", () => {
     const simple = primitive("simple", { meta: { requires: "quorum" } });
     const before = cluster(LBS, {
       resources: [fenceDevice(), simple],
@@ -123,39 +123,39 @@ describe("freeze", () => {
     assert.ok(!lines.some((line) => line.startsWith("start")), lines.join(", "));
   });
 
-  test("what a probe could not tell of may run elsewhere: it is stopped here, and not started", () => {
+  test("a resource whose probe failed is stopped but not started, because it may run elsewhere", () => {
     const returned = withNode(partition("freeze"), "lb2", { operations: {} });
     const doubtful = withOperation(returned, "lb2", "db", "monitor", { outcome: "timed-out", rc: 1, expectedRc: 7 });
     expect(doubtful, ["stop db lb2"]);
   });
 
-  test("what a probe found here and then failed may run elsewhere, too; as long as it does not fail it stays", () => {
+  test("a resource found by a probe keeps running, but is not restarted after a failure", () => {
     const returned = withNode(partition("freeze"), "lb2", { operations: {} });
     const found = withOperation(returned, "lb2", "db", "monitor", { expectedRc: 7 });
     expect(found, []);
     expect(withOperation(found, "lb2", "db", "monitor", { interval: 10_000, rc: 7 }), ["stop db lb2"]);
   });
 
-  test("what was stopped on the way stays stopped", () => {
+  test("a stopped resource stays stopped", () => {
     const stopped = withOperation(partition("freeze"), "lb2", "db", "stop");
     expect(stopped, []);
   });
 
-  test("a start that was under way is asked for again, a stop is waited for", () => {
+  test("a pending start is repeated, and a pending stop is awaited", () => {
     const starting = withOperation(partition("freeze"), "lb2", "db", "start", { outcome: "pending" });
     assert.ok(actionNames(decide(starting)).includes("start db on lb2"));
     const stopping = withOperation(partition("freeze"), "lb2", "db", "stop", { outcome: "pending" });
     expect(stopping, []);
   });
 
-  test("who cannot stop something is fenced by its own partition, which knows it to be its member", () => {
+  test("a member with a failed stop is fenced by its own partition", () => {
     const failed = withOperation(partition("freeze"), "lb2", "db", "stop", { rc: 1 });
     expect(failed, ["fence lb2", "recover db lb2 -> lb1"]);
   });
 });
 
-describe("operations under way", () => {
-  test("stop: a start whose end is not known is undone", () => {
+describe("pending operations", () => {
+  test("stop: a pending start is undone", () => {
     const starting = withOperation(partition("stop"), "lb2", "db", "start", { outcome: "pending" });
     expect(starting, STOPS);
   });
@@ -164,7 +164,7 @@ describe("operations under way", () => {
 describe("demote", () => {
   const promotable = clone("dbs", primitive("copy"), { promotable: "true", "clone-max": "2" });
 
-  test("copies that can be promoted and are not go on; nothing new starts", () => {
+  test("unpromoted replicas keep running; nothing new starts", () => {
     const before = partition("demote", [promotable]);
     const copies = decide(before).summary.filter(({ subject }) => subject.startsWith("copy"));
     assert.deepEqual(copies, []);
@@ -172,7 +172,7 @@ describe("demote", () => {
     assert.ok(!actionNames(decide(fresh)).some((name) => name.startsWith("start copy")));
   });
 
-  test("a promoted copy does not stay promoted", () => {
+  test("a promoted replica is demoted", () => {
     const before = partition("demote", [promotable]);
     const node = LBS.find((name) => before.status.nodes[name]?.operations.copy_start_0) ?? "";
     const lines = summary(decide(withOperation(before, node, "copy", "promote")));
@@ -185,7 +185,7 @@ describe("demote", () => {
 
 describe("maintenance", () => {
   for (const policy of ["stop", "demote", "suicide"] as const) {
-    test(`${policy}: what is in maintenance is left as it is, and its node is not shot`, () => {
+    test(`${policy}: a resource in maintenance is left as it is, and its node is not fenced`, () => {
       expect(withProperty(partition(policy), { "maintenance-mode": "true" }), []);
       const lines = summary(decide(withNodeAttribute(partition(policy), "lb2", { maintenance: "true" })));
       assert.ok(!lines.some((line) => line.endsWith("lb2")), lines.join(", "));
@@ -205,8 +205,8 @@ describe("nodes never seen", () => {
   test("only ignore fences them, and before anything is started", () => {
     for (const policy of POLICIES) {
       const answer = decide(withProperty(alone(policy), { "no-quorum-policy": policy }));
-      const shots = summary(answer).filter((line) => line.startsWith("fence "));
-      assert.deepEqual(shots, policy === "ignore" ? ["fence lb2", "fence lb3"] : [], policy);
+      const fencing = summary(answer).filter((line) => line.startsWith("fence "));
+      assert.deepEqual(fencing, policy === "ignore" ? ["fence lb2", "fence lb3"] : [], policy);
       if (policy === "ignore") assert.ok(waitsFor(answer, "start vip on lb1", "fence lb3"));
       else assert.ok(!actionNames(answer).some((name) => name.startsWith("start")), policy);
     }
@@ -214,18 +214,18 @@ describe("nodes never seen", () => {
 });
 
 describe("suicide", () => {
-  test("every member is shot, the DC last; what they run is stopped without waiting for that", () => {
+  test("every member is fenced, the DC last; resources are stopped without waiting for that", () => {
     const answer = decide(partition("suicide"));
     assert.ok(waitsFor(answer, "fence lb1", "fence lb2"));
-    assert.ok(actionNames(answer).includes("stop db on lb2"), "told to the node, not implied by the shot");
+    assert.ok(actionNames(answer).includes("stop db on lb2"), "executed, not implied by fencing");
     assert.ok(!waitsFor(answer, "stop db on lb2", "fence lb2"));
   });
 
-  test("the last one cannot be shot by anybody: it stops what it runs", () => {
+  test("the last node cannot be fenced, so it stops its resources", () => {
     expect(withState(partition("suicide"), "lb2", "fenced"), ["stop fence lb1", "stop vip lb1"]);
   });
 
-  test("who never had quorum, or wishes to stop, is not shot", () => {
+  test("a node that never had quorum, or is shutting down, is not fenced", () => {
     const restarted = withNode(partition("suicide"), "lb2", { wasQuorate: false, operations: {} });
     assert.deepEqual(summary(decide(restarted))[0], "fence lb1");
     assert.ok(!summary(decide(restarted)).includes("fence lb2"));
@@ -233,21 +233,21 @@ describe("suicide", () => {
     assert.ok(!summary(decide(leaving)).includes("fence lb2"));
   });
 
-  test("without fencing it is stop; without a device nothing is touched, for nobody recovers anything", () => {
+  test("without fencing it is stop; without a device nothing is touched", () => {
     expect(withProperty(partition("suicide"), { "stonith-enabled": "false" }), STOPS);
     const [, ...others] = partition("suicide").configuration.resources;
     const lines = summary(decide(withConfiguration(partition("suicide"), { resources: others })));
     assert.deepEqual(lines, []);
   });
 
-  test("a stop that fails is not repeated: the shot is on its way", () => {
+  test("a stop that fails is not repeated: fencing is scheduled", () => {
     const failed = withOperation(partition("suicide"), "lb2", "db", "stop", { rc: 1 });
     const answer = decide(failed);
     assert.ok(!actionNames(answer).includes("stop db on lb2"));
     assert.ok(summary(answer).includes("fence lb2"));
   });
 
-  test("with quorum again nobody is shot", () => {
+  test("with quorum again nobody is fenced", () => {
     expect({ ...partition("suicide"), quorate: true }, ["fence lb3", "move app lb3 -> lb2"]);
   });
 

@@ -1,0 +1,86 @@
+/** Expands order constraints, with their sets, interleaving and symmetry, to one-way links between resources. */
+import type { OrderAction, OrderConstraint, OrderSetConstraint } from "../../cib/configuration.js";
+import { firstInOrder, lastInOrder, neighbours } from "../../cib/resource-set.js";
+import type { ResourceSettings } from "../resolve/settings.js";
+import { type Context, cloneOf, expandSets, resourcesNamed } from "./context.js";
+import type { Source } from "./source.js";
+
+export const OPPOSITE = { start: "stop", stop: "start", promote: "demote", demote: "promote" } as const;
+
+export interface Side {
+  readonly resources: readonly ResourceSettings[];
+  readonly action: OrderAction;
+  /** `require-all=false`: when this side comes first, one of its resources is enough. */
+  readonly any?: boolean;
+}
+
+/** An order between resources, in one direction. */
+export interface Link {
+  readonly first: Side;
+  readonly then: Side;
+  readonly kind: OrderConstraint["orderKind"];
+  readonly symmetrical: boolean;
+  readonly interleaved?: boolean;
+  readonly source: Source;
+}
+
+/** `kind=Serialize` has no direction, and yields no links. */
+export function orderLinks(context: Context, constraints: readonly (OrderConstraint | OrderSetConstraint)[]): Link[] {
+  return constraints
+    .flatMap((each) => (each.kind === "order" ? plainLink(context, each) : setLinks(context, each)))
+    .filter(({ kind }) => kind !== "Serialize")
+    .flatMap(splitInterleaved)
+    .filter(({ first, then }) => first.resources.length > 0 && then.resources.length > 0)
+    .flatMap((link) => (link.symmetrical ? [link, reverse(link)] : link));
+}
+
+function plainLink(context: Context, constraint: OrderConstraint): Link {
+  const { id, orderKind: kind, symmetrical, firstAction, thenAction } = constraint;
+  const first = side(resourcesNamed(context, constraint.first), firstAction, constraint.requireAll === false);
+  const then = side(resourcesNamed(context, constraint.then), thenAction);
+  return { first, then, kind, symmetrical, source: { kind: "constraint", id } };
+}
+
+/** Pacemaker Explained, "Ordering Sets of Resources"; Pacemaker Explained, "Resource Set OR Logic". */
+function setLinks(context: Context, { id, orderKind, symmetrical, sets }: OrderSetConstraint): Link[] {
+  const source: Source = { kind: "constraint", id };
+  const link = (first: Side, then: Side, kind = orderKind): Link => ({ first, then, kind, symmetrical, source });
+  const expanded = expandSets(context, sets);
+  const within = expanded
+    .filter(({ sequential }) => sequential !== false)
+    .flatMap(({ members, action, kind }) =>
+      neighbours(members).map(([first, then]) => link(side([first], action), side([then], action), kind)),
+    );
+  const between = neighbours(expanded).map(([set, next]) => {
+    const any = set.requireAll === false;
+    return link(side(any ? set.members : lastInOrder(set), set.action, any), side(firstInOrder(next), next.action));
+  });
+  return [...within, ...between];
+}
+
+function side(resources: readonly ResourceSettings[], action: OrderAction = "start", any = false): Side {
+  return { resources, action, any };
+}
+
+/** Separates the pairs of clones that are ordered node by node (Pacemaker Explained, "Clone Options"). */
+function splitInterleaved(link: Link): Link[] {
+  const { first, then } = link;
+  const local = (resource: ResourceSettings) => !first.any && cloneOf(resource)?.cloneMin === 0;
+  const interleaves = (resource: ResourceSettings) => cloneOf(resource)?.interleave === true;
+  if (!then.resources.some(interleaves)) return [link];
+  const only = (whole: Side, test: typeof local, result: boolean): Side => ({
+    ...whole,
+    resources: whole.resources.filter((resource) => test(resource) === result),
+  });
+  return [
+    { ...link, first: only(first, local, true), then: only(then, interleaves, true), interleaved: true },
+    { ...link, first: only(first, local, true), then: only(then, interleaves, false) },
+    { ...link, first: only(first, local, false) },
+  ];
+}
+
+/** Pacemaker Explained, "Symmetric and asymmetric ordering". */
+function reverse(link: Link): Link {
+  const opposite = ({ resources, action }: Side): Side => ({ resources, action: OPPOSITE[action] });
+  return { ...link, first: opposite(link.then), then: opposite(link.first) };
+}
