@@ -1,7 +1,9 @@
 /** Classifies the steps of an instance as one change, such as a move, and gives the reasons for them. */
+import { at } from "../../model/collections.js";
+import type { Order } from "../compile/model.js";
 import type { Blocker, Step, StepOperation } from "../diff/plan.js";
 import type { Change } from "../graph.js";
-import { type Context, listed, type Point } from "./context.js";
+import { type Context, listed, type Point, sameValue } from "./context.js";
 import { describeFailure, describeNode, describeRestriction, describeSource, removalCommand } from "./sources.js";
 import { whyHere } from "./why-here.js";
 import { whyNot, whyNowhere } from "./why-not.js";
@@ -48,7 +50,18 @@ export function whyChanged(context: Context, change: InstanceChange): Point[] {
   const { instance, steps } = change;
   if (change.blocked)
     return steps.flatMap(({ blocked }) => (blocked ? describeBlocker(context, instance, blocked) : []));
-  return [...steps.flatMap((step) => describeCause(context, step)), ...whyPlaced(context, change)];
+  const { active } = context.observed(instance);
+  if (change.change === "start" && active.some(({ node, pending }) => node === change.to && pending === "start")) {
+    return [{ text: `an earlier start of ${context.name(instance)} has not finished` }];
+  }
+  // An order does not explain a step that the new placement needs anyway.
+  const [current, placed] = [context.variable(instance).current, context.placed(instance)];
+  const stays = sameValue(current, placed);
+  const isExtra = ({ operation }: Step) => stays || (operation === "stop" && current?.node === placed?.node);
+  const causes = steps.flatMap((step) =>
+    step.cause.kind !== "order" || isExtra(step) ? describeCause(context, step) : [],
+  );
+  return stays && causes.length > 0 ? causes : [...causes, ...whyPlaced(context, change)];
 }
 
 /** Why the placement differs from the current state: first why the instance leaves, then why it goes where it goes. */
@@ -68,7 +81,7 @@ export function whyPlaced(context: Context, { instance, from, to, steps }: Insta
   ];
 }
 
-/** Each completes "will ..." and "cannot ...". */
+/** Each completes "will ..." and "should ...". */
 export const VERBS: Readonly<Record<InstanceChange["change"], string>> = {
   start: "start",
   stop: "stop",
@@ -82,7 +95,8 @@ export const VERBS: Readonly<Record<InstanceChange["change"], string>> = {
 };
 
 function describeCause(context: Context, { instance, cause }: Step): Point[] {
-  const { historyId: name, resource } = context.observed(instance);
+  const name = context.name(instance);
+  const { resource } = context.observed(instance);
   switch (cause.kind) {
     case "placement":
       return [];
@@ -107,12 +121,12 @@ function describeCause(context: Context, { instance, cause }: Step): Point[] {
 }
 
 function describeOrder(context: Context, instance: number, order: number, other: number, fate: string): Point {
-  const source = context.model.orders[order]?.source;
+  const { source } = at(context.model.orders, order);
   const name = context.name(instance);
   const link =
-    source?.kind === "group"
+    source.kind === "group"
       ? `${name} is in group ${source.id} ${other < instance ? "after" : "before"}`
-      : `${source ? describeSource(source) : "an order"} makes ${name} depend on`;
+      : `${describeSource(source)} makes ${name} depend on`;
   return { text: `${link} ${context.name(other)}, which ${fate}`, next: nextInstance(context, other) };
 }
 
@@ -145,12 +159,8 @@ function describeBlocker(context: Context, instance: number, blocker: Blocker): 
       const text = `${context.name(blocker.instance)} must make room for ${name} first, and is blocked`;
       return [{ text, next: nextInstance(context, blocker.instance) }];
     }
-    case "order": {
-      const first = orders[blocker.order]?.first;
-      const other = blocker.instance ?? first?.instances[0];
-      if (!first || other === undefined) return [{ text: `${name} is ordered after a resource without instances` }];
-      return [describeOrder(context, instance, blocker.order, other, `must ${VERBS[first.action]} first and will not`)];
-    }
+    case "order":
+      return [describeWait(context, instance, at(orders, blocker.order), blocker.instance)];
     case "colocation": {
       const text = `${name} has a mandatory colocation with ${context.name(blocker.instance)}, which is blocked`;
       return [{ text, next: nextInstance(context, blocker.instance) }];
@@ -161,6 +171,14 @@ function describeBlocker(context: Context, instance: number, blocker: Blocker): 
       return [{ text: `there is an ordering cycle in ${listed(sources.map(describeSource))}`, command }];
     }
   }
+}
+
+function describeWait(context: Context, instance: number, { first, source }: Order, other = first.instances[0]): Point {
+  const rule = `${describeSource(source)} makes ${context.name(instance)} wait for`;
+  if (other === undefined) return { text: `${rule} a resource without instances` };
+  // A group member also waits for the later members, which must stop before it can start.
+  const verb = VERBS[first.instances.includes(other) ? first.action : "stop"];
+  return { text: `${rule} ${context.name(other)}, which will not ${verb}`, next: nextInstance(context, other) };
 }
 
 function describeUnfenced({ model }: Context, name: string, node: string): Point {

@@ -1,4 +1,6 @@
 /** What explanations are made of, and indexed read access to the scheduler run that they describe. */
+import type { Constraint } from "../../cib/configuration.js";
+import { at } from "../../model/collections.js";
 import type { Model, Source } from "../compile/model.js";
 import type { Plan, Step } from "../diff/plan.js";
 import type { TransitionGraph } from "../graph.js";
@@ -19,8 +21,15 @@ export interface Point {
   readonly text: string;
   /** The command that removes the cause. */
   readonly command?: string | undefined;
-  /** Set if the cause lies with another instance. `points` explains that instance in turn. */
-  readonly next?: { readonly instance: number; readonly points: () => readonly Point[] } | undefined;
+  /** Set if the cause lies with another instance. */
+  readonly next?: FollowUp | undefined;
+}
+
+/** A further question about `instance`, on `node` if it concerns one. `points` answers it. */
+export interface FollowUp {
+  readonly instance: number;
+  readonly node?: number;
+  readonly points: () => readonly Point[];
 }
 
 /** An instance with a node and role that it has or could have. */
@@ -33,28 +42,30 @@ const MAX_SOLVER_RUNS = 32;
 
 export class Context {
   readonly model: Model;
-  private solverRuns = 0;
+
+  private constraints: ReadonlyMap<string, Constraint> | undefined;
   private relations: Relation<Source>[][] | undefined;
 
   /** A `detailed` explanation answers an operator's question and may run the solver again. The DC's never does. */
   constructor(
     readonly run: Run,
     readonly detailed: boolean,
+    private solverRunsLeft = detailed ? MAX_SOLVER_RUNS : 0,
   ) {
     this.model = run.model;
   }
 
   /** Whether the solver may run once more. Counts the run. */
   takeSolverRun(): boolean {
-    return this.detailed && this.solverRuns++ < MAX_SOLVER_RUNS;
+    return this.solverRunsLeft-- > 0;
   }
 
   observed(instance: number): ObservedInstance {
-    return this.model.observation.instances[instance] as ObservedInstance;
+    return at(this.model.observation.instances, instance);
   }
 
   variable(instance: number): Variable {
-    return this.model.problem.variables[instance] as Variable;
+    return at(this.model.problem.variables, instance);
   }
 
   placed(instance: number): Value | undefined {
@@ -67,11 +78,12 @@ export class Context {
 
   /** The instances of an anonymous clone share their name. */
   name(instance: number): string {
-    return this.observed(instance).historyId;
+    const { kind, resource, historyId } = this.observed(instance);
+    return kind === "anonymous" ? resource.id : historyId;
   }
 
   nodeName(node: number): string {
-    return this.model.observation.nodes[node]?.name ?? "";
+    return at(this.model.observation.nodes, node).name;
   }
 
   /** The nodes that come into question for an instance: all, or the one to which an anonymous instance belongs. */
@@ -90,6 +102,12 @@ export class Context {
   /** The score of an assignment, or undefined if it is banned. */
   score({ instance, node, promoted }: Assignment): number | undefined {
     return this.variable(instance).candidates.find((each) => each.node === node && each.promoted === promoted)?.score;
+  }
+
+  /** The configured constraint behind a source, if it is one. */
+  constraint(source: Source): Constraint | undefined {
+    this.constraints ??= new Map(this.model.input.configuration.constraints.map((each) => [each.id, each]));
+    return source.kind === "constraint" ? this.constraints.get(source.id) : undefined;
   }
 
   /** The relations in which an instance takes part, on either side. */
@@ -144,16 +162,19 @@ const MAX_LINKS = 3;
  */
 export function withRootCauses(points: readonly Point[], explainedElsewhere = (_: number) => false): Point[] {
   const seen = new Set<string>();
+  const isNew = (key: string) => seen.size < seen.add(key).size;
   const result: Point[] = [];
   const stack = points.map((point) => ({ point, depth: 0 })).reverse();
   for (let top = stack.pop(); top; top = stack.pop()) {
     const { text, command, next } = top.point;
-    if (seen.has(text)) continue;
-    seen.add(text);
-    const causes = next && !explainedElsewhere(next.instance) ? next.points() : [];
-    const isLink = causes.some((cause) => !seen.has(cause.text));
-    // The remedy for a chain is at its root: do not suggest deleting a constraint that only passes the problem on.
-    if (!isLink || top.depth < MAX_LINKS) result.push({ text, command: causes.length > 0 ? undefined : command });
+    const follow = next && !explainedElsewhere(next.instance) && isNew(`${next.node} ${text}`);
+    const causes = follow ? next.points() : [];
+    if (isNew(text) && (causes.length === 0 || top.depth < MAX_LINKS)) {
+      // The remedy for a chain is at its root: do not suggest deleting a constraint that only passes the problem on.
+      result.push({ text, command: causes.length === 0 && command && isNew(command) ? command : undefined });
+    }
+    // A point also covers the shorter one that consists of its first clause.
+    seen.add(text.replace(/, .*/, ""));
     for (const point of causes.toReversed()) stack.push({ point, depth: top.depth + 1 });
   }
   return result;

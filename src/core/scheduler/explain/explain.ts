@@ -2,7 +2,7 @@
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { Reason } from "../reason.js";
 import { changesOf, type InstanceChange, VERBS, whyChanged, whyPlaced } from "./changes.js";
-import { Context, listed, type Point, type Run, withRootCauses } from "./context.js";
+import { Context, type Point, type Run, withRootCauses } from "./context.js";
 import { topLevelId } from "./sources.js";
 import { whyHere } from "./why-here.js";
 import { judge, whyNot, whyNowhere } from "./why-not.js";
@@ -74,12 +74,13 @@ function explainAbsence(context: Context, resource: ResourceId, node: number): P
   const instance = all.find((each) => !present.has(context.observed(each).resource));
   if (instance === undefined) return [];
   const name = context.nodeName(node);
-  const { kind, points } = judge(context, { instance, node, promoted: false });
+  const wanted = { instance, node, promoted: false };
+  const { kind } = judge(context, wanted);
   const command = `crm resource move ${topLevelId(context, instance)} ${name}`;
   const movable = (kind === "tie" || kind === "lower-score") && !context.observed(instance).resource.clone;
   const preference = movable ? [{ text: `${name} is eligible, but not preferred`, command }] : [];
   const heading = `${present.size > 0 ? context.name(instance) : resource} is not placed on ${name}:`;
-  return [{ heading, points: withRootCauses([...preference, ...points()]) }];
+  return [{ heading, points: withRootCauses([...preference, ...whyNot(context, wanted)]) }];
 }
 
 function statePoints(context: Context, instance: number): readonly Point[] {
@@ -99,11 +100,11 @@ function statePoints(context: Context, instance: number): readonly Point[] {
 }
 
 function stateHeading(context: Context, instance: number): string {
-  const { historyId, active } = context.observed(instance);
+  const { active } = context.observed(instance);
   const plans = changesOf(context, instance).map((change) => describeChange(context, change));
   const settled = active.length > 0 ? "stays there" : "stays stopped";
-  const outlook = listed(plans) || (context.variable(instance).fixed ? "is left alone" : settled);
-  return `${historyId} ${describeState(context, instance)} and ${outlook}.`;
+  const outlook = plans.join(", and ") || (context.variable(instance).fixed ? "is left alone" : settled);
+  return `${context.name(instance)} ${describeState(context, instance)} and ${outlook}.`;
 }
 
 function describeState(context: Context, instance: number): string {

@@ -1,7 +1,7 @@
 /** The wording of relations between instances: colocations, requirements, clone limits and capacities. */
 import type { Source } from "../compile/model.js";
 import type { Capacity, Colocation, Limit, Relation, Selector } from "../solve/problem.js";
-import { type Assignment, type Context, listed, type Point } from "./context.js";
+import { type Assignment, type Context, listed, type Point, selects } from "./context.js";
 import { describeSource, removalCommand } from "./sources.js";
 import { type Dependency, demandOf, isDependency, Trial } from "./trial.js";
 
@@ -18,33 +18,50 @@ export function describeColocation(context: Context, relation: Colocation<Source
   const dependent = selectorName(context, relation.dependent);
   const primary = selectorName(context, relation.primary);
   if (relation.source.kind === "group") return `${dependent} follows ${primary} in group ${relation.source.id}`;
+  // An order between interleaved clones is lowered to a colocation.
+  if (context.constraint(relation.source)?.kind.startsWith("order"))
+    return `${describeSource(relation.source)} makes ${dependent} depend on the local instance of ${primary}`;
   const bond = `${relation.score > 0 ? "with" : "away from"} ${primary}${relation.classes ? " (by node attribute)" : ""}`;
   return `${describeSource(relation.source)} keeps ${dependent} ${bond}`;
 }
 
-/** Says what a dependent needs, and what becomes of that primary. */
-export function describeDependency(context: Context, relation: Dependency): Point {
+/** Says what a dependent needs, and what becomes of that primary. `missingOn` is the node that lacks it. */
+export function describeDependency(context: Context, relation: Dependency, missingOn?: number): Point {
   const { source, dependent, primary } = relation;
   const command = removalCommand(context, source);
-  const fate = describeFate(context, primary);
-  const name = selectorName(context, dependent);
-  const other = selectorName(context, primary);
-  if (source.kind === "group") return { text: `${name} is in group ${source.id} after ${other}, which ${fate}` };
-  if (relation.kind === "colocation")
-    return { text: `${describeColocation(context, relation)}, which ${fate}`, command };
-  const count = relation.minimum > 1 ? `${relation.minimum} instances of ` : "";
-  return { text: `${describeSource(source)} makes ${name} depend on ${count}${other}, which ${fate}`, command };
+  const fate = describeFate(
+    context,
+    primary,
+    relation.kind === "colocation" && !relation.classes ? missingOn : undefined,
+  );
+  if (source.kind === "group") {
+    const [name, other] = [dependent, primary].map(({ variables }) => selectorName(context, { variables }));
+    return { text: `${name} is in group ${source.id} after ${other}, which ${fate}` };
+  }
+  const other = selectorName(context, { variables: primary.variables });
+  const outcome = primary.role ? `and ${other} ${fate}` : `which ${fate}`;
+  if (relation.kind === "colocation") return { text: `${describeColocation(context, relation)}, ${outcome}`, command };
+  const needed = `${relation.minimum > 1 ? `${relation.minimum} instances of ` : ""}${selectorName(context, primary)}`;
+  return {
+    text: `${describeSource(source)} makes ${selectorName(context, dependent)} depend on ${needed}, ${outcome}`,
+    command,
+  };
 }
 
-/** `runs on lb1`, `will run on lb2`, `will stop`... */
-function describeFate(context: Context, selector: Selector): string {
-  const placed = new Trial(context).matching(selector);
+/** `runs on lb1`, `will be promoted on lb2`, `will stop`... */
+function describeFate(context: Context, { variables, role }: Selector, missingOn?: number): string {
+  const placed = new Trial(context).matching({ variables, role });
+  const state = role ? `be ${role}` : "run";
   if (placed.length === 0) {
-    if (selector.role) return "will not have that role on any node";
-    return selector.variables.some((each) => context.observed(each).active.length > 0) ? "will stop" : "is stopped";
+    const [only] = variables.length === 1 ? variables.flatMap((each) => context.observed(each).node ?? []) : [];
+    if (only !== undefined) return `will not ${state} on ${context.nodeName(only)}`;
+    if (role) return `will not ${state}`;
+    return variables.some((each) => context.observed(each).active.length > 0) ? "will stop" : "is stopped";
   }
-  const changes = selector.variables.some((each) => context.steps(each).length > 0);
-  return `${changes ? "will run" : "runs"} on ${placedOn(context, placed)}`;
+  if (placed.length > 1 && missingOn !== undefined) return `will not ${state} on ${context.nodeName(missingOn)}`;
+  const steps = placed.flatMap((each) => context.steps(each));
+  const future = `${steps.some(({ blocked }) => blocked) ? "should" : "will"} ${state}`;
+  return `${steps.length > 0 ? future : role ? `is ${role}` : "runs"} on ${placedOn(context, placed)}`;
 }
 
 function placedOn(context: Context, instances: readonly number[]): string {
@@ -53,26 +70,30 @@ function placedOn(context: Context, instances: readonly number[]): string {
 
 /** Says how an assignment of a trial violates a relation. */
 export function describeViolation(context: Context, trial: Trial, at: Assignment, relation: Relation<Source>): Point {
-  if (relation.kind === "limit") return describeLimit(context, relation, at.node);
+  if (relation.kind === "limit") return describeLimit(relation);
   if (relation.kind === "capacity") return describeShortage(context, trial, relation, at.node);
   if (relation.kind === "requirement" || isDependency(relation)) return describeDependency(context, relation);
   const variables = trial.avoided(relation, at);
-  const other = selectorName(context, { variables });
+  const { role } = selects(relation.dependent, at) ? relation.primary : relation.dependent;
+  const other = selectorName(context, { variables, role });
   const together = variables.some((each) => trial.changes.has(each));
   const fate = together ? "would have to move with it" : describeFate(context, { variables });
+  const outranks = variables.some((each) => context.variable(each).priority > context.variable(at.instance).priority);
+  const rule = `${describeSource(relation.source)} keeps ${context.name(at.instance)} away from ${other}`;
   return {
-    text: `${describeSource(relation.source)} keeps ${context.name(at.instance)} away from ${other}, which ${fate}`,
+    text: `${rule}, which ${outranks ? "has a higher priority and " : ""}${fate}`,
     command: removalCommand(context, relation.source),
   };
 }
 
-export function describeLimit(context: Context, limit: Limit<Source>, node: number): Point {
-  const { source, members, total = Infinity, perNode } = limit;
-  const holders = new Trial(context).matching(members);
-  const isFull = perNode === undefined || holders.length >= total;
-  const [max, where] = isFull ? [total, placedOn(context, holders)] : [perNode, context.nodeName(node)];
-  const option = source.kind === "clone" ? `${source.id} has ${source.option}=${max}` : describeSource(source);
-  return { text: max === 0 ? option : `${option}, which is used up on ${where}` };
+export function describeLimit({ source, members, total, perNode }: Limit<Source>): Point {
+  if (source.kind !== "clone") return { text: `${describeSource(source)} limits the number of instances` };
+  const max = total ?? perNode;
+  const instances = `${members.role ? "promoted " : ""}instance${max === 1 ? "" : "s"}`;
+  const scope = total === undefined ? " per node" : "";
+  return {
+    text: `clone ${source.id} allows ${max === 0 ? "no" : `only ${max}`} ${instances}${scope} (${source.option})`,
+  };
 }
 
 function describeShortage(context: Context, trial: Trial, capacity: Capacity<Source>, node: number): Point {
@@ -81,7 +102,10 @@ function describeShortage(context: Context, trial: Trial, capacity: Capacity<Sou
   const present = consumers.filter((each) => !trial.changes.has(each));
   const names = (instances: readonly number[]) => listed(instances.map((each) => context.name(each)));
   const free = Math.max(0, (capacity.available[node] ?? 0) - demandOf(capacity, present));
-  const amounts = `${demandOf(capacity, arriving)} needed, ${free} free${present.length > 0 ? ` after ${names(present)}` : ""}`;
+  const own = Math.max(...arriving.map((each) => context.variable(each).priority));
+  const rank = present.every((each) => context.variable(each).priority > own) ? "higher-priority " : "";
+  const others = present.length > 0 ? ` after ${rank}${names(present)}` : "";
+  const amounts = `${demandOf(capacity, arriving)} needed, ${free} free${others}`;
   return {
     text: `${context.nodeName(node)} lacks ${describeSource(capacity.source)} for ${names(arriving)} (${amounts})`,
   };

@@ -3,7 +3,7 @@ import { formatScore, INFINITY } from "../../model/score.js";
 import type { Source, Term } from "../compile/model.js";
 import { type Colocation, MANDATORY_SCORE } from "../solve/problem.js";
 import { type Assignment, Context, type Point, type Run } from "./context.js";
-import { selectorName } from "./relations.js";
+import { describeColocation, selectorName } from "./relations.js";
 import { describeSource, describeTerm, removalCommand } from "./sources.js";
 import { Trial } from "./trial.js";
 
@@ -35,31 +35,44 @@ export function termsOf({ model }: Context, at: Assignment): (Term & { readonly 
 /** By how much the solution's score exceeds that of a trial. */
 export function scoreLost(context: Context, trial: Trial): number {
   const total = (side: Trial) =>
-    assignments(side, trial).reduce((sum, at) => sum + (context.score(at) ?? 0), 0) +
+    trial.changed(side).reduce((sum, at) => sum + (context.score(at) ?? 0), 0) +
     advisoryTerms(context, side, trial).reduce((sum, { relation }) => sum + relation.score, 0);
   return total(new Trial(context)) - total(trial);
 }
 
+/** A large group has a stickiness term for each member. */
+const MAX_TERMS = 5;
+
 interface ScoredPoint extends Point {
+  readonly instance: number;
   readonly score: number;
   /** Equal for terms that cancel out, such as a rule that gives both nodes the same score. */
   readonly key: string;
 }
 
-/** The terms in which the solution and a trial differ. `decisive` ones favor the solution; the largest comes first. */
-export function scoreDifferences(context: Context, trial: Trial): { decisive: Point[]; outweighed: Point[] } {
+/** The terms that favor the solution over a trial, largest first. A detailed explanation adds those that do not. */
+export function scoreDifferences(context: Context, trial: Trial): Point[] {
   const actual = scoredPoints(context, new Trial(context), trial);
   const tried = scoredPoints(context, trial, trial);
   const differences = [
     ...without(actual, tried),
     ...without(tried, actual).map((point) => ({ ...point, score: -point.score })),
   ].sort((a, b) => Math.abs(b.score) - Math.abs(a.score));
-  return {
-    decisive: differences.filter(({ score }) => score > 0),
-    outweighed: differences
-      .filter(({ score }) => score < 0)
-      .map(({ text }) => ({ text: `${text}, but that is outweighed` })),
-  };
+  const outweighed = context.detailed ? differences.filter(({ score }) => score < 0) : [];
+  const shown = [
+    ...differences.filter(({ score }) => score > 0).slice(0, MAX_TERMS),
+    ...outweighed
+      .slice(0, MAX_TERMS)
+      .map(({ text, instance }) => ({ text: `${text}, but that is outweighed`, instance })),
+  ];
+  // Say why the scores of another resource count.
+  const links = trial.arrivals.flatMap(({ via, replaces, instance }) =>
+    via?.source.kind === "constraint" &&
+    shown.some((point) => point.instance === replaces || point.instance === instance)
+      ? { text: describeColocation(context, via) }
+      : [],
+  );
+  return [...shown, ...links];
 }
 
 function without(points: readonly ScoredPoint[], others: readonly ScoredPoint[]): ScoredPoint[] {
@@ -70,10 +83,12 @@ function without(points: readonly ScoredPoint[], others: readonly ScoredPoint[])
 function scoredPoints(context: Context, side: Trial, trial: Trial): ScoredPoint[] {
   const keyOf = (at: Assignment, { source, score }: Term) =>
     `${context.name(at.instance)} ${at.promoted} ${describeSource(source)} ${score}`;
-  const own = assignments(side, trial)
+  const own = trial
+    .changed(side)
     .flatMap((at) => termsOf(context, at))
     .map((term) => ({
       ...describeTerm(context, term.subject, term),
+      instance: term.subject.instance,
       score: term.score,
       key: keyOf(term.subject, term),
     }));
@@ -81,14 +96,15 @@ function scoredPoints(context: Context, side: Trial, trial: Trial): ScoredPoint[
     const { source, score, primary } = relation;
     const effect = `gives ${context.name(at.instance)} a score of ${score} for running with ${selectorName(context, primary)}`;
     const text = `${describeSource(source)} ${effect} on ${context.nodeName(at.node)}`;
-    return { text, command: removalCommand(context, source), score, key: `${describeSource(source)} ${effect}` };
+    return {
+      text,
+      command: removalCommand(context, source),
+      instance: at.instance,
+      score,
+      key: `${describeSource(source)} ${effect}`,
+    };
   });
   return [...own, ...advisory];
-}
-
-/** The assignments on `side` of the instances that `trial` changes. */
-function assignments(side: Trial, trial: Trial): Assignment[] {
-  return [...trial.changes.keys()].flatMap((instance) => side.assignment(instance) ?? []);
 }
 
 /** The advisory colocations that score on `side`, among those that `trial` can affect. */

@@ -1,9 +1,13 @@
 /** The wording of scores, bans and node states, each with the command that changes it. */
+
+import type { Rule } from "../../cib/configuration.js";
 import { isPin } from "../../cib/pins.js";
-import { ocfWord } from "../../model/ocf.js";
+import { at } from "../../model/collections.js";
+import { OcfRc, ocfWord } from "../../model/ocf.js";
 import { formatScore, INFINITY } from "../../model/score.js";
 import type { Source, Term, Unavailability } from "../compile/source.js";
 import type { OperationHistory } from "../input.js";
+import { describeUnclean } from "../observe/nodes.js";
 import { resultOf as classify } from "../observe/results.js";
 import { type Assignment, type Context, listed, type Point } from "./context.js";
 
@@ -16,11 +20,31 @@ export function describeSource(source: Source): string {
 }
 
 /** The command that removes a constraint. Undefined for other sources. */
-export function removalCommand({ model, detailed }: Context, source: Source): string | undefined {
-  if (source.kind !== "constraint" || !detailed) return undefined;
-  const constraint = model.input.configuration.constraints.find(({ id }) => id === source.id);
+export function removalCommand(context: Context, source: Source): string | undefined {
+  const constraint = context.constraint(source);
   if (constraint?.kind === "location" && isPin(constraint)) return `crm resource clear ${constraint.resource}`;
-  return `crm configure delete ${source.id}`;
+  return source.kind === "constraint" ? `crm configure delete ${source.id}` : undefined;
+}
+
+/** The values of the node attributes that the rules of a location constraint read, as in ` (pingd=0)`. */
+function ruleInputs(context: Context, source: Source, node: number): string {
+  const constraint = context.constraint(source);
+  if (constraint?.kind !== "location-rule") return "";
+  const { attributes } = at(context.model.settings.nodes, node);
+  const names = new Set(
+    constraint.rules.flatMap(attributesIn).filter((name) => name !== "#uname" && !name.includes("%")),
+  );
+  const values = [...names].map((name) =>
+    attributes[name] === undefined ? `${name} is not set` : `${name}=${attributes[name]}`,
+  );
+  return values.length > 0 ? ` (${values.join(", ")})` : "";
+}
+
+function attributesIn({ conditions, scoreAttribute }: Rule): string[] {
+  const tested = conditions.flatMap((each) =>
+    "conditions" in each ? attributesIn(each) : "attribute" in each ? [each.attribute] : [],
+  );
+  return scoreAttribute === undefined ? tested : [...tested, scoreAttribute];
 }
 
 /** Describes a term of an assignment. `subject.promoted` says that the term applies to the promotion only. */
@@ -36,7 +60,7 @@ export function describeTerm(context: Context, subject: Assignment, { source, sc
     case "clone": {
       const ban = subject.promoted ? `forbids promoting ${name} on` : `bans ${name} from`;
       const preference = `gives ${name} a ${subject.promoted ? "promotion " : ""}score of ${amount} on`;
-      const text = `${describeSource(source)} ${banned ? ban : preference} ${node}`;
+      const text = `${describeSource(source)} ${banned ? ban : preference} ${node}${ruleInputs(context, source, subject.node)}`;
       return { text, command: removalCommand(context, source) };
     }
     case "node":
@@ -74,7 +98,8 @@ export function describeTerm(context: Context, subject: Assignment, { source, sc
 
 /** Describes a source that restricts an instance regardless of the node. */
 export function describeRestriction(context: Context, instance: number, source: Source): Point {
-  const { historyId: name, active, resource, node } = context.observed(instance);
+  const name = context.name(instance);
+  const { active, resource, node } = context.observed(instance);
   switch (source.kind) {
     case "ticket": {
       const standby = context.model.input.tickets[source.ticket]?.standby;
@@ -111,7 +136,11 @@ export function describeRestriction(context: Context, instance: number, source: 
     case "migrating":
       return { text: `a live migration of ${name} is in progress` };
     case "orphan":
-      return { text: `${name} is no longer in the configuration` };
+      return {
+        text: context.model.settings.resourcesById.has(name.replace(/:\d+$/, ""))
+          ? `${name} is a surplus instance from an earlier clone configuration`
+          : `${name} is no longer in the configuration`,
+      };
     case "node":
       return describeNode(context, node ?? active[0]?.node ?? 0, source.state);
     default:
@@ -136,25 +165,26 @@ const NODE_STATES: Readonly<Record<Unavailability, readonly [state: string, comm
 
 export function describeNode(context: Context, node: number, state: Unavailability): Point {
   const name = context.nodeName(node);
-  const failed = context.model.observation.nodes[node]?.standbyOnFail;
+  const { standbyOnFail: failed, unclean } = at(context.model.observation.nodes, node);
   if (state === "standby" && failed !== undefined) {
     const text = `${name} is in standby after a failure of ${failed} (on-fail=standby)`;
     return { text, command: `crm resource cleanup ${failed} ${name}` };
   }
-  const fencing = context.run.plan.fencing.find((each) => each.node === node && each.action !== "on");
-  if (state === "unclean" && fencing && context.detailed) return { text: `${name} will be fenced: ${fencing.reason}` };
+  if (state === "unclean" && unclean && context.detailed)
+    return { text: `${name} is unclean (${describeUnclean(unclean)})` };
   const [words, command] = NODE_STATES[state];
   return { text: `${name} ${words}`, command: command && `${command} ${name}` };
 }
 
 function describeFailCount(context: Context, at: Assignment, source: Source & { kind: "fail-count" }): Point {
-  const { historyId, resource, failCounts } = context.observed(at.instance);
+  const name = context.name(at.instance);
+  const { resource, failCounts } = context.observed(at.instance);
   const node = context.nodeName(at.node);
   const times = source.count === 1 ? "once" : `${source.count} times`;
   const text =
     source.count >= INFINITY
-      ? `${historyId} has a fail count of INFINITY on ${node}`
-      : `${historyId} failed ${times} on ${node} (migration-threshold=${source.threshold})`;
+      ? `${name} failed on ${node} and is not retried there (fail count INFINITY)`
+      : `${name} failed ${times} on ${node} (migration-threshold=${source.threshold})`;
   const expiresAt = context.detailed ? failCounts.find((each) => each.node === at.node)?.expiresAt : undefined;
   const expiry = expiresAt === undefined ? "" : `; this expires in ${timeSpan(expiresAt - context.model.input.now)}`;
   return { text: text + expiry, command: `crm resource cleanup ${resource.id} ${node}` };
@@ -174,19 +204,28 @@ const FAILURE_EFFECTS: Readonly<Record<string, string>> = {
 
 /** Describes the failed operation of an instance on a node. */
 export function describeFailure(context: Context, instance: number, node: number): Point {
-  const { historyId, resource, active, bans } = context.observed(context.counterpart(instance, node));
+  const { resource, active, bans } = context.observed(context.counterpart(instance, node));
   const name = context.nodeName(node);
   const command = `crm resource cleanup ${resource.id} ${name}`;
   const failure = active.find((each) => each.node === node)?.failure;
   const [ban] = bans.flatMap((each) => (each.node === node && "record" in each ? [each] : []));
   const record = ban?.record ?? failure?.record;
-  if (!record) return { text: `${historyId} failed on ${name}`, command };
+  if (!record) return { text: `${context.name(instance)} failed on ${name}`, command };
   if (record.operation === "migrate_to" && classify(record) !== "failure") {
-    return { text: `the live migration of ${historyId} to ${record.migrateTarget} was interrupted` };
+    return { text: `the live migration of ${context.name(instance)} to ${record.migrateTarget} was interrupted` };
+  }
+  if (record.operation === "monitor" && record.rc === 0 && record.status === 0) {
+    return {
+      text: `a monitor found ${context.name(instance)} ${record.expectedRc === OcfRc.notRunning ? "running" : "unpromoted"} on ${name} unexpectedly`,
+      command,
+    };
   }
   const operation = record.operation === "monitor" && record.interval === 0 ? "probe" : record.operation;
   const effect = FAILURE_EFFECTS[(failure?.recovery === "block" ? "block" : (ban?.kind ?? failure?.recovery)) ?? ""];
-  return { text: `the ${operation} of ${historyId} failed on ${name} (${resultOf(record)})${effect ?? ""}`, command };
+  return {
+    text: `the ${operation} of ${context.name(instance)} failed on ${name} (${resultOf(record)})${effect ?? ""}`,
+    command,
+  };
 }
 
 /** By `OperationHistory.status`: the cases in which the agent gave no exit code. */

@@ -4,10 +4,14 @@ import type { Fencing } from "../diff/plan.js";
 import { LINES_TOLD, type SummaryLine } from "../graph.js";
 import type { Reason } from "../reason.js";
 import { changesOf, type InstanceChange, whyChanged } from "./changes.js";
-import { Context, type Run, withRootCauses } from "./context.js";
+import { Context, type Point, type Run, withRootCauses } from "./context.js";
+import { whyNowhere } from "./why-not.js";
 
 /** Limits the size of a journal entry. `crm explain` gives all reasons. */
 const MAX_REASONS = 6;
+
+/** How often a report may solve again to explain resources that have no node. */
+const SOLVER_RUNS = 4;
 
 /** What the transition does. Blocked changes are omitted, and only the first `LINES_TOLD` lines have reasons. */
 export function summarize(run: Run): SummaryLine[] {
@@ -33,19 +37,49 @@ export function summarize(run: Run): SummaryLine[] {
   return lines;
 }
 
-/** One line per fencing action and change. With `why`, each change is followed by indented `because:` lines. */
+/**
+ * One line per fencing action and change. With `why`, each change is followed by indented `because:` lines, and the
+ * resources that should run but have no node are listed too.
+ */
 export function transitionSummary(run: Run, { why = false } = {}): string[] {
   const context = new Context(run, false);
 
   const changes = allChanges(context);
-  const width = changes.reduce((widest, { label }) => Math.max(widest, label.length), 0);
-  const lines = changes.flatMap((each) => {
-    const verb = each.change.replace(/^./, (letter) => letter.toUpperCase()).padEnd(10);
-    const line = `  * ${verb} ${each.label.padEnd(width)}     ( ${route(context, each)} )`;
-    const reasons = why ? reasonsFor(context, each).map((reason) => `      because: ${reason}`) : [];
-    return [each.blocked ? `${line}  blocked` : line, ...reasons];
+  const unplaced = why ? unplacedResources(context) : [];
+  const width = [...changes, ...unplaced].reduce((widest, { label }) => Math.max(widest, label.length), 0);
+  const heading = (change: string, label: string, where: string) =>
+    `  * ${change.replace(/^./, (letter) => letter.toUpperCase()).padEnd(10)} ${label.padEnd(width)}     ( ${where} )`;
+  const because = (reasons: readonly Reason[]) => reasons.map((reason) => `      because: ${reason}`);
+  return [
+    ...run.plan.fencing.map((fencing) => fencingLine(context, fencing)),
+    ...changes.flatMap((each) => [
+      heading(each.change, each.label, route(context, each)) + (each.blocked ? "  blocked" : ""),
+      ...(why ? because(reasonsFor(context, each)) : []),
+    ]),
+    ...unplaced.flatMap(({ label, reasons }) => [heading("leave", label, "Stopped"), ...because(reasons)]),
+  ];
+}
+
+/** The enabled, managed primitives that neither run nor will start. Contradictory constraints are named here. */
+function unplacedResources({ run }: Context): { label: string; reasons: Reason[] }[] {
+  const context = new Context(run, true, SOLVER_RUNS);
+  const unplaced = [...run.model.observation.instancesOf].filter(
+    ([, instances]) =>
+      instances.length > 0 &&
+      instances.every(
+        ({ index, active, resource }) =>
+          resource.managed && resource.targetRole !== "Stopped" && active.length === 0 && !context.placed(index),
+      ),
+  );
+  const explained = new Set<number>();
+  return unplaced.map(([label, instances]) => {
+    const points = withRootCauses(
+      instances.flatMap(({ index }) => whyNowhere(context, index, false)),
+      (each) => explained.has(each),
+    );
+    for (const { index } of instances) explained.add(index);
+    return { label, reasons: abridge(points, label) };
   });
-  return [...run.plan.fencing.map((fencing) => fencingLine(context, fencing)), ...lines];
 }
 
 interface Entry extends InstanceChange {
@@ -74,9 +108,12 @@ function allChanges(context: Context): Entry[] {
 function reasonsFor(context: Context, change: Entry): Reason[] {
   const hasOwnLine = (instance: number) => context.steps(instance).some(({ blocked }) => change.blocked || !blocked);
   const points = change.parts.flatMap((part) => whyChanged(context, part));
-  const reasons = withRootCauses(points, hasOwnLine).map(({ text }) => text);
+  return abridge(withRootCauses(points, hasOwnLine), context.observed(change.instance).resource.id);
+}
+
+function abridge(points: readonly Point[], id: string): Reason[] {
+  const reasons = points.map(({ text }) => text);
   if (reasons.length <= MAX_REASONS) return reasons;
-  const { id } = context.observed(change.instance).resource;
   return [
     ...reasons.slice(0, MAX_REASONS - 1),
     `${reasons.length - MAX_REASONS + 1} more reasons apply (crm explain ${id})`,

@@ -15,7 +15,7 @@ export function tradeOff(context: Context, { instance, node, promoted }: Assignm
   if (alternative.kind === "unknown") return [];
   if (alternative.kind === "possible") return costOf(context, alternative.placement, instance, action);
   const sources = new Set(alternative.relations.map(({ source }) => describeSource(source)));
-  return sources.size > 1 ? [{ text: `${action} cannot satisfy all of: ${[...sources].join(", ")}` }] : [];
+  return sources.size > 1 ? [{ text: `${action} is ruled out by the combination of ${[...sources].join(", ")}` }] : [];
 }
 
 function costOf(context: Context, placement: Placement, instance: number, action: string): Point[] {
@@ -38,7 +38,7 @@ function costOf(context: Context, placement: Placement, instance: number, action
   if (moved.length === 0) return [];
   const text = `${action} would also move ${listed(moved)}`;
   if (scoreLost(context, trial) <= 0) return [{ text }];
-  return [{ text: `${text}, and lower the total score` }, ...scoreDifferences(context, trial).decisive];
+  return [{ text: `${text}, and lower the total score` }, ...scoreDifferences(context, trial)];
 }
 
 /** The instances that a trial stops or demotes, unless another instance of the same clone takes over. */

@@ -34,6 +34,11 @@ export class Trial {
     return value && { instance, node: value.node, promoted: value.promoted };
   }
 
+  /** The assignments of the changed instances, in this trial or in another one. */
+  changed(side: Trial = this): Assignment[] {
+    return [...this.changes.keys()].flatMap((instance) => side.assignment(instance) ?? []);
+  }
+
   /** The instances that a selector matches, on any node or on those of the same class as `node`. */
   matching(selector: Selector, node?: number, classes?: readonly number[]): number[] {
     return selector.variables.filter((instance) => {
@@ -108,22 +113,32 @@ export function demandOf({ demands }: Capacity<Source>, instances: readonly numb
   return instances.reduce((sum, instance) => sum + (demands.get(instance) ?? 0), 0);
 }
 
-/** Makes an assignment and moves everything along that would otherwise lose a mandatory primary. */
+/** Makes an assignment and moves everything along that mandatory colocations tie to it, except its own primaries. */
 export function tryAssignment(context: Context, assignment: Assignment, replaces = assignment.instance): Trial {
   const trial = new Trial(context);
   arrive(trial, { ...assignment, replaces });
+  if (trial.unmetDependencies(assignment).length > 0) return trial;
   for (const arrival of trial.arrivals) {
     for (const via of context.relationsOf(arrival.replaces)) {
-      if (via.kind !== "colocation" || !isDependency(via) || !selects(via.primary, arrival)) continue;
-      for (const dependent of trial.matching(via.dependent)) {
-        const { node, promoted } = trial.value(dependent) as Value;
-        if (trial.changes.has(dependent) || trial.hasPrimary(via, node)) continue;
-        const instance = context.counterpart(dependent, arrival.node);
-        arrive(trial, { instance, node: arrival.node, promoted, replaces: dependent, via });
+      if (via.kind !== "colocation" || !isDependency(via)) continue;
+      for (const other of leftBehind(trial, via, arrival)) {
+        const instance = context.counterpart(other.instance, arrival.node);
+        arrive(trial, { instance, node: arrival.node, promoted: other.promoted, replaces: other.instance, via });
       }
     }
   }
   return trial;
+}
+
+/** The dependents that lose their primary through an arrival, or the only primary of an arriving dependent. */
+function leftBehind(trial: Trial, via: Colocation<Source>, arrival: Arrival): Assignment[] {
+  const unchanged = (selector: Selector) =>
+    trial.matching(selector).flatMap((each) => (trial.changes.has(each) ? [] : (trial.assignment(each) ?? [])));
+  if (selects(via.primary, { ...arrival, instance: arrival.replaces }))
+    return unchanged(via.dependent).filter(({ node }) => !trial.hasPrimary(via, node));
+  if (!selects(via.dependent, arrival) || trial.hasPrimary(via, arrival.node)) return [];
+  const primaries = unchanged(via.primary);
+  return primaries.length === 1 ? primaries : [];
 }
 
 function arrive(trial: Trial, arrival: Arrival): void {

@@ -14,6 +14,9 @@ export function whyHere(context: Context, at: Assignment): readonly Point[] {
     if (running < cloneMax || running === context.model.problem.nodeCount)
       return [{ text: `clone ${id} runs on every eligible node` }];
   }
+  if (kind === "unique" && resource.clone && !at.promoted && context.variable(at.instance).current?.node !== at.node) {
+    return [{ text: `clone ${resource.clone.id} has room for an instance on ${context.nodeName(at.node)}` }];
+  }
   return compareNodes(context, at);
 }
 
@@ -38,7 +41,7 @@ function followedPrimary(context: Context, at: Assignment): Point | undefined {
 
 function compareNodes(context: Context, at: Assignment): readonly Point[] {
   const verdicts = alternatives(context, at).map((other) => ({ node: other.node, ...judge(context, other) }));
-  const open = verdicts.filter(({ kind }) => kind === "tie" || kind === "lower-score").sort((a, b) => a.lost - b.lost);
+  const open = verdicts.filter(({ kind, lost }) => kind === "tie" || lost > 0).sort((a, b) => a.lost - b.lost);
   // A node with a better score needs an explanation even if another one is the runner-up.
   const better = verdicts.filter(({ lost }) => lost < 0).flatMap(({ points }) => points());
   const [runnerUp] = open;
@@ -49,7 +52,7 @@ function compareNodes(context: Context, at: Assignment): readonly Point[] {
       .flatMap(({ points }) => points());
     return verdicts.every(({ kind }) => kind === "forbidden") ? [{ text }, ...excluded] : excluded;
   }
-  if (runnerUp.kind === "lower-score") return [...better, ...runnerUp.points()];
+  if (runnerUp.lost > 0) return [...better, ...runnerUp.points()];
   const tied = open.filter(({ kind }) => kind === "tie").map(({ node }) => context.nodeName(node));
   return [...better, describeTie(context, at, listed(tied))];
 }

@@ -6,9 +6,9 @@
  */
 import { INFINITY } from "../../model/score.js";
 import type { Source } from "../compile/model.js";
-import type { Colocation, Limit } from "../solve/problem.js";
-import { type Assignment, type Context, type Point, sameValue, selects } from "./context.js";
-import { describeColocation, describeDependency, describeLimit, describeViolation } from "./relations.js";
+import type { Limit } from "../solve/problem.js";
+import { type Assignment, type Context, hasRole, listed, type Point, sameValue, selects } from "./context.js";
+import { describeColocation, describeDependency, describeLimit, describeViolation, selectorName } from "./relations.js";
 import { scoreDifferences, scoreLost, termsOf } from "./scores.js";
 import { describeRestriction, describeTerm } from "./sources.js";
 import { tradeOff } from "./trade-off.js";
@@ -22,49 +22,61 @@ export interface Verdict {
   readonly points: () => readonly Point[];
 }
 
-export function whyNot(context: Context, wanted: Assignment): readonly Point[] {
-  return sameValue(context.placed(wanted.instance), wanted) ? [] : judge(context, wanted).points();
+/**
+ * `neededBy` is a dependent that cannot run without the assignment. Keeping a resource running outranks all scores, so
+ * scores are then never the cause.
+ */
+export function whyNot(context: Context, wanted: Assignment, neededBy?: Assignment): readonly Point[] {
+  if (sameValue(context.placed(wanted.instance), wanted)) return [];
+  const { kind, points } = judge(context, wanted, neededBy);
+  const limit = kind === "forbidden" ? undefined : exhaustedLimit(context, wanted);
+  if (!limit) return points();
+  const immovable = new Trial(context).matching(limit.members).filter((each) => context.variable(each).fixed);
+  return [
+    describeLimit(limit),
+    ...immovable.flatMap((instance) => bans(context, { ...wanted, instance })),
+    ...points(),
+  ];
 }
 
-export function judge(context: Context, wanted: Assignment): Verdict {
-  if (isBanned(context, wanted)) return { kind: "forbidden", lost: 0, points: () => bans(context, wanted) };
+/** In a clone that is at its limit, the assignment is tried in exchange for the instance with the lowest score. */
+export function judge(context: Context, wanted: Assignment, neededBy?: Assignment): Verdict {
+  if (isBanned(context, wanted)) return forbidden(() => bans(context, wanted));
   const limit = exhaustedLimit(context, wanted);
-  const rival = limit && weakestHolder(context, limit);
-  const trial = tryAssignment(context, wanted, rival);
-  for (const arrival of trial.arrivals) {
-    const points = obstacles(context, trial, arrival);
-    if (points.length > 0) return { kind: "forbidden", lost: 0, points: () => viaDependent(context, arrival, points) };
+  const rival = new Trial(context).assignment((limit && weakestHolder(context, limit)) ?? wanted.instance);
+  const isExchange = rival !== undefined && (rival.promoted || !wanted.promoted);
+  const trial = tryAssignment(context, wanted, rival?.instance);
+  const unmet = trial.unmetDependencies(wanted);
+  if (unmet.length > 0) {
+    return forbidden(() =>
+      unmet.map((each) => missingPrimary(context, each, wanted, neededBy ?? (isExchange ? undefined : wanted))),
+    );
   }
-  const verdict = compare(context, trial, wanted, rival);
-  return limit
-    ? { ...verdict, points: () => [describeLimit(context, limit, wanted.node), ...verdict.points()] }
-    : verdict;
+  const stuck = trial.arrivals.find((each) => isBanned(context, each) || trial.unmetDependencies(each).length > 0);
+  if (stuck) return forbidden(() => whyCannotFollow(context, trial, stuck));
+  return compare(context, trial, neededBy ?? wanted, isExchange && !neededBy ? rival : undefined);
 }
 
-/** Judges a trial that breaks no ban and no dependency. */
-function compare(context: Context, trial: Trial, wanted: Assignment, rival = wanted.instance): Verdict {
-  const held = context.placed(rival);
-  const isSwap = held !== undefined && (held.promoted || !wanted.promoted);
-  const lost = isSwap ? scoreLost(context, trial) : 0;
-  const violations = () =>
-    trial.arrivals.flatMap((at) => trial.violatedBy(at).map((each) => describeViolation(context, trial, at, each)));
-  if (lost > 0) {
-    const points = () => {
-      const { decisive, outweighed } = scoreDifferences(context, trial);
-      return context.detailed ? [...decisive, ...outweighed, ...violations()] : decisive;
-    };
-    return { kind: "lower-score", lost, points };
-  }
-  const conflicts = violations();
-  if (conflicts.length > 0)
-    return { kind: "occupied", lost, points: () => [...conflicts, ...tradeOff(context, wanted)] };
-  if (isSwap && lost === 0) {
+function forbidden(points: Verdict["points"]): Verdict {
+  return { kind: "forbidden", lost: 0, points };
+}
+
+/** Judges a trial that breaks no ban and no dependency. Scores count only if it competes with a `rival`. */
+function compare(context: Context, trial: Trial, wanted: Assignment, rival: Assignment | undefined): Verdict {
+  const lost = rival ? scoreLost(context, trial) : 0;
+  const conflicts = trial.changed().flatMap((at) => trial.violatedBy(at).map((relation) => ({ at, relation })));
+  const scores = () => (lost > 0 ? scoreDifferences(context, trial) : []);
+  if (conflicts.length > 0) {
+    const rivals = () => conflicts.map(({ at, relation }) => describeViolation(context, trial, at, relation));
     return {
-      kind: "tie",
+      kind: "occupied",
       lost,
-      points: () => [describeTie(context, { ...held, instance: rival }, context.nodeName(wanted.node))],
+      points: () => [...scores(), ...rivals(), ...(lost > 0 ? [] : tradeOff(context, wanted))],
     };
   }
+  if (lost > 0) return { kind: "lower-score", lost, points: scores };
+  if (rival && lost === 0)
+    return { kind: "tie", lost, points: () => [describeTie(context, rival, context.nodeName(wanted.node))] };
   return { kind: "trade-off", lost, points: () => whyPassedOver(context, trial, wanted) };
 }
 
@@ -87,7 +99,7 @@ export function describeTie(context: Context, winner: Assignment, losers: string
   };
 }
 
-/** The trial is valid and scores more, so something that outranks scores decided. */
+/** The trial is valid and better, so something that outranks scores decided. */
 function whyPassedOver(context: Context, trial: Trial, wanted: Assignment): readonly Point[] {
   const name = context.name(wanted.instance);
   const anchored = trial.arrivals.find(({ replaces }) => context.variable(replaces).anchored);
@@ -95,11 +107,18 @@ function whyPassedOver(context: Context, trial: Trial, wanted: Assignment): read
   if (context.run.solution.exhausted.includes(wanted.instance)) {
     return [{ text: `the search for a better placement of ${name} reached its step limit` }];
   }
-  const points = tradeOff(context, wanted);
-  if (points.length > 0) return points;
+  const relations = trial.arrivals.flatMap(({ replaces }) => context.relationsOf(replaces));
+  const powerless = relations.flatMap((each) =>
+    each.kind === "colocation" &&
+    !each.influence &&
+    each.primary.variables.some((primary) => trial.changes.has(primary))
+      ? selectorName(context, each.dependent)
+      : [],
+  );
+  if (powerless.length === 0) return tradeOff(context, wanted);
   return [
     {
-      text: `the resources that prefer ${name} on ${context.nodeName(wanted.node)} have no influence on its placement`,
+      text: `${context.name(trial.arrivals[0]?.instance ?? wanted.instance)} is not moved for ${listed(powerless)} (critical=false or influence=false)`,
     },
   ];
 }
@@ -130,41 +149,68 @@ function bans(context: Context, wanted: Assignment): Point[] {
   return (direct.length > 0 ? direct : negative).map((term) => describeTerm(context, term.subject, term));
 }
 
-/** The bans of an arrival, or else the primaries that it would lack. */
-function obstacles(context: Context, trial: Trial, arrival: Arrival): Point[] {
-  if (isBanned(context, arrival)) return bans(context, arrival);
-  return trial.unmetDependencies(arrival).map((relation) => missingPrimary(context, relation, arrival.node));
-}
-
-function viaDependent(context: Context, { via }: Arrival, points: readonly Point[]): readonly Point[] {
-  return via ? [...points, { text: describeColocation(context, via) }] : points;
+/** Why a dependent could not come along: its bans, or the other primaries that it would lose. */
+function whyCannotFollow(context: Context, trial: Trial, dependent: Arrival): Point[] {
+  const link = dependent.via ? [{ text: describeColocation(context, dependent.via) }] : [];
+  if (isBanned(context, dependent)) return [...bans(context, dependent), ...link];
+  const unmet = trial.unmetDependencies(dependent).map((each) => describeDependency(context, each, dependent.node));
+  return [...link, ...unmet];
 }
 
 /** Names an unmet dependency, and continues with the question why the primary is not where it is needed. */
-function missingPrimary(context: Context, relation: Dependency, node: number): Point {
-  const point = describeDependency(context, relation);
+function missingPrimary(context: Context, unmet: Dependency, dependent: Assignment, neededBy?: Assignment): Point {
+  const { node } = dependent;
+  const relation = narrow(context, unmet, dependent);
+  const point = describeDependency(context, relation, node);
   const { variables, role } = relation.primary;
   const [first] = variables;
   if (first === undefined || role === "unpromoted") return point;
   const promoted = role === "promoted";
+  const instance = context.counterpart(first, node);
+  if (relation.kind === "colocation" && context.observed(instance).blocked) {
+    const points = () => bans(context, { instance, node, promoted });
+    return { text: describeColocation(context, relation), next: { instance, node, points } };
+  }
   const present = new Trial(context).matching(relation.primary);
-  if (relation.kind === "requirement" || present.length === 0) {
-    const absent = variables.filter((each) => !present.includes(each));
-    const instance = absent.find((each) => context.steps(each).length > 0) ?? absent[0] ?? first;
+  if (relation.kind === "colocation" && present.length > 0) {
     return {
       ...point,
-      next: { instance, points: () => absent.flatMap((each) => whyNowhere(context, each, promoted)) },
+      next: { instance, node, points: () => whyNot(context, { instance, node, promoted }, neededBy) },
     };
   }
-  const instance = context.counterpart(first, node);
-  const points = () => [...whyNot(context, { instance, node, promoted }), ...lackOfInfluence(context, relation)];
-  return { ...point, next: { instance, points } };
+  const absent = variables.filter((each) => !present.includes(each));
+  const changed = absent.find((each) => context.steps(each).length > 0) ?? absent[0] ?? first;
+  return {
+    ...point,
+    next: { instance: changed, points: () => absent.flatMap((each) => whyNowhere(context, each, promoted)) },
+  };
 }
 
-function lackOfInfluence(context: Context, { influence, dependent, primary }: Colocation<Source>): Point[] {
-  if (influence) return [];
-  const [follower, leader] = [dependent, primary].map(({ variables }) => context.name(variables[0] ?? 0));
-  return [{ text: `${leader} does not move for the sake of ${follower} (critical=false or influence=false)` }];
+/** Reduces a dependency to one dependent and the primary to blame: the first missing member of a set or group. */
+function narrow(context: Context, relation: Dependency, { instance, node }: Assignment): Dependency {
+  const solution = new Trial(context);
+  const dependent = { ...relation.dependent, variables: [instance] };
+  let { primary } = relation;
+  if (
+    relation.kind === "requirement" &&
+    relation.minimum > 1 &&
+    new Set(primary.variables.map((each) => context.name(each))).size === relation.minimum
+  ) {
+    const missing = primary.variables.filter((each) => !hasRole(primary, context.placed(each)));
+    return { ...relation, dependent, primary: { ...primary, variables: missing.slice(0, 1) }, minimum: 1 };
+  }
+  while (relation.source.kind === "group") {
+    const member = { instance: primary.variables[0] ?? 0, node, promoted: primary.role === "promoted" };
+    const earlier = solution.unmetDependencies(member).find(({ source }) => source.kind === "group");
+    if (
+      !earlier ||
+      isBanned(context, member) ||
+      solution.matching(earlier.primary).length > solution.matching(primary).length
+    )
+      break;
+    primary = earlier.primary;
+  }
+  return { ...relation, dependent, primary };
 }
 
 /** The total limit of a clone that has no room for one more instance. */
@@ -200,7 +246,7 @@ export function whyNowhere(context: Context, instance: number, promoted: boolean
     .unmetDependencies(wanted)
     .filter(({ kind, primary }) => kind === "requirement" || solution.matching(primary).length === 0);
   if (stoppedPrimaries.length > 0 && candidates.some((each) => each.promoted === promoted)) {
-    return stoppedPrimaries.map((relation) => missingPrimary(context, relation, node));
+    return stoppedPrimaries.map((relation) => missingPrimary(context, relation, wanted, wanted));
   }
   return nodes.flatMap((each) => whyNot(context, { instance, node: each, promoted }));
 }

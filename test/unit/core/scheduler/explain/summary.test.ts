@@ -1,0 +1,135 @@
+/** The transition summary, the score table and the downtime estimate. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import fc from "fast-check";
+import { INFINITY } from "../../../../../src/core/model/score.js";
+import { explainPlacement } from "../../../../../src/core/scheduler/explain/explain.js";
+import { outages } from "../../../../../src/core/scheduler/explain/outages.js";
+import { scoreLines } from "../../../../../src/core/scheduler/explain/scores.js";
+import { summarize, transitionSummary } from "../../../../../src/core/scheduler/explain/summary.js";
+import { LINES_TOLD } from "../../../../../src/core/scheduler/graph.js";
+import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
+import { tableInput } from "../../../../../src/core/scheduler/table-input.js";
+import { anyEvent, anyNewCluster } from "../any-cluster.js";
+import { settled } from "../carry-out.js";
+import {
+  type Cluster,
+  clone,
+  cluster,
+  colocation,
+  fenceDevice,
+  group,
+  input,
+  location,
+  primitive,
+  withConfiguration,
+  withMeta,
+  withNodeAttribute,
+  withState,
+} from "../small-cluster.js";
+
+const NODES = ["lb1", "lb2"];
+const properties = { "stonith-enabled": "false" };
+const runOf = (before: Cluster) => runScheduler(tableInput(input(before)));
+const standby = (before: Cluster) => withNodeAttribute(before, "lb1", { standby: "on" });
+const web = settled(
+  cluster(NODES, {
+    resources: [fenceDevice(), group("web", [primitive("vip"), primitive("proxy")]), clone("cl-api", primitive("api"))],
+    constraints: [location("web", "lb1", 50)],
+  }),
+);
+
+test("a group member's reason is its group", () => {
+  const run = runOf(withConfiguration(web, { constraints: [location("web", "lb2", 50)] }));
+  assert.deepEqual(transitionSummary(run, { why: true }), [
+    "  * Move       vip       ( lb1 -> lb2 )",
+    "      because: constraint l-web-lb2 gives vip a score of 50 on lb2",
+    "  * Move       proxy     ( lb1 -> lb2 )",
+    "      because: proxy is in group web after vip, which will run on lb2",
+  ]);
+});
+
+test("an anonymous clone instance that stops on one node and starts on another is one move", () => {
+  const before = settled(
+    cluster(NODES, { properties, resources: [clone("cl", primitive("api"), { "clone-max": "1" })] }),
+  );
+  assert.deepEqual(transitionSummary(runOf(standby(before))), ["  * Move       api:0     ( lb1 -> lb2 )"]);
+});
+
+test("blocked changes are reported, but not written to the journal", () => {
+  const run = runOf({ ...withState(web, "lb1", "lost"), quorate: false, dc: "lb2" });
+  assert.match(transitionSummary(run).join("\n"), /Stop +vip +\( lb1 \) {2}blocked/);
+  assert.ok(summarize(run).every(({ subject }) => subject !== "vip"));
+});
+
+test("a resource without a node is reported with the constraints that conflict", () => {
+  const constraints = [
+    colocation("b", "a"),
+    colocation("c", "b"),
+    colocation("c", "a", -INFINITY),
+    colocation("d", "a"),
+  ];
+  const before = settled(
+    cluster(NODES, { properties, resources: [..."abcd"].map((id) => primitive(id)), constraints }),
+  );
+  const lines = transitionSummary(runOf(before), { why: true });
+  assert.equal(lines[0], "  * Leave      c     ( Stopped )");
+  assert.deepEqual(
+    lines
+      .find((line) => line.includes("combination"))
+      ?.match(/c-\w-\w/g)
+      ?.sort(),
+    ["c-b-a", "c-c-a", "c-c-b"],
+  );
+});
+
+test("only the lines that the journal keeps have reasons", () => {
+  const resources = Array.from({ length: LINES_TOLD + 5 }, (_, index) => primitive(`r${index}`));
+  const lines = summarize(runOf(cluster(NODES, { properties, resources })));
+  assert.equal(
+    lines.findIndex(({ because }) => because.length === 0),
+    LINES_TOLD,
+  );
+});
+
+test("scores are listed with their terms", () => {
+  assert.deepEqual(
+    scoreLines(runOf(standby(web))).filter((line) => line.startsWith("vip")),
+    ["vip score on lb1: -INFINITY (standby: -INFINITY, constraint l-web-lb1: 50)", "vip score on lb2: 0"],
+  );
+});
+
+/** The outages if every recorded operation took `execMs`. */
+function outagesOf(before: Cluster, execMs: number | undefined) {
+  const facts = tableInput(input(before));
+  const states = facts.states.map((state) => ({
+    ...state,
+    histories: state.histories.map((history) => ({
+      ...history,
+      operations: history.operations.map((operation) => ({ ...operation, execMs })),
+    })),
+  }));
+  return outages(runScheduler({ ...facts, states }));
+}
+
+test("the downtime of a group adds up its members, and a clone with a surviving instance has none", () => {
+  assert.deepEqual(outagesOf(standby(web), 700), [{ resource: "web", duration: 1400, fencing: [] }]);
+  assert.deepEqual(outagesOf({ ...withState(web, "lb1", "lost"), dc: "lb2" }, undefined), [
+    { resource: "web", duration: "unknown", fencing: ["lb1"] },
+  ]);
+  assert.deepEqual(outagesOf(withMeta(web, "cl-api", { "target-role": "Stopped" }), 700), [
+    { resource: "api", duration: "indefinite", fencing: [] },
+  ]);
+});
+
+test("every change and every rejected node has a reason", () => {
+  const property = fc.property(anyNewCluster, anyEvent, (fresh, event) => {
+    for (const run of [fresh, event.apply(settled(fresh))].map(runOf)) {
+      for (const { subject, change, because } of summarize(run))
+        assert.notDeepEqual(because, [], `${change} ${subject}`);
+      for (const { heading, points } of run.settings.resources.flatMap(({ id }) => explainPlacement(run, id)))
+        assert.notDeepEqual(points, [], heading);
+    }
+  });
+  fc.assert(property, { numRuns: Number(process.env.SCHEDULER_RUNS ?? 40), seed: 1, includeErrorInReport: true });
+});
