@@ -57,30 +57,33 @@ function pairsOf(sets: readonly XmlElement[]): Values {
 }
 
 function readResourceHistory(element: XmlElement): ResourceHistory {
-  const { id = "", class: standard = "", provider, type = "" } = element.attributes;
+  const { id = "", provider, type = "" } = element.attributes;
+  const agentClass = (element.attributes.class ?? "") as AgentClass;
   return {
     resource: id,
-    agent: { class: standard as AgentClass, ...defined({ provider }), type },
-    ...defined({ shutdownLock: optionalInteger(element.attributes["shutdown-lock"]) }),
+    agent: provider === undefined ? { class: agentClass, type } : { class: agentClass, provider, type },
+    shutdownLock: optionalInteger(element.attributes["shutdown-lock"]),
     operations: childrenOf(element, "lrm_rsc_op").map(readOperation),
   };
 }
 
-function readOperation(element: XmlElement): OperationHistory {
-  const from = element.attributes;
-  const magic = readMagic(from["transition-magic"]);
-  const key = readTransitionKey(from["transition-key"] ?? magic.key);
+/** Runs for every record of a large history, so it builds one object of one shape: absent values are undefined. */
+function readOperation({ attributes: from }: XmlElement): OperationHistory {
+  const key = TRANSITION_KEY.exec(from["transition-key"] ?? readMagic(from).key ?? "");
   const { id = "" } = from;
-  return defined({
+  return {
     id,
     key: from.operation_key ?? id,
     operation: from.operation ?? "",
     interval: optionalInteger(from.interval) ?? 0,
     callId: optionalInteger(from["call-id"]) ?? 0,
-    rc: optionalInteger(from["rc-code"]) ?? magic.rc ?? 0,
-    status: optionalInteger(from["op-status"]) ?? magic.status ?? 0,
+    rc: optionalInteger(from["rc-code"]) ?? readMagic(from).rc ?? 0,
+    status: optionalInteger(from["op-status"]) ?? readMagic(from).status ?? 0,
     exitReason: from["exit-reason"] ?? "",
-    ...key,
+    actionId: key ? Number(key[1]) : undefined,
+    transitionId: key ? Number(key[2]) : undefined,
+    expectedRc: key ? Number(key[3]) : undefined,
+    transitionOwner: key?.[4],
     lastRcChange: optionalInteger(from["last-rc-change"]),
     lastRun: optionalInteger(from["last-run"]),
     execMs: optionalInteger(from["exec-time"]),
@@ -94,24 +97,16 @@ function readOperation(element: XmlElement): OperationHistory {
     secureNames: words(from["op-secure-params"]),
     featureSet: from.crm_feature_set,
     onNode: from.on_node,
-  });
-}
-
-/** `STATUS:RC;KEY`, in the oldest records `STATUS:KEY`. */
-function readMagic(text: string | undefined) {
-  const [, status, rc, key] = /^(-?\d+):(-?\d+);(.*)$/.exec(text ?? "") ?? [];
-  return { status: optionalInteger(status), rc: optionalInteger(rc), key };
-}
-
-/** `ACTION:TRANSITION:TARGET-RC:OWNER`; older ones leave parts out. */
-function readTransitionKey(text: string | undefined) {
-  const [, action, transition, target, owner] = /^(-?\d+):(-?\d+):(-?\d+):(.*)$/.exec(text ?? "") ?? [];
-  return {
-    actionId: optionalInteger(action),
-    transitionId: optionalInteger(transition),
-    expectedRc: optionalInteger(target),
-    transitionOwner: owner,
   };
+}
+
+/** `ACTION:TRANSITION:TARGET-RC:OWNER`. Older records omit parts and do not match. */
+const TRANSITION_KEY = /^(-?\d{1,15}):(-?\d{1,15}):(-?\d{1,15}):(.*)$/;
+
+/** `transition-magic` is `STATUS:RC;KEY`. It repeats attributes that old records lack. */
+function readMagic(attributes: Values) {
+  const [, status, rc, key] = /^(-?\d+):(-?\d+);(.*)$/.exec(attributes["transition-magic"] ?? "") ?? [];
+  return { status: optionalInteger(status), rc: optionalInteger(rc), key };
 }
 
 function words(text: string | undefined): readonly string[] | undefined {
