@@ -96,8 +96,8 @@ export class Candidates {
   }
 
   /**
-   * Promotion needs a reason (Pacemaker Explained, "Determining Which Instance is Promoted"): a score from the agent that
-   * is not negative, a positive total, or a mandatory colocation of the promoted role.
+   * Promotion needs a reason (Pacemaker Explained, "Determining Which Instance is Promoted"): a score from the agent
+   * that is not negative, a positive total, or a mandatory colocation of the promoted role.
    */
   #promotionTerms({ observed, preferences }: CompiledInstance, node: number): Term[] {
     const terms = termsOn(preferences, node, true);
@@ -109,7 +109,7 @@ export class Candidates {
     );
     const eligible = rating ? total >= 0 : total > 0 || colocations.length > 0;
     if (!eligible) return [...terms, banTerm({ kind: "promotion-score" })];
-    // Quorate rule: where the promoted role must follow an uncloned resource, a better rating does not move that resource.
+    // Quorate rule: a better rating does not move an uncloned resource that the promoted role must follow.
     const follows = colocations.some(
       ({ primary, classes }) =>
         !classes && primary.variables.some((index) => this.instances[index]?.observed.kind === "primitive"),

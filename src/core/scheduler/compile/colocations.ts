@@ -1,4 +1,4 @@
-/** Lowers colocation constraints and their sets (Pacemaker Explained, "Placing Resources Relative to other Resources"). */
+/** Lowers colocation constraints (Pacemaker Explained, "Placing Resources Relative to other Resources"). */
 import type { ColocationConstraint, ColocationSetConstraint } from "../../cib/configuration.js";
 import { followedIn, followersIn, neighbours } from "../../cib/resource-set.js";
 import type { Role } from "../../model/role.js";

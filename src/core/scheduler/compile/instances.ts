@@ -53,7 +53,7 @@ export function compileInstances(context: Context, tickets: TicketRestrictions):
   });
 }
 
-/** Of several nodes, the target of a migration that can be completed, or else a healthy one where the cluster started it. */
+/** Of several nodes, the target of a partial migration, or else a healthy one where the cluster started it. */
 function currentActivity(context: Context, instance: ObservedInstance): Activity | undefined {
   const { active, migration } = instance;
   if (active.length < 2) return active[0];
@@ -131,7 +131,7 @@ function nodeHealth({ settings }: Context, { resource }: ObservedInstance): Pref
 }
 
 /**
- * The node attribute that `crm_attribute --promotion` sets (Pacemaker Explained, "Determining Which Instance is Promoted").
+ * The score from `crm_attribute --promotion` (Pacemaker Explained, "Determining Which Instance is Promoted").
  * A group is promoted as a whole, so its first member carries the sum.
  */
 function promotionScore({ settings }: Context, { resource, historyId }: ObservedInstance): Preference {

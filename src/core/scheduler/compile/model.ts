@@ -61,7 +61,7 @@ export interface OrderSide {
 export interface Order {
   readonly first: OrderSide;
   readonly then: OrderSide;
-  /** A `then` action is blocked unless `needed` of the first instances are in, or reach, the state after their action. */
+  /** `then` is blocked unless `needed` of the first instances are in, or reach, the state after their action. */
   readonly mandatory: boolean;
   /** 0 for a stop or demote: `then` is blocked only if a first instance needs that action and cannot perform it. */
   readonly needed: number;

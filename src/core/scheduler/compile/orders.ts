@@ -9,7 +9,6 @@ import { primitivesIn, type ResourceSettings } from "../resolve/settings.js";
 import type { Relation, Selector } from "../solve/problem.js";
 import {
   type Context,
-  cloneOf,
   expandSets,
   indexes,
   instancesIn,

@@ -1,7 +1,7 @@
 /**
  * Spreads the instances of a unique clone without stickiness that have piled up on one node (Pacemaker Explained,
- * "Clone Stickiness"). The solver never moves anything for load alone, so each surplus instance gets the smallest possible
- * preference for an emptier node. That only decides between otherwise equal nodes, so the move is never undone.
+ * "Clone Stickiness"). The solver never moves anything for load alone, so each surplus instance gets a score of 1 on
+ * an emptier node. That only decides between otherwise equal nodes, so the move is never undone.
  */
 import { groupBy } from "../../model/collections.js";
 import { type Context, leadsGroup } from "./context.js";

@@ -1,4 +1,4 @@
-/** Lowers the dependencies on tickets that this site may not use (Pacemaker Explained, "Configuring Ticket Dependencies"). */
+/** Lowers dependencies on revoked and standby tickets (Pacemaker Explained, "Configuring Ticket Dependencies"). */
 
 import type { TicketConstraint } from "../../cib/configuration.js";
 import { append } from "../../model/collections.js";
