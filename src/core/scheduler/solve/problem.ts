@@ -49,7 +49,10 @@ export interface Variable {
    * count as advisory ones with a score of 1,000,000 or -1,000,000.
    */
   readonly fixed: boolean;
-  /** Infinite stickiness: it leaves its node only for an earlier priority or depth, never for a score. */
+  /**
+   * Infinite stickiness: it leaves its node only for an earlier priority or depth, never for a score. Ignored if a
+   * variable that must share its node can only run elsewhere (see anchors.ts).
+   */
   readonly anchored?: boolean;
   /**
    * The score for staying on a node. The candidates on the current node already include it. The solver only uses it

@@ -21,6 +21,9 @@ import { search } from "./search.js";
 const SEARCH_STEPS = 250_000;
 const SEARCH_STEPS_PER_OPTION = 15;
 
+/** The number of blocks from which a region takes in its neighbors before they get in its way. */
+const LARGE_REGION = 16;
+
 type Region = Block[];
 
 /** Improves a component within `budget` steps. Returns the blocks that are not proven optimal. */
@@ -47,7 +50,10 @@ export function optimize(incumbent: Incumbent, component: readonly Block[], budg
       if (!obstacles || obstacles.some((other) => abandoned.has(other))) abandoned.add(region);
       else if (obstacles.length === 0) ceilings.set(region, placed.total(scope));
       else {
-        const parts = new Set([region, ...obstacles]);
+        const nearby = neighborsOf(incumbent, region.concat(...new Set(obstacles))).map(
+          (block) => regions.get(block) as Region,
+        );
+        const parts = new Set([region, ...obstacles, ...nearby.filter((other) => !abandoned.has(other))]);
         const merged = ([] as Region).concat(...parts);
         for (const part of parts) queue.delete(part);
         for (const block of merged) regions.set(block, merged);
@@ -55,6 +61,19 @@ export function optimize(incumbent: Incumbent, component: readonly Block[], budg
       }
     }
   }
+}
+
+/** Searching a large region again for each new obstacle is expensive, so it grows by up to its own size at once. */
+function neighborsOf({ layout }: Incumbent, region: Region): Block[] {
+  if (region.length < LARGE_REGION) return [];
+  const found = new Set(region);
+  for (const block of found) {
+    if (found.size >= 2 * region.length) break;
+    for (const { partner, subjects } of block.flatMap((vertex) => vertex.countedBy.concat(vertex.advisory))) {
+      if (partner) for (const vertex of [partner, ...subjects]) found.add(layout.blockOf(vertex));
+    }
+  }
+  return [...found];
 }
 
 /** Gives a region its best options while all others stay. Returns what `findObstacles` finds after that. */

@@ -171,6 +171,8 @@ class Search {
   private compareChoices(a: Choice, b: Choice): number {
     if (a.estimate !== b.estimate) return descending(a.estimate, b.estimate);
     if (a.option === STOPPED || b.option === STOPPED) return b.option.node - a.option.node;
+    // A promotion adds no resource to a node, so load does not decide it.
+    if (a.vertex !== b.vertex && a.option.promoted && b.option.promoted) return a.option.node - b.option.node;
     return compareNodes(this.domains, a.vertex, a.option.node, b.option.node);
   }
 

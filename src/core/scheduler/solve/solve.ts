@@ -7,13 +7,14 @@
  * 3. Resolve the remaining conflicts exactly, within a step budget per component (regions.ts).
  * 4. If the budget runs out, apply heuristics (fallback.ts).
  */
+import { releaseAnchors } from "./anchors.js";
 import type { Meter } from "./domains.js";
 import { applyHeuristics } from "./fallback.js";
 import { countOptions, Incumbent } from "./incumbent.js";
 import { holdPrimaries } from "./influence.js";
 import type { Block } from "./layout.js";
 import { buildNetwork, sameValue } from "./network.js";
-import type { Problem, Solution, Value, Variable } from "./problem.js";
+import { MANDATORY_SCORE, type Problem, type Solution, type Value, type Variable } from "./problem.js";
 import { optimize } from "./regions.js";
 import { simplify } from "./simplify.js";
 
@@ -58,12 +59,15 @@ function movedTo(variable: Variable, current: Value | undefined): Variable {
     promoted,
     score: score - bonus(node, variable.current) + bonus(node, current),
   }));
-  return { ...variable, current, candidates };
+  const anchored = variable.anchored || (variable.stickiness ?? 0) >= MANDATORY_SCORE;
+  return { ...variable, current, candidates, anchored };
 }
 
 function solveOnce(problem: Problem<unknown>, options: SolveOptions, meter: Meter): Solution {
   const network = buildNetwork({ ...problem, relations: simplify(problem) });
   const incumbent = new Incumbent(network, meter);
+  const released = releaseAnchors(incumbent.possible);
+  if (released) return solveOnce(released, options, meter);
   const exhausted = solveComponents(incumbent, options).flatMap((block) => block.map(({ index }) => index));
   const placement = network.vertices.map((vertex) => {
     const { node, promoted } = incumbent.placed.chosen(vertex);

@@ -130,9 +130,11 @@ export function smallProblem(seed: number): Problem<string> {
       nodes.map(() => random.integer(6)),
       problem.variables.map(() => random.integer(4)),
     );
+  // The reference does not model the release of anchors by mandatory colocations.
+  const mayAnchor = !problem.relations.some((relation) => "score" in relation && relation.score === Infinity);
   const variables = problem.variables.map((variable) => {
     const current = pick(undefined, ...variable.candidates.map((c) => on(c.node, c.promoted)));
-    return { ...variable, current, fixed: random.chance(0.07), anchored: random.chance(0.07) };
+    return { ...variable, current, fixed: random.chance(0.07), anchored: mayAnchor && random.chance(0.15) };
   });
   return { ...problem, variables };
 }
