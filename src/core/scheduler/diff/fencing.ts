@@ -6,7 +6,7 @@ import { at } from "../../model/collections.js";
 import { memoize } from "../../model/records.js";
 import type { Model } from "../compile/model.js";
 import { describeUnclean } from "../observe/nodes.js";
-import type { Observation, ObservedInstance, ObservedNode } from "../observe/observation.js";
+import type { Activity, Observation, ObservedInstance, ObservedNode } from "../observe/observation.js";
 import { activityOn, instanceAt, isActivation } from "./lookup.js";
 import type { Blocker, Fencing, Step } from "./plan.js";
 
@@ -122,6 +122,7 @@ function mayRunUnnoticed(model: Model, step: Step, { node, reported }: Suspect):
   const { requires, isFenceDevice } = instance.resource;
   if (at(model.instances, step.instance).undiscovered.has(node.index)) return false;
   if (isHeldByPartition(model, instance, step)) return false;
+  if (mayRunEverywhere(model, instance, step) && !(node.unclean && requiresFencing(model, instance))) return false;
   // A joining node will be probed shortly.
   if (node.presence === "pending" && !node.unclean) {
     return model.settings.options["enable-startup-probes"] && !reported.has(instance.historyId);
@@ -133,10 +134,19 @@ function mayRunUnnoticed(model: Model, step: Step, { node, reported }: Suspect):
   return requiresFencing(model, instance) || !reported.has(instance.historyId);
 }
 
-/** Whether the role that the step leads to is held on a reachable node now, or is not exclusive at all. */
+/** Whether a reachable node holds the role that the step leads to. A failed probe is no evidence of that. */
 function isHeldByPartition(model: Model, instance: ObservedInstance, { operation }: Step): boolean {
-  const isOnline = ({ node }: { node: number }) => at(model.observation.nodes, node).presence === "online";
-  if (operation !== "promote") return instance.kind === "anonymous" || instance.active.some(isOnline);
-  const replicas = model.observation.instancesOf.get(instance.resource.id) ?? [];
-  return replicas.some(({ active }) => active.some((activity) => activity.role === "Promoted" && isOnline(activity)));
+  const holds = ({ node, role, failure }: Activity) =>
+    at(model.observation.nodes, node).presence === "online" &&
+    (operation !== "promote" || role === "Promoted") &&
+    !(failure?.record.operation === "monitor" && failure.record.interval === 0);
+  const holders = operation === "promote" ? model.observation.instancesOf.get(instance.resource.id) : [instance];
+  return holders?.some(({ active }) => active.some(holds)) ?? false;
+}
+
+/** Whether the step starts an instance of a clone that may be active on all nodes at once. */
+function mayRunEverywhere(model: Model, { kind, resource }: ObservedInstance, { operation }: Step): boolean {
+  return (
+    kind === "anonymous" && operation === "start" && (resource.clone?.cloneMax ?? 0) >= model.settings.nodes.length
+  );
 }

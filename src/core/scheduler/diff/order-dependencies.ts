@@ -103,13 +103,15 @@ function groupRestartOf(model: Model, steps: Steps, order: Order): Rule[] {
  * merely unmanaged holds only its own group, because the operator has taken responsibility for it.
  */
 function isStuck(model: Model, order: Order, side: OrderSide, index: number): boolean {
-  if (!at(model.instances, index).fixed) return false;
+  const { fixed } = at(model.instances, index);
+  if (!fixed) return false;
   const { active, blocked } = instanceAt(model, index);
   return active.some((activity) => {
     if (!isOnSide(side, activity) || (side.action === "demote" && activity.role !== "Promoted")) return false;
     const { presence, fence } = at(model.observation.nodes, activity.node);
     if (fence) return false;
-    return blocked || (!isMinority(model) && (presence === "awaited" || order.source.kind === "group"));
+    if (blocked || fixed.kind === "migrating") return true;
+    return !isMinority(model) && (presence === "awaited" || order.source.kind === "group");
   });
 }
 

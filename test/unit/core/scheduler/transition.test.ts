@@ -429,7 +429,7 @@ describe("fencing", () => {
     const answer = decide(asked);
     assert.deepEqual(summary(answer), ["fence lb1", "fence lb2", "move fence lb1 -> lb3", "move vip lb2 -> lb3"]);
     assert.ok(waitsFor(answer, "fence lb1", "fence lb2"), "lb1 is the DC");
-    assert.deepEqual(why(asked, "lb1"), ["lb1 is unclean: an administrator asked for it to be fenced"]);
+    assert.deepEqual(why(asked, "lb1"), ["an administrator asked for it to be fenced"]);
   });
 
   test("a node that left, or was fenced, holds nothing back", () => {

@@ -90,6 +90,8 @@ test("without fencing, a leased address waits until the lease has expired", () =
   const lost = withState(settled(cluster(NODES, { properties, resources: [vip] })), "n1", "lost");
   assert.deepEqual(steps(lost, "running"), ["start vip (lease)"]);
   assert.deepEqual(steps(lost, "over"), ["start vip"]);
+  const failedProbe = withOperation(lost, "n2", "vip", "monitor", { rc: 1, expectedRc: 7 });
+  assert.deepEqual(steps(failedProbe, "running"), ["stop vip", "start vip (lease)"]);
 });
 
 test("after its lease has expired, an address no longer waits for fencing, but the rest of its group does", () => {
