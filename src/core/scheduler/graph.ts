@@ -86,7 +86,7 @@ export type Change =
   | "migrate"
   | "reload";
 
-/** Lines of a summary that are told with their reasons: what a person reads. Of the others there is only what becomes of them. */
+/** Only this many lines of a summary get reasons. */
 export const LINES_TOLD = 100;
 
 /** One line of the summary: what becomes of one instance, or of one node, and what decided it. */
@@ -96,6 +96,6 @@ export interface SummaryLine {
   readonly subject: string;
   readonly from?: NodeName;
   readonly to?: NodeName;
-  /** Empty beyond the lines that are told. */
+  /** Empty beyond `LINES_TOLD`. */
   readonly because: readonly Reason[];
 }

@@ -14,6 +14,7 @@ export const OUTCOME_DIFFERENCES: Readonly<Record<string, readonly [DifferenceCl
     "The file system that they need stops and moves, so they restart instead of migrating.",
   ],
   "unrunnable-2": ["safer", "An order keeps the primary of a mandatory colocation stopped, so its dependent stops."],
+  "rec-node-11": ["better", "rsc3 keeps running: its order says when it may stop, not that it must."],
   "migrate-1": ["safer", "Its parameters have changed, which a restart applies and a live migration would not."],
   //
 };
@@ -35,6 +36,7 @@ export const ORDERING_EXCEPTIONS: readonly OrderingException[] = [
       "bug-lf-2508": FENCE_BEFORE_DEVICE,
       "rec-node-2": FENCE_BEFORE_DEVICE,
       "rec-node-4": FENCE_BEFORE_DEVICE,
+      "rec-node-6": FENCE_BEFORE_DEVICE,
       "rec-node-15": FENCE_BEFORE_DEVICE,
       "rec-rsc-5": FENCE_BEFORE_DEVICE,
       systemhealth2: FENCE_BEFORE_DEVICE,

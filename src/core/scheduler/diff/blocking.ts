@@ -52,7 +52,7 @@ function propagate(blocked: Map<Step, Blocker>, dependencies: readonly Dependenc
   }
 }
 
-/** Quorate rule: no execution can satisfy a cycle of mandatory orders, so its steps are blocked and the rest go ahead. */
+/** Quorate rule: no execution can satisfy a cycle of mandatory orders, so its steps are blocked. */
 function blockCycles(blocked: Map<Step, Blocker>, all: readonly Step[], dependencies: readonly Dependency[]): void {
   const mandatory = dependencies.filter(({ ordering }) => ordering === "mandatory");
   const steps = all.filter((step) => !blocked.has(step));

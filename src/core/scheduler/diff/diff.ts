@@ -36,6 +36,7 @@ function planLifeCycles(model: Model, placement: Placement): Pick<Plan, "steps" 
   const blockedTriggers = new Set<string>();
   for (;;) {
     const steps = planSteps(model, placement, { unmigratable, blockedTriggers });
+    if (steps.every((own) => own.length === 0)) return { steps, dependencies: [] };
     const dependencies = [
       ...steps.flatMap(lifeCycleDependencies),
       ...orderDependencies(model, steps),

@@ -21,6 +21,10 @@ export function isActivation(operation: StepOperation | OrderAction): boolean {
   return operation !== "stop" && operation !== "demote";
 }
 
+export function hasSteps(steps: Steps, instances: readonly number[]): boolean {
+  return instances.some((instance) => steps[instance]?.length);
+}
+
 export function stepsOf(steps: Steps, instances: readonly number[], ...operations: StepOperation[]): Step[] {
   const found: Step[] = [];
   for (const instance of instances) {

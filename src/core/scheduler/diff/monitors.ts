@@ -7,11 +7,11 @@ import type { OperationSettings } from "../resolve/settings.js";
 import { activityOn, type Steps } from "./lookup.js";
 import type { MonitorChange, Probe, Step, StepOperation } from "./plan.js";
 
-/** `usable` holds the nodes that can execute operations. A pending probe is planned again so that steps can wait for it. */
+/** `usable` nodes can execute operations. A pending probe is planned again so that steps can wait for it. */
 export function planProbes(model: Model, usable: ReadonlySet<number>): Probe[] {
   if (!model.settings.options["enable-startup-probes"]) return [];
   return model.observation.instances.flatMap(({ index, kind, unprobed, probing }) => {
-    if (kind === "orphan") return [];
+    if (kind === "orphan" || unprobed.length + probing.length === 0) return [];
     const { undiscovered } = at(model.instances, index);
     return [...unprobed, ...probing]
       .filter((node) => usable.has(node) && !undiscovered.has(node))
@@ -23,6 +23,7 @@ export function planProbes(model: Model, usable: ReadonlySet<number>): Probe[] {
 export function planMonitors(model: Model, steps: Steps, usable: ReadonlySet<number>): MonitorChange[] {
   return model.observation.instances.flatMap((instance) => {
     const own = at(steps, instance.index);
+    if (own.length === 0 && isFullyMonitored(model, instance)) return [];
     const isMonitoredEverywhere = instance.resource.recurring.some((each) => appliesTo(each, instance, "Stopped"));
     const involved = [...instance.active, ...instance.monitors, ...own].map(({ node }) => node);
     return [...(isMonitoredEverywhere ? usable : new Set(involved))]
@@ -36,6 +37,17 @@ export function planMonitors(model: Model, steps: Steps, usable: ReadonlySet<num
         ),
       );
   });
+}
+
+/** A shortcut for the common case: exactly the configured operations are armed, and all suit the current role. */
+function isFullyMonitored(model: Model, instance: ObservedInstance): boolean {
+  const { active, monitors, resource } = instance;
+  const only = active.length === 1 ? active[0] : undefined;
+  if (!only || resource.maintenance || at(model.observation.nodes, only.node).maintenance) return false;
+  const isArmed = (each: OperationSettings) =>
+    appliesTo(each, instance, only.role) &&
+    monitors.some((monitor) => monitor.node === only.node && !monitor.stale && isSame(each, monitor));
+  return monitors.length === resource.recurring.length && resource.recurring.every(isArmed);
 }
 
 const ROLE_AFTER: Partial<Record<StepOperation, Role>> = {

@@ -4,6 +4,7 @@ import type { Model, Order, OrderSide } from "../compile/model.js";
 import { isAbandoned } from "./fencing.js";
 import {
   beginningOf,
+  hasSteps,
   instanceAt,
   isActivation,
   isMigrating,
@@ -16,6 +17,7 @@ import type { Dependency, Step } from "./plan.js";
 
 export function orderDependencies(model: Model, steps: Steps): Dependency[] {
   return model.orders.flatMap((order, index) => {
+    if (!hasSteps(steps, order.then.instances) && !hasSteps(steps, order.first.instances)) return [];
     const rules = [...constraintOf(model, steps, order), ...groupRestartOf(model, steps, order)];
     return rules.map(
       ({ instance, ...rule }): Dependency => ({ ...rule, origin: { kind: "order", order: index, instance } }),

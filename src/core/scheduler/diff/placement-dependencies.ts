@@ -12,7 +12,7 @@ import {
   type Placement,
   type Selector,
 } from "../solve/problem.js";
-import { beginningOf, instanceAt, type Steps, stepsOf } from "./lookup.js";
+import { beginningOf, hasSteps, instanceAt, type Steps, stepsOf } from "./lookup.js";
 import type { Dependency, Step } from "./plan.js";
 
 interface Context {
@@ -26,6 +26,7 @@ export function placementDependencies(context: Context): Dependency[] {
     if (relation.kind === "limit") return limit(context, relation);
     if (relation.kind === "capacity") return capacity(context, relation);
     if (relation.kind !== "colocation" || Math.abs(relation.score) < MANDATORY_SCORE) return [];
+    if (!hasSteps(context.steps, relation.dependent.variables)) return [];
     return relation.score > 0 ? colocation(context, relation) : antiColocation(context, relation);
   });
 }

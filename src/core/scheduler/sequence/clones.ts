@@ -94,7 +94,7 @@ export function variablesByInstance(model: Model, plan: Plan): Map<number, Value
   return variables;
 }
 
-/** Agents know instances by number, up to `clone-max`. A replica that stops and the one that replaces it share theirs. */
+/** Agents know instances by number, up to `clone-max`. A replica that stops and its replacement share theirs. */
 function notifiedInstances(model: Model, plan: Plan, { replicas }: CloneScope): NotifiedInstance[] {
   const byLabel = groupBy(
     replicas.flat().filter((index) => plan.numbers[index] !== undefined),

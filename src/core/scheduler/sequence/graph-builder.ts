@@ -46,7 +46,7 @@ export class GraphBuilder {
     for (let index = 1; index < filled.length; index++) this.prefer(at(filled, index - 1), at(filled, index));
   }
 
-  /** Vertices of different lists never run at the same time. The lists run in the given order where that is possible. */
+  /** Vertices of different lists never run at the same time. The lists run in the given order if possible. */
   serialize(lists: readonly Vertices[]): void {
     this.preferChain(lists);
     this.exclusions.push(lists);

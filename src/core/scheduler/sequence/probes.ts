@@ -9,7 +9,7 @@ import type { Step } from "../diff/plan.js";
 import { connectedComponents } from "../solve/graphs.js";
 import type { Transition } from "./transition.js";
 
-/** Nothing starts before all nodes have been probed for it (Pacemaker Explained, "Monitoring Resources for Failure"). */
+/** A start waits for the probes on all nodes (Pacemaker Explained, "Monitoring Resources for Failure"). */
 export function orderOwnProbes(transition: Transition): void {
   if (transition.plan.probes.length === 0) return;
   for (const replicas of groupBy(transition.model.observation.instances, ({ resource }) => resource).values()) {

@@ -141,8 +141,8 @@ function addMonitors(transition: Transition): void {
 }
 
 /**
- * Failures are forgotten before anything new is recorded. History is forgotten only after the stop, because until then it
- * is the evidence that the resource is active.
+ * Failures are forgotten before anything new is recorded. History is forgotten only after the stop, because until
+ * then it is the evidence that the resource is active.
  */
 function addCleanups(transition: Transition): void {
   const { model, plan, graph } = transition;

@@ -41,7 +41,7 @@ function running(more: readonly ReturnType<typeof primitive>[] = []): Cluster {
   return settled(cluster(LBS, { resources: [fenceDevice(), vip, ...more] }));
 }
 
-function why(before: Cluster, subject: string): string[] {
+function why(before: Cluster, subject: string): readonly string[] {
   const line = decide(before).summary.find((other) => other.subject === subject);
   return line?.because ?? [];
 }
