@@ -43,10 +43,13 @@ function builtInAttributes(name: string, id: string, isDc: boolean, cluster?: st
   };
 }
 
-/** Pacemaker Explained, "Node Health Strategy". */
+/**
+ * Pacemaker Explained, "Node Health Strategy". Quorate rule: the scores also count under `custom`. The manual says
+ * otherwise, but existing clusters behave this way, and ignoring them would move resources onto unhealthy nodes.
+ */
 function healthScore(attributes: Values, options: ClusterOptions): Score {
   const strategy = options["node-health-strategy"];
-  if (strategy === "none" || strategy === "custom") return 0;
+  if (strategy === "none") return 0;
   return Object.entries(attributes)
     .filter(([name]) => name.startsWith("#health"))
     .map(([, value]) => scoreOf(value, options))

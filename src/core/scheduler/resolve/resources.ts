@@ -123,11 +123,14 @@ export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ance
   const { agent } = primitive;
   const { group, clone } = ancestors;
   const layer = layerOf(primitive, scope);
+  const layers = [...ancestors.layers, layer];
   const { template } = layer;
-  const common = resolveCommon(primitive, [...ancestors.layers, layer], scope, clone);
+  const common = resolveCommon(primitive, layers, scope, clone);
   const typed = readResourceMeta(common.meta);
   const isFenceDevice = agent.class === "stonith";
-  const deviceParameters = isFenceDevice ? evaluateSets(layer.parameters, { now }) : NO_VALUES;
+  const deviceParameters = isFenceDevice
+    ? layers.map(({ parameters }) => evaluateSets(parameters, { now })).reduce(override)
+    : NO_VALUES;
   const utilization = [template, primitive].flatMap((each) => setsOf(each?.utilization, each?.utilizationSets));
   const operations = resolveOperations(withTemplateOperations(primitive.operations, template?.operations ?? []), {
     now,

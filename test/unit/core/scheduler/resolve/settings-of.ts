@@ -1,0 +1,18 @@
+/** Resolves configurations written in crm syntax, for a cluster with the nodes a and b. */
+import assert from "node:assert/strict";
+import type { ScheduleInput } from "../../../../../src/core/scheduler/input.js";
+import { resolve } from "../../../../../src/core/scheduler/resolve/resolve.js";
+import { parseCrmText } from "../../../../../src/formats/crm-text.js";
+
+/** `p` is the first primitive. */
+export function settingsOf(text: string, input: Partial<ScheduleInput> = {}) {
+  const parsed = parseCrmText(text.replace(/^ +/gm, ""), "test", { nodeIds: { a: 1, b: 2 }, decideOnly: true });
+  assert.ok(parsed.kind === "ok", JSON.stringify(parsed));
+  const { configuration } = parsed;
+  const nodes = ["a", "b"].map((name, index) => ({ name, id: String(index + 1) }));
+  const status = { states: [], tickets: {}, wishes: [], quorate: true, haveWatchdog: false };
+  const settings = resolve({ configuration, nodes, now: 0, ...status, ...input });
+  const [[a, b], [p]] = [settings.nodes, settings.primitives];
+  assert.ok(a && b && p);
+  return { ...settings, configuration, a, b, p };
+}
