@@ -9,6 +9,21 @@ export type DifferenceClass = "tie" | "better" | "safer";
 
 /** Cases with a different outcome, by name. */
 export const OUTCOME_DIFFERENCES: Readonly<Record<string, readonly [DifferenceClass, reason: string]>> = {
+  "bug-5059": ["tie", "The replicas have equal promotion scores."],
+  on_fail_demote2: ["tie", "The replicas have equal promotion scores."],
+  "promoted-demote": ["tie", "The replicas have equal promotion scores."],
+  "promoted-demote-2": ["tie", "The replicas have equal promotion scores."],
+  "promoted-role": ["tie", "The replicas have equal promotion scores."],
+  "bug-lf-2619": ["tie", "The two spare nodes have equal scores and load."],
+  "coloc-list": ["tie", "Either rsc2 or rsc3 can run with rsc1, at the same priority and score."],
+  "colocation-priority-group": [
+    "tie",
+    "Pacemaker moves a resource for load alone; we move nothing without a gain in score.",
+  ],
+  group9: ["tie", "Pacemaker moves a resource for load alone; we move nothing without a gain in score."],
+  "promoted-7": ["tie", "Pacemaker moves a resource for load alone; we move nothing without a gain in score."],
+  "promoted-probed-score": ["tie", "The resources that are placed differently score the same on both nodes."],
+  "stop-unexpected-2": ["tie", "Probes found it on two nodes with equal scores, so either may keep it."],
   "group-dependents": [
     "safer",
     "The file system that they need stops and moves, so they restart instead of migrating.",
