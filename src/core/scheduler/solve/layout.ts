@@ -26,7 +26,7 @@ export function layoutOf({ problem, vertices, constraints }: Network): Layout {
     }
   }
   const primariesOf = (vertex: Vertex) => primaries.get(vertex) ?? [];
-  const ordered = strongComponents(byImportance(vertices), primariesOf).flat();
+  const ordered = strongComponents(byImportance(vertices, problem.strategy !== "default"), primariesOf).flat();
   const ranks = vertices.map(() => 0);
   ordered.forEach((vertex, rank) => {
     ranks[vertex.index] = rank;
@@ -54,8 +54,12 @@ export function layoutOf({ problem, vertices, constraints }: Network): Layout {
   };
 }
 
-/** Pacemaker Explained, "Order of Resource Assignment". */
-function byImportance(vertices: readonly Vertex[]): Vertex[] {
+/**
+ * Pacemaker Explained, "Order of Resource Assignment". Its criteria about scores belong to placement by utilization:
+ * with the default strategy, observed outcomes follow priority and configuration order alone.
+ */
+function byImportance(vertices: readonly Vertex[], byScore: boolean): Vertex[] {
+  if (!byScore) return vertices.toSorted((a, b) => b.priority - a.priority);
   const keys = vertices.map((vertex) => {
     const { candidates, current } = vertex.variable;
     const here = candidates.find(({ node }) => node === current?.node)?.score ?? -Number.MAX_VALUE;

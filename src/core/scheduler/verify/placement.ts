@@ -47,7 +47,10 @@ function* report(replay: Replay, { timeline, node }: Place, rule: string, excuse
 function matching(replay: Replay, { variables, role }: Selector): Place[] {
   const places: Place[] = [];
   for (const timeline of timelinesOf(replay, variables)) {
+    const variable = replay.model.problem.variables[timeline.instance.index];
     for (const { node, promoted } of timeline.final) {
+      // The model gives a fixed instance one node, even if it is active on several.
+      if (variable?.fixed && node !== variable.current?.node && timeline.changes.length === 0) continue;
       if (role === undefined || promoted === (role === "promoted")) places.push({ timeline, node, promoted });
     }
   }
