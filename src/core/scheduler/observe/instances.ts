@@ -1,14 +1,16 @@
 /** Lists the instances of all resources, and attributes every history and fail count in the status to one of them. */
 import type { ResourceId } from "../../model/names.js";
-import type { NodeStateInput, ResourceHistory } from "../input.js";
+import type { NodeStateInput, OperationHistory, ResourceHistory } from "../input.js";
 import type { NodeSettings, PrimitiveSettings, Settings } from "../resolve/settings.js";
 import { type Counter, readCounters } from "./failures.js";
-import { type LocalStatus, localStatus } from "./local-status.js";
-import type { InstanceIdentity, ObservedNode } from "./observation.js";
+import { isNeverStarted, type LocalStatus, localStatus } from "./local-status.js";
+import type { InstanceIdentity, NodeIndex, ObservedNode } from "./observation.js";
 
 /** An instance with its status on each node that reports anything about it, in node order. */
 export interface ReportedInstance extends Omit<InstanceIdentity, "index"> {
   readonly statuses: LocalStatus[];
+  /** Nodes that have nothing to report but a negative probe. To save time, they have no entry in `statuses`. */
+  readonly neverStarted: NodeIndex[];
 }
 
 export interface ReportingNode {
@@ -23,17 +25,25 @@ const NO_COUNTERS: readonly Counter[] = [];
 /** The configured instances in configuration order, then the orphans, active or not. */
 export function reportedInstances(settings: Settings, nodes: readonly ReportingNode[]): readonly ReportedInstance[] {
   const registry = new InstanceRegistry(settings);
-  for (const node of nodes) registry.addReports(node);
+  const migrated = migratedResources(nodes);
+  for (const node of nodes) registry.addReports(node, migrated);
   return registry.all();
+}
+
+/** For these resources, even the time of a probe matters (migration.ts). */
+function migratedResources(nodes: readonly ReportingNode[]): ReadonlySet<ResourceId> {
+  const isDeparture = ({ operation }: OperationHistory) => operation === "migrate_to";
+  const histories = nodes.flatMap(
+    ({ state }) => state?.histories.filter((each) => each.operations.some(isDeparture)) ?? [],
+  );
+  return new Set(histories.map(({ resource }) => resource));
 }
 
 class InstanceRegistry {
   private readonly configured = new Map<ResourceId, readonly ReportedInstance[]>();
   private readonly orphans = new Map<ResourceId, ReportedInstance>();
-  private readonly settings: Settings;
 
-  constructor(settings: Settings) {
-    this.settings = settings;
+  constructor(private readonly settings: Settings) {
     for (const resource of settings.primitives) this.configured.set(resource.id, instantiate(resource, settings.nodes));
   }
 
@@ -41,7 +51,7 @@ class InstanceRegistry {
     return [...[...this.configured.values()].flat(), ...this.orphans.values()];
   }
 
-  addReports({ node, nodeSettings, state }: ReportingNode): void {
+  addReports({ node, nodeSettings, state }: ReportingNode, migrated: ReadonlySet<ResourceId>): void {
     const counters = this.countersOn(nodeSettings);
     const statusOf = (instance: ReportedInstance, history: ResourceHistory | undefined) => {
       const report = { node, nodeSettings, history, counters: counters.get(instance) ?? NO_COUNTERS };
@@ -51,6 +61,15 @@ class InstanceRegistry {
     for (const recorded of state?.histories ?? []) {
       const history = presumedStopped ? { ...recorded, operations: [] } : recorded;
       const instance = this.find(history.resource, node.index) ?? this.orphan(history);
+      if (
+        instance.kind !== "orphan" &&
+        isNeverStarted(instance.resource, history) &&
+        !counters.has(instance) &&
+        !migrated.has(history.resource)
+      ) {
+        instance.neverStarted.push(node.index);
+        continue;
+      }
       const status = statusOf(instance, history);
       const rival = statusOn(instance, node);
       // A node may have several numbered histories for an anonymous clone, but only one can be its instance.
@@ -112,12 +131,12 @@ function newInstance(
   node?: number,
 ): ReportedInstance {
   const historyId = number === undefined ? resource.id : `${resource.id}:${number}`;
-  return { kind, resource, historyId, number, node, statuses: [] };
+  return { kind, resource, historyId, number, node, statuses: [], neverStarted: [] };
 }
 
 /** Nodes are added in order, so only the last status can be this node's. */
 function statusOn({ statuses }: ReportedInstance, node: ObservedNode): LocalStatus | undefined {
-  const last = statuses.at(-1);
+  const last = statuses[statuses.length - 1];
   return last?.report.node === node ? last : undefined;
 }
 

@@ -1,6 +1,8 @@
 /** Combines one node's history and fail counts of a resource with the resource's current definition. */
 import { type AgentName, isSameAgent } from "../../cib/configuration.js";
-import type { OperationHistory, ResourceHistory } from "../input.js";
+import { isProbe } from "../../cib/operation-result.js";
+import { OcfRc } from "../../model/ocf.js";
+import { type OperationHistory, type ResourceHistory, Status } from "../input.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
 import { driftOf, hasHiddenValues } from "./drift.js";
 import {
@@ -66,6 +68,16 @@ export function localStatus(resource: PrimitiveSettings, report: Report, now: nu
     monitors,
     penalties: failed ? penaltiesOf(resource, report, state, now) : undefined,
   };
+}
+
+/** Whether a history only says that a probe found the resource stopped. Most histories of a large cluster do. */
+export function isNeverStarted(
+  resource: PrimitiveSettings,
+  { operations, agent, shutdownLock }: ResourceHistory,
+): boolean {
+  const only = operations.length === 1 ? operations[0] : undefined;
+  if (only?.rc !== OcfRc.notRunning || only.status !== Status.done || !isProbe(only)) return false;
+  return shutdownLock === undefined && isSameAgent(resource.agent, agent);
 }
 
 function isReplaced(resource: PrimitiveSettings, agent: AgentName): boolean {

@@ -34,7 +34,8 @@ export function observe(input: ScheduleInput, settings: Settings): Observation {
     reporting.map(({ node }) => node),
     reported,
   );
-  const context = { input, settings, nodes, cloneBans: cloneWideBans(reported) };
+  const online = nodes.filter(({ presence }) => presence === "online").map(({ index }) => index);
+  const context = { input, settings, nodes, online, cloneBans: cloneWideBans(reported) };
   const instances = reported
     .filter((instance) => !isStoppedOrphan(instance))
     .map((instance, index) => observeInstance(context, instance, index));
@@ -51,6 +52,7 @@ interface Context {
   readonly input: ScheduleInput;
   readonly settings: Settings;
   readonly nodes: readonly ObservedNode[];
+  readonly online: readonly NodeIndex[];
   readonly cloneBans: ReadonlyMap<ResourceId, FailureBan>;
 }
 
@@ -113,7 +115,7 @@ function observeInstance(context: Context, instance: ReportedInstance, index: nu
   const { input, settings, nodes, cloneBans } = context;
   const { kind, resource, number, node, statuses } = instance;
   const { active, migration, danglingSources } = whereabouts(resource, statuses, input.globalCallIds ?? false);
-  const { unprobed, probing, monitors } = monitoringOf(instance, nodes);
+  const { unprobed, probing, monitors } = monitoringOf(instance, context);
   const failed = statuses.filter(({ penalties }) => penalties);
   const bans = failed.flatMap(({ penalties }) => penalties?.bans ?? []);
   const cloneBan = cloneBans.get(resource.id);
@@ -138,18 +140,19 @@ function observeInstance(context: Context, instance: ReportedInstance, index: nu
   };
 }
 
-function monitoringOf({ kind, node, statuses }: ReportedInstance, nodes: readonly ObservedNode[]) {
-  const unprobed: NodeIndex[] = [];
+function monitoringOf({ kind, node, statuses, neverStarted }: ReportedInstance, { online }: Context) {
+  const probed = [...neverStarted];
   const probing: NodeIndex[] = [];
   const monitors: Monitor[] = [];
-  let next = 0;
-  for (const { index, presence } of node === undefined ? nodes : nodes.slice(node, node + 1)) {
-    const status = statuses[next]?.report.node.index === index ? statuses[next++] : undefined;
-    if (presence === "offline") continue;
-    if (status?.monitors.length) monitors.push(...status.monitors);
-    if (status?.state.pending?.operation === "monitor") probing.push(index);
-    else if (!status?.state.known && presence === "online" && kind !== "orphan") unprobed.push(index);
+  for (const { report, state, monitors: armed } of statuses) {
+    if (report.node.presence === "offline") continue;
+    monitors.push(...armed);
+    const isProbing = state.pending?.operation === "monitor";
+    if (isProbing) probing.push(report.node.index);
+    if (isProbing || state.known) probed.push(report.node.index);
   }
+  const unprobed =
+    kind === "orphan" ? [] : online.filter((index) => (node ?? index) === index && !probed.includes(index));
   return { unprobed, probing, monitors };
 }
 
