@@ -5,9 +5,11 @@
 
 const SHIFTS = [7, 12, 17, 22, 5, 9, 14, 20, 4, 11, 16, 23, 6, 10, 15, 21] as const;
 const SINES = Array.from({ length: 64 }, (_, step) => Math.floor(Math.abs(Math.sin(step + 1)) * 2 ** 32) | 0);
+const HEX_BYTES = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
+const UTF8 = new TextEncoder();
 
 export function md5(text: string): string {
-  const words = paddedWords(utf8(text));
+  const words = paddedWords(UTF8.encode(text));
   const state: [number, number, number, number] = [0x67452301, 0xefcdab89 | 0, 0x98badcfe | 0, 0x10325476];
   for (let block = 0; block < words.length; block += 16) mixBlock(state, words, block);
   return state.map(littleEndianHex).join("");
@@ -20,7 +22,11 @@ function mixBlock(state: [number, number, number, number], words: Int32Array, bl
     const sum = (a + choose(round, b, c, d) + (SINES[step] ?? 0) + (words[block + wordOf(round, step)] ?? 0)) | 0;
     const shift = SHIFTS[round * 4 + (step & 3)] ?? 0;
     const rotated = (sum << shift) | (sum >>> (32 - shift));
-    [a, b, c, d] = [d, (b + rotated) | 0, b, c];
+    // Destructuring would allocate an array in every step.
+    a = d;
+    d = c;
+    c = b;
+    b = (b + rotated) | 0;
   }
   state[0] = (state[0] + a) | 0;
   state[1] = (state[1] + b) | 0;
@@ -43,7 +49,7 @@ function wordOf(round: number, step: number): number {
 }
 
 /** A one bit, zeros, and the length in bits: whole blocks of 64 bytes. */
-function paddedWords(bytes: readonly number[]): Int32Array {
+function paddedWords(bytes: Uint8Array): Int32Array {
   const words = new Int32Array((((bytes.length + 8) >> 6) + 1) * 16);
   for (let index = 0; index < bytes.length; index++) {
     words[index >> 2] = (words[index >> 2] ?? 0) | ((bytes[index] ?? 0) << ((index & 3) * 8));
@@ -55,20 +61,8 @@ function paddedWords(bytes: readonly number[]): Int32Array {
   return words;
 }
 
-function utf8(text: string): number[] {
-  const bytes: number[] = [];
-  for (const character of text) {
-    const code = character.codePointAt(0) ?? 0;
-    if (code < 0x80) bytes.push(code);
-    else if (code < 0x800) bytes.push(0xc0 | (code >> 6), 0x80 | (code & 63));
-    else if (code < 0x10000) bytes.push(0xe0 | (code >> 12), 0x80 | ((code >> 6) & 63), 0x80 | (code & 63));
-    else bytes.push(0xf0 | (code >> 18), 0x80 | ((code >> 12) & 63), 0x80 | ((code >> 6) & 63), 0x80 | (code & 63));
-  }
-  return bytes;
-}
-
 function littleEndianHex(word: number): string {
   let hex = "";
-  for (let byte = 0; byte < 4; byte++) hex += ((word >>> (byte * 8)) & 255).toString(16).padStart(2, "0");
+  for (let byte = 0; byte < 4; byte++) hex += HEX_BYTES[(word >>> (byte * 8)) & 255];
   return hex;
 }

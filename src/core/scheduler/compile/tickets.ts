@@ -19,7 +19,9 @@ export function compileTickets(context: Context): TicketRestrictions {
   const restrictions = new Map<ObservedInstance, TicketRestriction[]>();
   for (const constraint of context.input.configuration.constraints) {
     if (constraint.kind !== "ticket") continue;
-    const { id, ticket, lossPolicy = "stop" } = constraint;
+    const { id, ticket, lossPolicy: configured = "stop" } = constraint;
+    // Quorate rule: if fencing is disabled, the resources are stopped instead.
+    const lossPolicy = configured === "fence" && !context.settings.options["stonith-enabled"] ? "stop" : configured;
     const state = context.input.tickets[ticket];
     if (state?.granted && !state.standby) continue;
     for (const { instances, promotedOnly } of dependentsOf(context, constraint)) {

@@ -16,7 +16,7 @@ export function setsOf(plain: Values | undefined, sets: readonly AttributeSet[] 
 
 /** Merges the sets whose rules hold. */
 export function evaluateSets(sets: readonly AttributeSet[], context: RuleContext): Values {
-  if (sets.length === 0) return NO_VALUES;
+  if (sets.length <= 1 && !sets[0]?.rule) return sets[0]?.values ?? NO_VALUES;
   const applicable = sets.filter(({ rule }) => !rule || ruleHolds(rule, context));
   return applicable.sort(byPrecedence).reduce((merged, { values }) => override(merged, values), NO_VALUES);
 }
@@ -42,5 +42,5 @@ export function evaluatePerNode(layers: readonly (readonly AttributeSet[])[], no
 }
 
 function testsNodeAttribute({ rule }: AttributeSet): boolean {
-  return leafConditions(rule).some(({ kind }) => kind === "attribute");
+  return rule !== undefined && leafConditions(rule).some(({ kind }) => kind === "attribute");
 }

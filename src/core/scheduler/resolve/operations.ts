@@ -3,7 +3,7 @@ import type { AgentName, AttributeSet, OperationConfig, Values } from "../../cib
 import { OPERATION_ATTRIBUTES } from "../../cib/operation-attributes.js";
 import { OPERATION_OPTIONS } from "../../cib/option-tables.js";
 import type { Millis } from "../../model/duration.js";
-import { memoize } from "../../model/records.js";
+import { pick } from "../../model/records.js";
 import { parseRole, type Role } from "../../model/role.js";
 import { evaluatePerNode, evaluateSets, NO_VALUES, override, setsOf, type ValuesOnNode } from "./attribute-sets.js";
 import type { OnFail, OperationSettings, PrimitiveSettings } from "./settings.js";
@@ -14,6 +14,7 @@ export interface OperationScope {
   readonly now: number;
   readonly fencingEnabled: boolean;
   readonly defaults: readonly AttributeSet[];
+  readonly splitOptions: OptionSplitter;
   readonly agent: AgentName;
   readonly parametersOn: ValuesOnNode;
   /** The `pcmk_monitor_timeout` parameter of a fence device. */
@@ -39,6 +40,7 @@ const STATE_CHANGES = new Set(["start", "stop", "promote", "demote", "migrate_to
  * (Pacemaker Explained, "Configuring Resources with Templates").
  */
 export function withTemplateOperations(own: readonly OperationConfig[], template: readonly OperationConfig[]) {
+  if (template.length === 0) return own;
   const key = ({ name, options }: OperationConfig) => {
     const role = parseRole(options.role ?? "");
     return role === "Promoted" || role === "Stopped" ? `${name} ${role}` : name;
@@ -70,27 +72,35 @@ function isEnabled({ meta }: Definition): boolean {
   return readOperationOptions(meta).enabled;
 }
 
-function define(config: OperationConfig, { now, agent }: OperationScope): Definition {
+function define(config: OperationConfig, { now, agent, splitOptions }: OperationScope): Definition {
   const { name, interval, options, metaSets = [], paramSets } = config;
   const { properties, parameters } = splitOptions(options);
+  const meta = override(evaluateSets(metaSets, { now, agent, operation: config }), properties);
   return {
     name,
     interval,
-    role: parseRole(options.role ?? ""),
-    meta: override(evaluateSets(metaSets, { now, agent, operation: config }), properties),
+    role: readOperationOptions(properties).role,
+    meta,
     parameters: setsOf(parameters, paramSets),
   };
 }
 
-/** The configuration keeps an operation's properties and its agent parameters in one record. */
-const splitOptions = memoize((options: Values) => {
-  const properties: Record<string, string> = {};
-  const parameters: Record<string, string> = {};
-  for (const [name, value] of Object.entries(options)) {
-    (OPERATION_ATTRIBUTES.has(name) ? properties : parameters)[name] = value;
-  }
-  return { properties, parameters };
-});
+/** Separates an operation's properties from its agent parameters, which the configuration keeps in one record. */
+export type OptionSplitter = (options: Values) => { readonly properties: Values; readonly parameters: Values };
+
+/** Equal options share one result, so that they are parsed once however many resources repeat them. */
+export function optionSplitter(): OptionSplitter {
+  const results = new Map<string, ReturnType<OptionSplitter>>();
+  return (options) => {
+    const key = JSON.stringify(options);
+    const result = results.get(key) ?? {
+      properties: pick(options, ...OPERATION_ATTRIBUTES),
+      parameters: pick(options, ...Object.keys(options).filter((name) => !OPERATION_ATTRIBUTES.has(name))),
+    };
+    results.set(key, result);
+    return result;
+  };
+}
 
 function resolveOperation(
   name: string,
@@ -107,6 +117,7 @@ function resolveOperation(
     name === "monitor" && scope.monitorTimeout ? { timeout: scope.monitorTimeout } : NO_VALUES,
   ].reduce(override);
   const { timeout, "on-fail": onFail } = readOperationOptions(meta);
+  const { parametersOn, digestedParametersOn } = resolveParameters(own?.parameters ?? [], scope);
   const role = own?.role;
   const policy = onFail && isValidOnFail(onFail, name, interval, role) ? onFail : defaultOnFail(name, definitions);
   return {
@@ -117,7 +128,8 @@ function resolveOperation(
     timeout,
     onFail: scope.fencingEnabled ? policy : withoutFencing(policy, name),
     meta,
-    ...resolveParameters(own?.parameters ?? [], scope),
+    parametersOn,
+    digestedParametersOn,
   };
 }
 

@@ -3,6 +3,7 @@ import type { ScheduleInput } from "../input.js";
 import { setsOf } from "./attribute-sets.js";
 import { clusterOptions } from "./cluster-options.js";
 import { resolveNodes } from "./nodes.js";
+import { optionSplitter } from "./operations.js";
 import { type ClusterScope, resolvePrimitive, resolveResource } from "./resources.js";
 import { nextRuleChange } from "./rule-changes.js";
 import { primitivesIn, type ResourceSettings, type Settings } from "./settings.js";
@@ -19,6 +20,7 @@ export function resolve(input: ScheduleInput): Settings {
     templates: new Map(configuration.templates?.map((template) => [template.id, template])),
     resourceDefaults: setsOf(configuration.rscDefaults, configuration.rscDefaultSets),
     operationDefaults: setsOf(configuration.opDefaults, configuration.opDefaultSets),
+    splitOptions: optionSplitter(),
     unfencing: false,
   });
   primitives.forEach(refuseRemote);

@@ -10,7 +10,7 @@ import { parseBoolean } from "../../model/boolean.js";
 import type { Role } from "../../model/role.js";
 import type { ScheduleInput } from "../input.js";
 import { evaluatePerNode, evaluateSets, NO_VALUES, override, setsOf } from "./attribute-sets.js";
-import { resolveOperations, withTemplateOperations } from "./operations.js";
+import { type OptionSplitter, resolveOperations, withTemplateOperations } from "./operations.js";
 import type {
   CloneSettings,
   ClusterOptions,
@@ -29,6 +29,7 @@ export interface ClusterScope {
   readonly templates: ReadonlyMap<string, Template>;
   readonly resourceDefaults: readonly AttributeSet[];
   readonly operationDefaults: readonly AttributeSet[];
+  readonly splitOptions: OptionSplitter;
   readonly unfencing: boolean;
 }
 
@@ -131,17 +132,20 @@ export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ance
   const deviceParameters = isFenceDevice
     ? layers.map(({ parameters }) => evaluateSets(parameters, { now })).reduce(override)
     : NO_VALUES;
-  const utilization = [template, primitive].flatMap((each) => setsOf(each?.utilization, each?.utilizationSets));
+  const utilization = setsOf(template?.utilization, template?.utilizationSets).concat(
+    setsOf(primitive.utilization, primitive.utilizationSets),
+  );
   const operations = resolveOperations(withTemplateOperations(primitive.operations, template?.operations ?? []), {
     now,
     agent,
     fencingEnabled: scope.options["stonith-enabled"],
+    splitOptions: scope.splitOptions,
     defaults: scope.operationDefaults,
     parametersOn: common.parametersOn,
     monitorTimeout: deviceParameters.pcmk_monitor_timeout,
   });
-  return Object.assign(common, operations, {
-    kind: "primitive" as const,
+  return {
+    kind: "primitive",
     agent,
     template: primitive.template,
     group,
@@ -155,7 +159,10 @@ export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ance
     failureTimeout: typed["failure-timeout"],
     allowMigrate: typed["allow-migrate"],
     utilization: readUtilization(evaluateSets(utilization, { now })),
-  });
+    recurring: operations.recurring,
+    operation: operations.operation,
+    ...common,
+  };
 }
 
 /**
@@ -176,13 +183,13 @@ function resolveGroup(config: Group, scope: ClusterScope, { layers: outer, clone
   const layers = [...outer, layer];
   const members: PrimitiveSettings[] = [];
   const group: GroupSettings = {
-    ...resolveCommon(config, layers, scope, clone),
     kind: "group",
     clone,
     members,
     // Not inherited: on a clone, `ordered` refers to the instances.
     ordered: parseBoolean(layer.meta.ordered ?? "") ?? true,
     colocated: parseBoolean(layer.meta.collocated ?? "") ?? true,
+    ...resolveCommon(config, layers, scope, clone),
   };
   for (const member of config.members) members.push(resolvePrimitive(member, scope, { layers, group, clone }));
   return group;
@@ -197,7 +204,6 @@ function resolveClone(config: Clone, scope: ClusterScope): CloneSettings {
   const unique = common.meta["globally-unique"] === undefined ? typed["clone-node-max"] > 1 : typed["globally-unique"];
   const cloneNodeMax = unique ? typed["clone-node-max"] : Math.min(1, typed["clone-node-max"]);
   const clone: CloneSettings = {
-    ...common,
     kind: "clone",
     // A getter, because the child refers back to the clone.
     get child() {
@@ -213,6 +219,7 @@ function resolveClone(config: Clone, scope: ClusterScope): CloneSettings {
     notify,
     ordered,
     interleave,
+    ...common,
   };
   const child = resolveCloneable(config.child, scope, { layers, clone });
   return clone;
