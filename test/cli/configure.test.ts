@@ -219,15 +219,11 @@ Changes of the configuration (1.4):
 
 What the cluster would do:
   * Move       vip         ( lb1 -> lb2 )
-      because: lb2 has the highest score (INFINITY)
-      because: constraint l-web gives INFINITY to lb2
-      without it: about 0.0 s (start 0.0 s, as last measured)
-  * Move       haproxy     ( lb1 -> lb2 )  due to unmigrateable vip stop
-      because: it is with vip, of the same group
-      because: lb2 is the only node that can run it
-      without it: about 0.0 s (start 0.0 s, as last measured)
+      because: constraint l-web gives vip a score of INFINITY on lb2
+  * Move       haproxy     ( lb1 -> lb2 )
+      because: haproxy is in group g-web after vip, which will run on lb2
 
-Time without the service:
+Expected downtime:
   g-web: about 0.0 s
 $ crm -F configure apply - --base 1.3
 ! ERROR: configure.apply: the configuration is 1.4 now, not 1.3: somebody has changed it; \`crm configure plan -\` shows what would happen now

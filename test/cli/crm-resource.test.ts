@@ -43,8 +43,8 @@ vip	(ocf:heartbeat:IPaddr2):	 Started: vip_monitor_10000 (node=lb1, call=21, rc=
 $ crm_resource -o -r vip -N lb2
 vip	(ocf:heartbeat:IPaddr2):	 Started: vip_monitor_0 (node=lb2, call=27, rc=7, last-rc-change='Sat Nov 21 09:00:00 2026', exec=20ms): complete
 $ crm_resource -Y -r api -N lb3
-api is not to run on lb3:
-  * constraint l-ban bans it from lb3
+api is not placed on lb3:
+  * constraint l-ban bans api from lb3
       to change that: crm configure delete l-ban
 $ crm_resource -q -r haproxy
 haproxy	(ocf:quorate:haproxy):	 Started lb1

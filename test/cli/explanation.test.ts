@@ -52,47 +52,41 @@ const TRANSCRIPTS: readonly (readonly [command: string, answer: string])[] = [
   [
     "crm why fence-lb1",
     `
-fence-lb1 runs on lb1, and stays there.
-  * lb1 has the highest score (100)
-  * it already runs on lb1 (stickiness 100)
+fence-lb1 is running on lb1 and stays there.
+  * fence-lb1 is already running on lb1 (stickiness 100)
 `,
   ],
   [
-    "crm why g-web",
+    "crm resource why g-web",
     `
-vip runs on lb1, and is to move to lb3.
-  * haproxy, which must be with it, has its say: it failed once on lb1 (migration-threshold 1); this counts until it is cleaned up
+vip is running on lb1 and will move to lb3.
+  * haproxy failed once on lb1 (migration-threshold=1)
       to change that: crm resource cleanup haproxy lb1
-  * lb3 is the only node that can run it
+  * haproxy follows vip in group g-web
+  * no other node can run vip
   * lb2 is in standby
       to change that: crm node online lb2
-haproxy runs on lb1, and is to move to lb3.
-`,
-  ],
-  [
-    "crm resource why vip",
-    `
-vip runs on lb1, and is to move to lb3.
-  * haproxy, which must be with it, has its say: it failed once on lb1 (migration-threshold 1); this counts until it is cleaned up
+haproxy is running on lb1 and will move to lb3.
+  * haproxy failed once on lb1 (migration-threshold=1)
       to change that: crm resource cleanup haproxy lb1
-  * lb3 is the only node that can run it
-  * lb2 is in standby
-      to change that: crm node online lb2
+  * haproxy is in group g-web after vip, which will run on lb3
 `,
   ],
   [
     "crm explain haproxy",
     `
-haproxy runs on lb1, and is to move to lb3.
-  * it failed once on lb1 (migration-threshold 1); this counts until it is cleaned up
+haproxy is running on lb1 and will move to lb3.
+  * haproxy failed once on lb1 (migration-threshold=1)
       to change that: crm resource cleanup haproxy lb1
-  * lb3 is the only node that can run it
+  * haproxy is in group g-web after vip, which will run on lb3
+  * no other node can run vip
+  * haproxy follows vip in group g-web
   * lb2 is in standby
       to change that: crm node online lb2
-haproxy is not to run on lb1:
-  * it failed once on lb1 (migration-threshold 1); this counts until it is cleaned up
+haproxy is not placed on lb1:
+  * haproxy failed once on lb1 (migration-threshold=1)
       to change that: crm resource cleanup haproxy lb1
-haproxy is not to run on lb2:
+haproxy is not placed on lb2:
   * lb2 is in standby
       to change that: crm node online lb2
 `,
@@ -100,15 +94,15 @@ haproxy is not to run on lb2:
   [
     "crm resource explain api lb3",
     `
-api is not to run on lb3:
-  * constraint cli-ban-api bans it from lb3
+api is not placed on lb3:
+  * constraint cli-ban-api bans api from lb3
       to change that: crm resource clear cl-api
 `,
   ],
   [
     "crm explain cl-api lb2",
     `
-cl-api is not to run on lb2:
+cl-api is not placed on lb2:
   * lb2 is in standby
       to change that: crm node online lb2
 `,

@@ -104,7 +104,7 @@ $ crm resource operations api lb3
 `,
   );
   const { stdout } = await runTool("crm", ["resource", "scores"], daemon.socket);
-  assert.match(stdout, /^pcmk__primitive_assign: vip allocation score on lb3: -INFINITY$/m);
+  assert.match(stdout, /^api score on lb3: -INFINITY \(constraint l-ban: -INFINITY\)$/m);
 });
 
 test("what nodes have to give, and where they are", async () => {

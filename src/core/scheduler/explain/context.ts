@@ -44,6 +44,7 @@ export class Context {
   readonly model: Model;
 
   private constraints: ReadonlyMap<string, Constraint> | undefined;
+  private readonly byNode: (readonly number[])[] = [];
   private relations: Relation<Source>[][] | undefined;
 
   /** A `detailed` explanation answers an operator's question and may run the solver again. The DC's never does. */
@@ -70,6 +71,11 @@ export class Context {
 
   placed(instance: number): Value | undefined {
     return this.run.solution.placement[instance];
+  }
+
+  placedOn(node: number): readonly number[] {
+    this.byNode[node] ??= [...this.run.solution.placement.keys()].filter((each) => this.placed(each)?.node === node);
+    return this.byNode[node];
   }
 
   steps(instance: number): readonly Step[] {

@@ -20,7 +20,7 @@ export type Dependency = Colocation<Source> | Requirement<Source>;
 export class Trial {
   /** The instances that differ from the solution. Undefined means stopped. */
   readonly changes = new Map<number, Value | undefined>();
-  /** The assignment that is tried, followed by those of the dependents that would have to come along. */
+  /** The assignment that is tried, followed by those of the instances that would have to come along. */
   readonly arrivals: Arrival[] = [];
 
   constructor(private readonly context: Context) {}
@@ -65,10 +65,9 @@ export class Trial {
 
   /** The instances that use a capacity on a node. */
   consumers({ demands }: Capacity<Source>, node: number): number[] {
-    const found: number[] = [];
-    for (const [instance, demand] of demands)
-      if (demand > 0 && this.value(instance)?.node === node) found.push(instance);
-    return found;
+    const staying = this.context.placedOn(node).filter((each) => !this.changes.has(each));
+    const arriving = [...this.changes.keys()].filter((each) => this.value(each)?.node === node);
+    return [...staying, ...arriving].filter((each) => (demands.get(each) ?? 0) > 0);
   }
 
   private violates(relation: Relation<Source>, assignment: Assignment): boolean {
@@ -101,7 +100,7 @@ export class Trial {
 export interface Arrival extends Assignment {
   /** The instance that gives up its place or its promotion. It is the arriving one itself, except in a clone. */
   readonly replaces: number;
-  /** The colocation that makes a dependent follow. */
+  /** The colocation that makes it come along. */
   readonly via?: Colocation<Source>;
 }
 

@@ -178,7 +178,10 @@ function missingPrimary(context: Context, unmet: Dependency, dependent: Assignme
       next: { instance, node, points: () => whyNot(context, { instance, node, promoted }, neededBy) },
     };
   }
-  const absent = variables.filter((each) => !present.includes(each));
+  const nodes = context.nodesFor(dependent.instance);
+  const canServe = (each: number) =>
+    relation.kind === "requirement" || relation.classes || nodes.includes(context.observed(each).node ?? node);
+  const absent = variables.filter((each) => !present.includes(each) && canServe(each));
   const changed = absent.find((each) => context.steps(each).length > 0) ?? absent[0] ?? first;
   return {
     ...point,
