@@ -24,47 +24,55 @@ const SEARCH_STEPS_PER_OPTION = 15;
 /** The number of blocks from which a region takes in its neighbors before they get in its way. */
 const LARGE_REGION = 16;
 
-type Region = Block[];
+interface Region {
+  readonly blocks: Block[];
+  /** A utility that the region is known not to exceed. */
+  ceiling?: bigint;
+  /** Set if its search ran out of budget, or if such a region is in its way. */
+  abandoned?: boolean;
+}
 
 /** Improves a component within `budget` steps. Returns the blocks that are not proven optimal. */
 export function optimize(incumbent: Incumbent, component: readonly Block[], budget: number): Block[] {
   const { layout, meter, placed } = incumbent;
   const deadline = meter.steps + budget;
-  const regions = new Map(component.map((block): [Block, Region] => [block, [block]]));
-  const ceilings = new Map<Region, bigint>();
-  const abandoned = new Set<Region>();
-  const isProven = (region: Region) => {
-    const ceiling = ceilings.get(region);
-    if (ceiling !== undefined) return placed.total(region.flat()) >= ceiling;
-    return region.every((block) => incumbent.isIdeal(block));
-  };
+  const regions = new Map(component.map((block): [Block, Region] => [block, { blocks: [block] }]));
+  const regionOf = (block: Block) => regions.get(block) as Region;
+  const isProven = ({ blocks, ceiling }: Region) =>
+    ceiling === undefined ? blocks.every((block) => incumbent.isIdeal(block)) : placed.total(blocks.flat()) >= ceiling;
   // An improvement can cost a proven region an advisory score, so all regions are checked again after each round.
   for (;;) {
     const unproven = [...new Set(regions.values())].filter((region) => !isProven(region));
-    const queue = new Set(unproven.filter((region) => !abandoned.has(region)));
-    if (queue.size === 0 || meter.steps >= deadline) return unproven.flat();
-    for (const region of queue) {
+    const queue = new Set(unproven.filter(({ abandoned }) => !abandoned));
+    if (queue.size === 0 || meter.steps >= deadline) return unproven.flatMap(({ blocks }) => blocks);
+    for (const next of queue) {
       if (meter.steps >= deadline) break;
-      const scope = layout.scopeOf(region);
-      const obstacles = improveRegion(incumbent, scope, deadline)?.map((block) => regions.get(block) as Region);
-      if (!obstacles || obstacles.some((other) => abandoned.has(other))) abandoned.add(region);
-      else if (obstacles.length === 0) ceilings.set(region, placed.total(scope));
-      else {
-        const nearby = neighborsOf(incumbent, region.concat(...new Set(obstacles))).map(
-          (block) => regions.get(block) as Region,
-        );
-        const parts = new Set([region, ...obstacles, ...nearby.filter((other) => !abandoned.has(other))]);
-        const merged = ([] as Region).concat(...parts);
-        for (const part of parts) queue.delete(part);
-        for (const block of merged) regions.set(block, merged);
-        queue.add(merged);
-      }
+      const nearby = neighborsOf(incumbent, next.blocks).map(regionOf);
+      const region = merge([next, ...nearby.filter(({ abandoned }) => !abandoned)], regions, queue);
+      const scope = layout.scopeOf(region.blocks);
+      const obstacles = improveRegion(incumbent, scope, deadline)?.map(regionOf);
+      if (!obstacles || obstacles.some(({ abandoned }) => abandoned)) region.abandoned = true;
+      else if (obstacles.length === 0) region.ceiling = placed.total(scope);
+      else queue.add(merge([region, ...obstacles], regions, queue));
     }
   }
 }
 
+/** Moves the blocks of all parts into the largest one, and takes the parts off the queue. */
+function merge(parts: readonly Region[], regions: Map<Block, Region>, queue: Set<Region>): Region {
+  const largest = parts.reduce((a, b) => (b.blocks.length > a.blocks.length ? b : a));
+  largest.ceiling = undefined;
+  for (const part of new Set(parts)) {
+    queue.delete(part);
+    if (part === largest) continue;
+    largest.blocks.push(...part.blocks);
+    for (const block of part.blocks) regions.set(block, largest);
+  }
+  return largest;
+}
+
 /** Searching a large region again for each new obstacle is expensive, so it grows by up to its own size at once. */
-function neighborsOf({ layout }: Incumbent, region: Region): Block[] {
+function neighborsOf({ layout }: Incumbent, region: readonly Block[]): Block[] {
   if (region.length < LARGE_REGION) return [];
   const found = new Set(region);
   for (const block of found) {
