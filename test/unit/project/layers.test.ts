@@ -97,8 +97,9 @@ test("only the build script uses the bundler", () => {
 });
 
 test("the core is pure: no clock, chance, I/O, promises", () => {
+  // A Date made from a given time is pure, as long as it is read in UTC.
   const impure =
-    /\b(?:Date\.now|new Date|Math\.random|setTimeout|setInterval|setImmediate|queueMicrotask|Promise|async|await|globalThis|performance|crypto|fetch|console)\b(?!-)|\bprocess\./;
+    /\b(?:Date\.now|new Date(?!\(\w)|get(?:FullYear|Month|Date|Day|Hours|Minutes|TimezoneOffset)|Math\.random|setTimeout|setInterval|setImmediate|queueMicrotask|Promise|async|await|globalThis|performance|crypto|fetch|console)\b(?!-)|\bprocess\./;
   const wrong = files
     .filter((file) => relative(sources, file).startsWith("core/"))
     .flatMap((file) =>
