@@ -29,6 +29,11 @@ export const OUTCOME_DIFFERENCES: Readonly<Record<string, readonly [DifferenceCl
     "The file system that they need stops and moves, so they restart instead of migrating.",
   ],
   "unrunnable-2": ["safer", "An order keeps the primary of a mandatory colocation stopped, so its dependent stops."],
+  "735": ["tie", "Pacemaker moves a resource for load alone; we move nothing without a gain in score."],
+  intervals: ["tie", "Pacemaker moves a resource for load alone; we move nothing without a gain in score."],
+  "migrate-partial-4": ["tie", "Pacemaker moves a resource for load alone; we move nothing without a gain in score."],
+  "expired-failed-probe-primitive": ["tie", "dummy-1 scores 0 on both nodes, and each runs one resource."],
+  "failed-probe-clone": ["better", "The probes failed with other parameters, so we probe again and start at once."],
   "rec-node-11": ["better", "rsc3 keeps running: its order says when it may stop, not that it must."],
   "migrate-1": ["safer", "Its parameters have changed, which a restart applies and a live migration would not."],
   //

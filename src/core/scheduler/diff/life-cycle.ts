@@ -93,6 +93,8 @@ function restartCause({ model, instance, demands }: Change, onTarget: Activity |
   if (instance.migration) return UNFINISHED_MIGRATION;
   if (restart) return { kind: restart };
   if (!onTarget) return undefined;
+  // A promotion elsewhere needs steps to wait for.
+  if (onTarget.pending === "stop" && onTarget.role === "Promoted") return PLACEMENT;
   if (onTarget.drift === "restart") return { kind: "parameters-changed" };
   const { node } = onTarget;
   if (!instance.resource.isFenceDevice && needsUnfencing(model, instance, node)) return { kind: "unfencing", node };

@@ -74,8 +74,10 @@ function changesOn(model: Model, instance: ObservedInstance, node: number, steps
   const isStopping = steps.some(({ operation }) => operation === "stop");
   const armed = isStopping ? [] : instance.monitors.filter((monitor) => monitor.node === node);
   const mayCancelRemoved = isPaused || model.settings.options["stop-orphan-actions"];
+  // An unmanaged resource that was stopped by hand keeps its monitors, which will notice when it is started again.
+  const kept = !isPaused && !instance.resource.managed && role === "Stopped" ? recurring : wanted;
   const obsolete = armed
-    .filter((monitor) => !wanted.some((each) => isSame(each, monitor)))
+    .filter((monitor) => !kept.some((each) => isSame(each, monitor)))
     .filter((monitor) => mayCancelRemoved || recurring.some((each) => isSame(each, monitor)));
   // Without a step, a failed instance or one with a pending operation has no role that a monitor could expect.
   const isSettled = !activity?.failure && !activity?.pending && !instance.blocked && !instance.migration;

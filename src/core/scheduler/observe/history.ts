@@ -31,7 +31,6 @@ export interface LocalState {
 
 export interface HistoryPolicy {
   readonly resource: PrimitiveSettings;
-  readonly managed: boolean;
   isExpired(failure: OperationHistory): boolean;
 }
 
@@ -144,7 +143,7 @@ function provesRecovery(success: OperationHistory, failure: Failure, last: Opera
 }
 
 /** Pacemaker Explained, "Operation Properties" (`on-fail`). */
-function applyFailure(state: LocalState, record: OperationHistory, { resource, managed }: HistoryPolicy): void {
+function applyFailure(state: LocalState, record: OperationHistory, { resource }: HistoryPolicy): void {
   const { onFail } = resource.operation(record.operation, record.interval);
   // Quorate rule: a missing agent cannot be ignored, because the node can no longer manage the resource at all.
   const agentMissing = record.status === Status.notInstalled && record.operation !== "stop";
@@ -153,7 +152,7 @@ function applyFailure(state: LocalState, record: OperationHistory, { resource, m
     state.failureIgnored = true;
     // Quorate rule: a failed probe does not show that the resource is stopped, even if the failure is ignored.
     applySuccess(state, record, isProbe(record) ? OcfRc.ok : (record.expectedRc ?? OcfRc.ok));
-  } else if (!managed && record.operation === "monitor" && record.rc === OcfRc.notRunning) {
+  } else if (!resource.managed && record.operation === "monitor" && record.rc === OcfRc.notRunning) {
     // An administrator may stop an unmanaged resource by hand.
     enter(state, "Stopped");
   } else {

@@ -50,8 +50,7 @@ export function localStatus(resource: PrimitiveSettings, report: Report, now: nu
   const isExpired = (record: OperationHistory) =>
     recordExpiry(resource, counters, record) <= now ||
     (resultOf(record) === "unusable" && isOutdated(resource, report, record));
-  const managed = resource.managed && !node.maintenance;
-  const folded = history ? foldHistory(history.operations, { resource, managed, isExpired }) : NO_HISTORY;
+  const folded = history ? foldHistory(history.operations, { resource, isExpired }) : NO_HISTORY;
   const agent = history?.agent ?? resource.agent;
   // What another agent reported says nothing about the configured one, but what it started must still be stopped.
   const state = folded.role === "Stopped" && isReplaced(resource, agent) ? NO_HISTORY : folded;

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { inputView } from "../../../../../src/core/scheduler/current.js";
+import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
 import { digestOf } from "../../../../../src/core/scheduler/resolve/digest.js";
 import { monitor, operation } from "../small-cluster.js";
 import { BEGINNING, DOWN, expectAfter, inputOf, LOST, NO_FENCING, type Situation } from "./situation.js";
@@ -107,6 +108,27 @@ describe("nodes", () => {
   expectAfter("a:start", "a:fence b:start", { nodes: { a: { attributes: { terminate: "5" } } } });
   expectAfter("a:start", "", { nodes: { c: joining }, properties: { "node-pending-timeout": "2h" } });
   expectAfter("a:start", "c:fence", { nodes: { c: joining }, properties: { "node-pending-timeout": "60s" } });
+});
+
+describe("resources that are stopped by hand", () => {
+  const history = "a:start a:monitor@10=7";
+  expectAfter(history, "", { nodes: { a: { attributes: { maintenance: "true" } } } });
+
+  test("an unmanaged resource counts as stopped and keeps its monitor", () => {
+    const run = runScheduler(inputOf(history, { meta: { "is-managed": "false" }, operations: [monitor(10_000)] }));
+    assert.deepEqual(run.observation.instancesOf.get("r")?.[0]?.active, []);
+    assert.deepEqual(
+      run.graph.actions.filter((action) => action.kind === "resource" && action.resource === "r"),
+      [],
+    );
+  });
+});
+
+describe("a promotion waits for the pending stop of a promoted instance", () => {
+  expectAfter("a:promote b:start a:stop=pending", "a:demote a:stop a:start b:promote", {
+    clone: PROMOTABLE,
+    prefer: "b",
+  });
 });
 
 describe("shutdown locks", () => {
