@@ -1,5 +1,5 @@
 /**
- * Access control lists: what a user may read and change, when `enable-acl` is on (Pacemaker Explained, "Access Control Lists").
+ * Access control lists: what a user may read and change, when `enable-acl` is on (Pacemaker Explained, "Access Control Lists (ACLs)").
  *
  * A permission is about an element of the CIB and all in it. The one for the innermost element counts; of several for the same one
  * `deny` before `write` before `read`; where there is none nothing is allowed, also to who is in the group haclient. root and hacluster may

@@ -1,5 +1,5 @@
 /**
- * The status section of a CIB (Pacemaker Explained, "Status -- Here be dragons"): what is known of the nodes, what they
+ * The status section of a CIB (Pacemaker Explained, "Status"): what is known of the nodes, what they
  * ran, and tickets. What a record does not say is left out, never guessed.
  */
 import type { AgentClass, Values } from "../../core/cib/configuration.js";
