@@ -1,6 +1,7 @@
 /** One run of `crm_simulate`: read the cluster, modify it, run the scheduler, execute the transition, save the results. */
 import { type AppliedGraph, applyGraph } from "../../core/planner/apply-graph.js";
 import { inputView, observedView } from "../../core/scheduler/current.js";
+import { outageLines } from "../../core/scheduler/explain/outages.js";
 import { transitionSummary } from "../../core/scheduler/explain/summary.js";
 import type { Action } from "../../core/scheduler/graph.js";
 import { runScheduler, type SchedulerRun } from "../../core/scheduler/pipeline.js";
@@ -43,6 +44,7 @@ export async function simulation(options: SimulateOptions, given?: SimulatedSour
     modifications.length > 0 && ["", "Performing Requested Modifications:", ...modifications.map(bullet)],
     placement && ["", placement.heading, ...placement.lines.map(bullet)],
     run && ["", "Transition Summary:", ...transitionSummary(run, options)],
+    run && options.why && outageLines(run),
     applied && ["", "Executing Cluster Transition:", ...executionLines(applied)],
     applied && ["", "Revised Cluster Status:", ...statusLines(inputView(applied.input), options)],
   ];

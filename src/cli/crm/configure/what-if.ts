@@ -6,7 +6,7 @@
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { formatVersion } from "../../../core/cib/revision.js";
 import type { ClusterState } from "../../../core/node/requests.js";
-import { type Outage, outages } from "../../../core/scheduler/explain/outages.js";
+import { outageLines } from "../../../core/scheduler/explain/outages.js";
 import { transitionSummary } from "../../../core/scheduler/explain/summary.js";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
@@ -90,16 +90,9 @@ function consequences(state: ClusterState): readonly string[] {
   const run = runScheduler(schedulerInput(state, Date.now()));
   const summary = transitionSummary(run, { why: true });
   if (summary.length === 0) return ["The cluster would have nothing to do."];
-  const downtime = outages(run).map(outageLine);
-  const heading = downtime.length === 0 ? "No service would be interrupted." : "Expected downtime:";
-  return ["What the cluster would do:", ...summary, "", heading, ...downtime];
-}
-
-function outageLine({ resource, duration, fencing }: Outage): string {
-  if (duration === "indefinite") return `  ${resource}: indefinite`;
-  const time =
-    duration === "unknown" ? "unknown (no start has been measured)" : `about ${(duration / 1000).toFixed(1)} s`;
-  return `  ${resource}: ${time}${fencing.length > 0 ? `, plus the time to fence ${fencing.join(", ")}` : ""}`;
+  const downtime = outageLines(run);
+  const impact = downtime.length > 0 ? downtime : ["", "No service would be interrupted."];
+  return ["What the cluster would do:", ...summary, ...impact];
 }
 
 /** Like `load replace`; `--base`: only if the configuration is still that one. */

@@ -28,6 +28,19 @@ interface Span {
   readonly end: Millis;
 }
 
+/** The section that `plan` and `crm_simulate --why` print, with a blank line before it. Empty without outages. */
+export function outageLines(run: Run): string[] {
+  const lines = outages(run).map(outageLine);
+  return lines.length === 0 ? [] : ["", "Expected downtime:", ...lines];
+}
+
+function outageLine({ resource, duration, fencing }: Outage): string {
+  if (duration === "indefinite") return `  ${resource}: indefinite`;
+  const time =
+    duration === "unknown" ? "unknown (no start has been measured)" : `about ${(duration / 1000).toFixed(1)} s`;
+  return `  ${resource}: ${time}${fencing.length > 0 ? `, plus the time to fence ${fencing.join(", ")}` : ""}`;
+}
+
 /** Live migrations, fence devices and clones that keep an instance in service cause no outage. */
 export function outages(run: Run): Outage[] {
   const context = new Context(run, false);

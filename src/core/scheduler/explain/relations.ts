@@ -21,8 +21,9 @@ export function describeColocation(context: Context, relation: Colocation<Source
   // An order between interleaved clones is lowered to a colocation.
   if (context.constraint(relation.source)?.kind.startsWith("order"))
     return `${describeSource(relation.source)} makes ${dependent} depend on the local instance of ${primary}`;
-  const bond = `${relation.score > 0 ? "with" : "away from"} ${primary}${relation.classes ? " (by node attribute)" : ""}`;
-  return `${describeSource(relation.source)} keeps ${dependent} ${bond}`;
+  const bond = relation.score > 0 ? "with" : "away from";
+  const scope = relation.classes ? " (by node attribute)" : "";
+  return `${describeSource(relation.source)} keeps ${dependent} ${bond} ${primary}${scope}`;
 }
 
 /** Says what a dependent needs, and what becomes of that primary. `missingOn` is the node that lacks it. */

@@ -21,7 +21,8 @@ export function scoreLines(run: Run): string[] {
 function scoreLine(context: Context, at: Assignment): string {
   const terms = termsOf(context, at).filter(({ score }) => score !== 0);
   const parts = terms.map(({ source, score }) => `${describeSource(source)}: ${formatScore(score)}`).join(", ");
-  const subject = `${context.name(at.instance)} ${at.promoted ? "promotion " : ""}score on ${context.nodeName(at.node)}`;
+  const kind = at.promoted ? "promotion score" : "score";
+  const subject = `${context.name(at.instance)} ${kind} on ${context.nodeName(at.node)}`;
   return `${subject}: ${formatScore(context.score(at) ?? -INFINITY)}${parts && ` (${parts})`}`;
 }
 
@@ -94,7 +95,8 @@ function scoredPoints(context: Context, side: Trial, trial: Trial): ScoredPoint[
     }));
   const advisory = advisoryTerms(context, side, trial).map(({ relation, at }) => {
     const { source, score, primary } = relation;
-    const effect = `gives ${context.name(at.instance)} a score of ${score} for running with ${selectorName(context, primary)}`;
+    const other = selectorName(context, primary);
+    const effect = `gives ${context.name(at.instance)} a score of ${score} for running with ${other}`;
     const text = `${describeSource(source)} ${effect} on ${context.nodeName(at.node)}`;
     return {
       text,

@@ -60,8 +60,8 @@ export function describeTerm(context: Context, subject: Assignment, { source, sc
     case "clone": {
       const ban = subject.promoted ? `forbids promoting ${name} on` : `bans ${name} from`;
       const preference = `gives ${name} a ${subject.promoted ? "promotion " : ""}score of ${amount} on`;
-      const text = `${describeSource(source)} ${banned ? ban : preference} ${node}${ruleInputs(context, source, subject.node)}`;
-      return { text, command: removalCommand(context, source) };
+      const text = `${describeSource(source)} ${banned ? ban : preference} ${node}`;
+      return { text: text + ruleInputs(context, source, subject.node), command: removalCommand(context, source) };
     }
     case "node":
       return describeNode(context, subject.node, source.state);
@@ -69,11 +69,11 @@ export function describeTerm(context: Context, subject: Assignment, { source, sc
       return { text: `a negative total score (${source.total}) keeps ${name} off ${node}` };
     case "health":
       return { text: `${node} has a health score of ${amount}` };
-    case "opt-in":
-      return {
-        text: `symmetric-cluster is false and no location constraint allows ${name} on ${node}`,
-        command: `crm configure location ${topLevelId(context, instance)}-on-${node} ${topLevelId(context, instance)} 0: ${node}`,
-      };
+    case "opt-in": {
+      const id = topLevelId(context, instance);
+      const text = `symmetric-cluster is false and no location constraint allows ${name} on ${node}`;
+      return { text, command: `crm configure location ${id}-on-${node} ${id} 0: ${node}` };
+    }
     case "exclusive-discovery":
       return {
         text: `constraint ${source.id} limits ${name} to other nodes than ${node} (resource-discovery=exclusive)`,
@@ -215,10 +215,8 @@ export function describeFailure(context: Context, instance: number, node: number
     return { text: `the live migration of ${context.name(instance)} to ${record.migrateTarget} was interrupted` };
   }
   if (record.operation === "monitor" && record.rc === 0 && record.status === 0) {
-    return {
-      text: `a monitor found ${context.name(instance)} ${record.expectedRc === OcfRc.notRunning ? "running" : "unpromoted"} on ${name} unexpectedly`,
-      command,
-    };
+    const state = record.expectedRc === OcfRc.notRunning ? "running" : "unpromoted";
+    return { text: `a monitor found ${context.name(instance)} ${state} on ${name} unexpectedly`, command };
   }
   const operation = record.operation === "monitor" && record.interval === 0 ? "probe" : record.operation;
   const effect = FAILURE_EFFECTS[(failure?.recovery === "block" ? "block" : (ban?.kind ?? failure?.recovery)) ?? ""];

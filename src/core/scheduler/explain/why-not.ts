@@ -116,11 +116,8 @@ function whyPassedOver(context: Context, trial: Trial, wanted: Assignment): read
       : [],
   );
   if (powerless.length === 0) return tradeOff(context, wanted);
-  return [
-    {
-      text: `${context.name(trial.arrivals[0]?.instance ?? wanted.instance)} is not moved for ${listed(powerless)} (critical=false or influence=false)`,
-    },
-  ];
+  const held = context.name(trial.arrivals[0]?.instance ?? wanted.instance);
+  return [{ text: `${held} is not moved for ${listed(powerless)} (critical=false or influence=false)` }];
 }
 
 function isBanned(context: Context, wanted: Assignment): boolean {

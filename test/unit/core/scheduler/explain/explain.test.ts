@@ -103,25 +103,45 @@ describe("why it is here", () => {
       name: "a constraint prefers the node",
       before: together,
       resource: "db",
-      says: ["db is running on lb3 and stays there.", "  vip is already running on lb3 (stickiness 100)", "  constraint l-db-lb3 gives db a score of 50 on lb3 -> crm configure delete l-db-lb3", "  constraint c-vip-db keeps vip with db"],
+      says: [
+        "db is running on lb3 and stays there.",
+        "  vip is already running on lb3 (stickiness 100)",
+        "  constraint l-db-lb3 gives db a score of 50 on lb3 -> crm configure delete l-db-lb3",
+        "  constraint c-vip-db keeps vip with db",
+      ],
     },
     {
       name: "a pin",
       before: settled(
         withConfiguration(calm, { constraints: [{ ...location("vip", "lb3", INFINITY), id: "cli-prefer-vip" }] }),
       ),
-      says: ["vip is running on lb3 and stays there.", "  constraint cli-prefer-vip gives vip a score of INFINITY on lb3 -> crm resource clear vip", "  vip is already running on lb3 (stickiness 100)"],
+      says: [
+        "vip is running on lb3 and stays there.",
+        "  constraint cli-prefer-vip gives vip a score of INFINITY on lb3 -> crm resource clear vip",
+        "  vip is already running on lb3 (stickiness 100)",
+      ],
     },
     {
       name: "it must be with something",
       before: together,
-      says: ["vip is running on lb3 and stays there.", "  constraint c-vip-db keeps vip with db, which runs on lb3", "  vip is already running on lb3 (stickiness 100)", "  constraint l-db-lb3 gives db a score of 50 on lb3 -> crm configure delete l-db-lb3"],
+      says: [
+        "vip is running on lb3 and stays there.",
+        "  constraint c-vip-db keeps vip with db, which runs on lb3",
+        "  vip is already running on lb3 (stickiness 100)",
+        "  constraint l-db-lb3 gives db a score of 50 on lb3 -> crm configure delete l-db-lb3",
+      ],
     },
     {
       name: "a group member follows its group",
       before: grouped,
       resource: "g-web",
-      says: ["addr is running on lb1 and stays there.", "  addr is already running on lb1 (stickiness 100)", "  constraint l-g-web-lb1 gives addr a score of 20 on lb1 -> crm configure delete l-g-web-lb1", "haproxy is running on lb1 and stays there.", "  haproxy is in group g-web after addr, which runs on lb1"],
+      says: [
+        "addr is running on lb1 and stays there.",
+        "  addr is already running on lb1 (stickiness 100)",
+        "  constraint l-g-web-lb1 gives addr a score of 20 on lb1 -> crm configure delete l-g-web-lb1",
+        "haproxy is running on lb1 and stays there.",
+        "  haproxy is in group g-web after addr, which runs on lb1",
+      ],
     },
     {
       name: "a move was asked for",
@@ -136,30 +156,50 @@ describe("why it leaves, or is restarted", () => {
     {
       name: "standby",
       before: withNodeAttribute(calm, "lb2", { standby: "on" }),
-      says: ["vip is running on lb2 and will move to lb3.", "  lb2 is in standby -> crm node online lb2", "  lb3 ties with lb1 on score and wins by resource count, then node order"],
+      says: [
+        "vip is running on lb2 and will move to lb3.",
+        "  lb2 is in standby -> crm node online lb2",
+        "  lb3 ties with lb1 on score and wins by resource count, then node order",
+      ],
     },
     {
       name: "a ban",
       before: withConfiguration(calm, {
         constraints: [{ ...location("vip", "lb2", -INFINITY), id: "cli-ban-vip-on-lb2" }],
       }),
-      says: ["vip is running on lb2 and will move to lb3.", "  constraint cli-ban-vip-on-lb2 bans vip from lb2 -> crm resource clear vip", "  lb3 ties with lb1 on score and wins by resource count, then node order"],
+      says: [
+        "vip is running on lb2 and will move to lb3.",
+        "  constraint cli-ban-vip-on-lb2 bans vip from lb2 -> crm resource clear vip",
+        "  lb3 ties with lb1 on score and wins by resource count, then node order",
+      ],
     },
     {
       name: "its node is lost",
       before: withState(calm, "lb2", "lost"),
-      says: ["vip may be running on lb2 and will move to lb3.", "  lb2 is unclean (it left the cluster unexpectedly)", "  lb3 ties with lb1 on score and wins by resource count, then node order"],
+      says: [
+        "vip may be running on lb2 and will move to lb3.",
+        "  lb2 is unclean (it left the cluster unexpectedly)",
+        "  lb3 ties with lb1 on score and wins by resource count, then node order",
+      ],
     },
     {
       name: "a later group member reached its migration threshold",
       before: failed(grouped, "lb1", "haproxy", "monitor", "1"),
       resource: "addr",
-      says: ["addr is running on lb1 and will move to lb3.", "  haproxy failed once on lb1 (migration-threshold=1); this expires in 9 min -> crm resource cleanup haproxy lb1", "  haproxy follows addr in group g-web", "  lb3 ties with lb2 on score and wins by resource count, then node order"],
+      says: [
+        "addr is running on lb1 and will move to lb2.",
+        "  haproxy failed once on lb1 (migration-threshold=1); this expires in 9 min -> crm resource cleanup haproxy lb1",
+        "  haproxy follows addr in group g-web",
+        "  lb2 ties with lb3 on score and wins by resource count, then node order",
+      ],
     },
     {
       name: "a failure that does not ban it",
       before: withOperation(calm, "lb2", "vip", "monitor", { interval: 10_000, rc: 7 }),
-      says: ["vip has failed on lb2 and will be recovered.", "  the monitor of vip failed on lb2 (not running) -> crm resource cleanup vip lb2"],
+      says: [
+        "vip has failed on lb2 and will be recovered.",
+        "  the monitor of vip failed on lb2 (not running) -> crm resource cleanup vip lb2",
+      ],
     },
     {
       name: "an operation with on-fail=standby failed",
@@ -175,7 +215,10 @@ describe("why it leaves, or is restarted", () => {
         "1",
       ),
       node: "lb2",
-      says: ["vip is not placed on lb2:", "  lb2 is in standby after a failure of vip (on-fail=standby) -> crm resource cleanup vip lb2"],
+      says: [
+        "vip is not placed on lb2:",
+        "  lb2 is in standby after a failure of vip (on-fail=standby) -> crm resource cleanup vip lb2",
+      ],
     },
     {
       name: "its parameters have changed",
@@ -185,7 +228,11 @@ describe("why it leaves, or is restarted", () => {
     {
       name: "what it needs stops",
       before: withMeta(ordered, "db", { "target-role": "Stopped" }),
-      says: ["vip is running on lb3 and will stop.", "  constraint o-db-vip makes vip depend on db, which will stop", "  db has target-role=Stopped -> crm resource start db"],
+      says: [
+        "vip is running on lb3 and will stop.",
+        "  constraint o-db-vip makes vip depend on db, which will stop",
+        "  db has target-role=Stopped -> crm resource start db",
+      ],
     },
     {
       name: "quorum is lost",
@@ -211,17 +258,27 @@ describe("why it is not running", () => {
       name: "somebody stopped its group",
       before: settled(withMeta(grouped, "g-web", { "target-role": "Stopped" })),
       resource: "haproxy",
-      says: ["haproxy is not running and stays stopped.", "  g-web has target-role=Stopped -> crm resource start g-web"],
+      says: [
+        "haproxy is not running and stays stopped.",
+        "  g-web has target-role=Stopped -> crm resource start g-web",
+      ],
     },
     {
       name: "somebody stopped everything",
       before: settled(withProperty(calm, { "stop-all-resources": "true" })),
-      says: ["vip is not running and stays stopped.", "  stop-all-resources is true -> crm configure property stop-all-resources=false"],
+      says: [
+        "vip is not running and stays stopped.",
+        "  stop-all-resources is true -> crm configure property stop-all-resources=false",
+      ],
     },
     {
       name: "what it must be with runs nowhere",
       before: settled(withMeta(together, "db", { "target-role": "Stopped" })),
-      says: ["vip is not running and stays stopped.", "  constraint c-vip-db keeps vip with db, which is stopped", "  db has target-role=Stopped -> crm resource start db"],
+      says: [
+        "vip is not running and stays stopped.",
+        "  constraint c-vip-db keeps vip with db, which is stopped",
+        "  db has target-role=Stopped -> crm resource start db",
+      ],
     },
     {
       name: "no node has the capacity",
@@ -240,7 +297,10 @@ describe("why it is not running", () => {
     {
       name: "an opt-in cluster lets it run nowhere",
       before: cluster(["lb1"], { properties: { "symmetric-cluster": "false" }, resources: [power, vip] }),
-      says: ["vip is not running and stays stopped.", "  symmetric-cluster is false and no location constraint allows vip on lb1 -> crm configure location vip-on-lb1 vip 0: lb1"],
+      says: [
+        "vip is not running and stays stopped.",
+        "  symmetric-cluster is false and no location constraint allows vip on lb1 -> crm configure location vip-on-lb1 vip 0: lb1",
+      ],
     },
   ]);
 });
@@ -256,7 +316,10 @@ describe("why nothing is done", () => {
       name: "its group is in maintenance",
       before: withMeta(grouped, "g-web", { maintenance: "true" }),
       resource: "addr",
-      says: ["addr is running on lb1 and is left alone.", "  g-web has maintenance=true -> crm resource maintenance g-web off"],
+      says: [
+        "addr is running on lb1 and is left alone.",
+        "  g-web has maintenance=true -> crm resource maintenance g-web off",
+      ],
     },
     {
       name: "its node is in maintenance",
@@ -266,12 +329,18 @@ describe("why nothing is done", () => {
     {
       name: "the cluster is in maintenance",
       before: withProperty(calm, { "maintenance-mode": "true" }),
-      says: ["vip is running on lb2 and is left alone.", "  maintenance-mode is true -> crm configure property maintenance-mode=false"],
+      says: [
+        "vip is running on lb2 and is left alone.",
+        "  maintenance-mode is true -> crm configure property maintenance-mode=false",
+      ],
     },
     {
       name: "it could not be stopped, and nobody can fence",
       before: withOperation(unfenced, "lb1", "vip", "stop", { rc: 1 }),
-      says: ["vip has failed on lb1 and is left alone.", "  the stop of vip failed on lb1 (error), which blocks the resource until it is cleaned up -> crm resource cleanup vip lb1"],
+      says: [
+        "vip has failed on lb1 and is left alone.",
+        "  the stop of vip failed on lb1 (error), which blocks the resource until it is cleaned up -> crm resource cleanup vip lb1",
+      ],
     },
     {
       name: "the daemon of its node may come back",
@@ -281,7 +350,11 @@ describe("why nothing is done", () => {
     {
       name: "its node is lost, and there is no quorum to fence it",
       before: { ...withState(calm, "lb2", "lost"), quorate: false },
-      says: ["vip may be running on lb2 and should stop, but is blocked.", "  vip may be active on lb2, which is unclean and cannot be fenced without quorum -> crm node clearstate lb2  # only after making sure that lb2 is powered off", "  the partition has no quorum (no-quorum-policy=stop)"],
+      says: [
+        "vip may be running on lb2 and should stop, but is blocked.",
+        "  vip may be active on lb2, which is unclean and cannot be fenced without quorum -> crm node clearstate lb2  # only after making sure that lb2 is powered off",
+        "  the partition has no quorum (no-quorum-policy=stop)",
+      ],
     },
   ]);
 });
@@ -292,7 +365,11 @@ describe("why it is not on that node", () => {
       name: "another one scores more",
       before: calm,
       node: "lb1",
-      says: ["vip is not placed on lb1:", "  lb1 is eligible, but not preferred -> crm resource move vip lb1", "  vip is already running on lb2 (stickiness 100)"],
+      says: [
+        "vip is not placed on lb1:",
+        "  lb1 is eligible, but not preferred -> crm resource move vip lb1",
+        "  vip is already running on lb2 (stickiness 100)",
+      ],
     },
     {
       name: "it may not be with something that is there",
@@ -303,7 +380,11 @@ describe("why it is not on that node", () => {
         }),
       ),
       node: "lb3",
-      says: ["vip is not placed on lb3:", "  vip is already running on lb2 (stickiness 100)", "  constraint c-vip-db keeps vip away from db, which runs on lb3 -> crm configure delete c-vip-db"],
+      says: [
+        "vip is not placed on lb3:",
+        "  vip is already running on lb2 (stickiness 100)",
+        "  constraint c-vip-db keeps vip away from db, which runs on lb3 -> crm configure delete c-vip-db",
+      ],
     },
     {
       name: "a preference is weaker",
@@ -314,13 +395,21 @@ describe("why it is not on that node", () => {
         }),
       ),
       node: "lb1",
-      says: ["vip is not placed on lb1:", "  lb1 is eligible, but not preferred -> crm resource move vip lb1", "  vip is already running on lb3 (stickiness 100)", "  constraint c-vip-db gives vip a score of 30 for running with db on lb3 -> crm configure delete c-vip-db"],
+      says: [
+        "vip is not placed on lb1:",
+        "  lb1 is eligible, but not preferred -> crm resource move vip lb1",
+        "  vip is already running on lb3 (stickiness 100)",
+        "  constraint c-vip-db gives vip a score of 30 for running with db on lb3 -> crm configure delete c-vip-db",
+      ],
     },
     {
       name: "its start failed there",
       before: failed(calm, "lb3", "vip", "start", "INFINITY", 1),
       node: "lb3",
-      says: ["vip is not placed on lb3:", "  vip failed on lb3 and is not retried there (fail count INFINITY) -> crm resource cleanup vip lb3"],
+      says: [
+        "vip is not placed on lb3:",
+        "  vip failed on lb3 and is not retried there (fail count INFINITY) -> crm resource cleanup vip lb3",
+      ],
     },
     {
       name: "the node is offline",
@@ -333,7 +422,11 @@ describe("why it is not on that node", () => {
       before: settled(cluster(LBS, { resources: [power, clone("cl-api", primitive("api"), { "clone-max": "2" })] })),
       resource: "cl-api",
       node: "lb1",
-      says: ["cl-api is not placed on lb1:", "  clone cl-api allows only 2 instances (clone-max)", "  api is already running on lb2 (stickiness 1)"],
+      says: [
+        "cl-api is not placed on lb1:",
+        "  clone cl-api allows only 2 instances (clone-max)",
+        "  api is already running on lb2 (stickiness 1)",
+      ],
     },
     {
       name: "a clone is banned",
@@ -345,7 +438,10 @@ describe("why it is not on that node", () => {
       ),
       resource: "api",
       node: "lb3",
-      says: ["api is not placed on lb3:", "  constraint l-cl-api-lb3 bans api from lb3 -> crm configure delete l-cl-api-lb3"],
+      says: [
+        "api is not placed on lb3:",
+        "  constraint l-cl-api-lb3 bans api from lb3 -> crm configure delete l-cl-api-lb3",
+      ],
     },
   ]);
 });
@@ -365,7 +461,11 @@ describe("conflicts and trade-offs", () => {
         nodes: { lb1: { attributes: {}, utilization: { cpu: "3" } } },
         resources: [vip, { ...db, meta: { priority: "10" } }].map((each) => ({ ...each, utilization: { cpu: "2" } })),
       }),
-      says: ["vip is not running and stays stopped.", "  lb1 lacks cpu capacity for vip (2 needed, 1 free after higher-priority db)", "  running vip on lb1 would leave db stopped (priority 10 against 0)"],
+      says: [
+        "vip is not running and stays stopped.",
+        "  lb1 lacks cpu capacity for vip (2 needed, 1 free after higher-priority db)",
+        "  running vip on lb1 would leave db stopped (priority 10 against 0)",
+      ],
     },
     {
       name: "contradictory colocations",
@@ -373,12 +473,23 @@ describe("conflicts and trade-offs", () => {
         resources: [db, primitive("app"), vip],
         constraints: [colocation("app", "db"), colocation("vip", "app"), colocation("vip", "db", -INFINITY)],
       }),
-      says: ["vip is not running and stays stopped.", "  constraint c-vip-db keeps vip away from db, which runs on lb1 -> crm configure delete c-vip-db", "  running vip on lb1 is ruled out by the combination of constraint c-vip-app, constraint c-vip-db, constraint c-app-db", "  constraint c-vip-app keeps vip with app, which runs on lb1", "  constraint c-app-db keeps app with db, which runs on lb1", "  running vip on lb2 is ruled out by the combination of constraint c-vip-app, constraint c-vip-db, constraint c-app-db", "  running vip on lb3 is ruled out by the combination of constraint c-vip-app, constraint c-vip-db, constraint c-app-db"],
+      says: [
+        "vip is not running and stays stopped.",
+        "  constraint c-vip-db keeps vip away from db, which runs on lb1 -> crm configure delete c-vip-db",
+        "  running vip on lb1 is ruled out by the combination of constraint c-vip-app, constraint c-vip-db, constraint c-app-db",
+        "  constraint c-vip-app keeps vip with app, which runs on lb1",
+        "  constraint c-app-db keeps app with db, which runs on lb1",
+        "  running vip on lb2 is ruled out by the combination of constraint c-vip-app, constraint c-vip-db, constraint c-app-db",
+        "  running vip on lb3 is ruled out by the combination of constraint c-vip-app, constraint c-vip-db, constraint c-app-db",
+      ],
     },
     {
       name: "an ordering cycle",
       before: idle(LBS, { resources: [db, vip], constraints: [order("db", "vip"), order("vip", "db")] }),
-      says: ["vip is not running and should start on lb2, but is blocked.", "  there is an ordering cycle in constraint o-db-vip and constraint o-vip-db -> crm configure delete o-vip-db"],
+      says: [
+        "vip is not running and should start on lb2, but is blocked.",
+        "  there is an ordering cycle in constraint o-db-vip and constraint o-vip-db -> crm configure delete o-vip-db",
+      ],
     },
     {
       name: "a preferred node is left to a resource that has no other",
@@ -387,23 +498,41 @@ describe("conflicts and trade-offs", () => {
         resources: [db, vip],
         constraints: [location("db", "lb1", 50), location("vip", "lb2", -INFINITY), colocation("vip", "db", -INFINITY)],
       }),
-      says: ["db is running on lb2 and stays there.", "  constraint c-vip-db keeps db away from vip, which runs on lb1 -> crm configure delete c-vip-db", "  running db on lb1 would leave vip stopped"],
+      says: [
+        "db is running on lb2 and stays there.",
+        "  constraint c-vip-db keeps db away from vip, which runs on lb1 -> crm configure delete c-vip-db",
+        "  running db on lb1 would leave vip stopped",
+      ],
     },
     {
       name: "stickiness outweighs a preference",
       before: withConfiguration(calm, { constraints: [location("vip", "lb1", 50)] }),
-      says: ["vip is running on lb2 and stays there.", "  vip is already running on lb2 (stickiness 100)", "  constraint l-vip-lb1 gives vip a score of 50 on lb1, but that is outweighed"],
+      says: [
+        "vip is running on lb2 and stays there.",
+        "  vip is already running on lb2 (stickiness 100)",
+        "  constraint l-vip-lb1 gives vip a score of 50 on lb1, but that is outweighed",
+      ],
     },
     {
       name: "a noncritical dependent does not move its primary",
       before: failed(withMeta(together, "vip", { critical: "false" }), "lb3", "vip", "start", "INFINITY", 1),
-      says: ["vip has failed on lb3 and will stop.", "  the start of vip failed on lb3 (error) -> crm resource cleanup vip lb3", "  vip failed on lb3 and is not retried there (fail count INFINITY)", "  constraint c-vip-db keeps vip with db, which runs on lb3", "  db is not moved for vip (critical=false or influence=false)"],
+      says: [
+        "vip has failed on lb3 and will stop.",
+        "  the start of vip failed on lb3 (error) -> crm resource cleanup vip lb3",
+        "  vip failed on lb3 and is not retried there (fail count INFINITY)",
+        "  constraint c-vip-db keeps vip with db, which runs on lb3",
+        "  db is not moved for vip (critical=false or influence=false)",
+      ],
     },
     {
       name: "a long chain ends in its root cause",
       resource: "m7",
       before: idle(LBS, { resources: [group("g", [{ ...db, meta: { "target-role": "Stopped" } }, ...chain])] }),
-      says: ["m7 is not running and stays stopped.", "  m7 is in group g after db, which is stopped", "  db has target-role=Stopped -> crm resource start db"],
+      says: [
+        "m7 is not running and stays stopped.",
+        "  m7 is in group g after db, which is stopped",
+        "  db has target-role=Stopped -> crm resource start db",
+      ],
     },
   ]);
 });
@@ -418,14 +547,29 @@ describe("promotion", () => {
       name: "the highest promotion score wins",
       resource: "cl-db",
       before: rated,
-      says: ["db is promoted on lb1 and stays there.", "  the agent of db set a promotion score of 10 on lb1", "  the agent of db set a promotion score of 5 on lb2, but that is outweighed", "db is unpromoted on lb2 and stays there.", "  clone cl-db allows only 1 promoted instance (promoted-max)", "  the agent of db set a promotion score of 10 on lb1", "  the agent of db set a promotion score of 5 on lb2, but that is outweighed", "db is unpromoted on lb3 and stays there.", "  the promotion score of db on lb3 is missing or negative"],
+      says: [
+        "db is promoted on lb1 and stays there.",
+        "  the agent of db set a promotion score of 10 on lb1",
+        "  the agent of db set a promotion score of 5 on lb2, but that is outweighed",
+        "db is unpromoted on lb2 and stays there.",
+        "  clone cl-db allows only 1 promoted instance (promoted-max)",
+        "  the agent of db set a promotion score of 10 on lb1",
+        "  the agent of db set a promotion score of 5 on lb2, but that is outweighed",
+        "db is unpromoted on lb3 and stays there.",
+        "  the promotion score of db on lb3 is missing or negative",
+      ],
     },
     {
       name: "a higher score takes over",
       resource: "db",
       node: "lb1",
       before: rate(rated, "lb2", 20),
-      says: ["db is promoted on lb1 and will be demoted.", "  clone cl-db allows only 1 promoted instance (promoted-max)", "  the agent of db set a promotion score of 20 on lb2", "  the agent of db set a promotion score of 10 on lb1, but that is outweighed"],
+      says: [
+        "db is promoted on lb1 and will be demoted.",
+        "  clone cl-db allows only 1 promoted instance (promoted-max)",
+        "  the agent of db set a promotion score of 20 on lb2",
+        "  the agent of db set a promotion score of 10 on lb1, but that is outweighed",
+      ],
     },
   ]);
 });
