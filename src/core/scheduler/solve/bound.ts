@@ -7,8 +7,8 @@
  */
 
 import { at } from "../../model/collections.js";
-import type { Domains } from "./domains.js";
-import { type Constraint, matches, type Option, STOPPED, type Vertex } from "./network.js";
+import type { Domain, Domains } from "./domains.js";
+import { type Constraint, matches, type Vertex } from "./network.js";
 
 interface Subtree {
   readonly vertex: Vertex;
@@ -19,7 +19,16 @@ interface Subtree {
   readonly term: Term;
   /** The best utility of the subtree for each option in the domain. */
   table: bigint[];
+  /** Derived from the table, for a root under a limit. */
+  gains: Gains | undefined;
   stale: boolean;
+}
+
+/** A base utility, what starting adds to it, and what promoting adds to that. */
+interface Gains {
+  readonly base: bigint;
+  readonly start: bigint;
+  readonly promotion: bigint;
 }
 
 /** One summand of the bound: a single tree, or the trees whose roots share limits. */
@@ -48,7 +57,7 @@ export class Bound {
       const link = limits.length > 0 ? undefined : this.chooseLink(vertex);
       const parent = link?.partner && this.subtrees.get(link.partner);
       const term = parent?.term ?? this.termFor(limits);
-      const subtree: Subtree = { vertex, parent, link, children: [], term, table: [], stale: true };
+      const subtree: Subtree = { vertex, parent, link, children: [], term, table: [], gains: undefined, stale: true };
       (parent?.children ?? term.roots).push(subtree);
       this.subtrees.set(vertex, subtree);
       this.staleTerms.add(term);
@@ -72,6 +81,12 @@ export class Bound {
     const table = this.table(subtree);
     if (link?.kind !== "prefer") return table;
     return this.domains.of(vertex).map((option, position) => at(table, position) + this.domains.reward(link, option));
+  }
+
+  /** Whether an option lowers the bound by at least as much as its estimate is below the best one. */
+  isAdditive(vertex: Vertex): boolean {
+    const { parent, term } = this.subtrees.get(vertex) as Subtree;
+    return parent ? this.domains.of(parent.vertex).length === 1 : term.limits.length === 0;
   }
 
   hasParent(vertex: Vertex): boolean {
@@ -103,17 +118,23 @@ export class Bound {
 
   private table(root: Subtree): readonly bigint[] {
     if (!root.stale) return root.table;
+    if (root.children.length === 0) return this.compute(root);
     const stale = [root];
     for (const subtree of stale) for (const child of subtree.children) if (child.stale) stale.push(child);
-    for (const subtree of stale.reverse()) {
-      const { vertex, link, children } = subtree;
-      const domain = this.domains.of(vertex);
-      this.domains.meter.steps += domain.length * (1 + children.length + vertex.advisory.length);
-      subtree.table = domain.map((option) => this.domains.utility(vertex, option, link));
-      for (const child of children) this.addChild(subtree, child);
-      subtree.stale = false;
-    }
+    for (const subtree of stale.reverse()) this.compute(subtree);
     return root.table;
+  }
+
+  /** Requires the tables of the children to be up to date. */
+  private compute(subtree: Subtree): readonly bigint[] {
+    const { vertex, link, children } = subtree;
+    const domain = this.domains.of(vertex);
+    this.domains.meter.steps += domain.length * (1 + children.length + vertex.advisory.length);
+    subtree.table = domain.map((option) => this.domains.utility(vertex, option, link));
+    for (const child of children) this.addChild(subtree, child);
+    subtree.gains = undefined;
+    subtree.stale = false;
+    return subtree.table;
   }
 
   /** Adds to each option of the parent the best that the child can do with it. */
@@ -138,39 +159,59 @@ export class Bound {
   }
 
   /** Starts from all undecided roots stopped, and adds the largest gains from starting and from promoting them. */
-  private limitedValue({ roots, limits }: Term): bigint {
+  private limitedValue(term: Term): bigint {
+    const { roots } = term;
     let value = 0n;
     const starts: bigint[] = [];
     const promotions: bigint[] = [];
-    const open: Option[] = [];
-    for (const root of roots) {
-      const domain = this.domains.of(root.vertex);
-      const table = this.table(root);
-      const base = at(table, domain.length === 1 ? 0 : domain.indexOf(STOPPED));
-      value += base;
-      this.domains.meter.steps += domain.length;
-      if (domain.length === 1) continue;
-      const unpromoted = table.filter((_, position) => !at(domain, position).promoted).reduce(max);
-      starts.push(unpromoted - base);
-      promotions.push(table.reduce(max) - unpromoted);
-      open.push(...domain);
+    this.domains.meter.steps += 2 * roots.length;
+    for (let index = 0; index < roots.length; index++) {
+      const root = roots[index] as Subtree;
+      if (root.stale || !root.gains) root.gains = gainsOf(this.domains.of(root.vertex), this.table(root));
+      const { base, start, promotion } = root.gains;
+      if (base !== 0n) value += base;
+      if (start > 0n) starts.push(start);
+      if (promotion > 0n) promotions.push(promotion);
     }
-    const largest = (gains: bigint[], role: "promoted" | undefined) => {
-      const rooms = limits.filter((limit) => limit.subjectRole === role).map((limit) => this.room(limit, open));
-      return gains.sort(descending).slice(0, Math.min(...rooms));
-    };
-    return [...largest(starts, undefined), ...largest(promotions, "promoted")].reduce((a, b) => a + b, value);
+    return value + this.largest(starts, term, undefined) + this.largest(promotions, term, "promoted");
   }
 
-  /** How many more variables a limit admits in the classes that these options reach. */
-  private room(limit: Constraint, options: readonly Option[]): number {
+  /** The sum of as many gains as the limits on a role admit. */
+  private largest(gains: bigint[], { roots, limits }: Term, role: "promoted" | undefined): bigint {
+    let count = gains.length;
+    if (count === 0) return 0n;
+    for (const limit of limits) if (limit.subjectRole === role) count = Math.min(count, this.room(limit, roots));
+    if (count < gains.length) gains.sort(descending).length = count;
+    return gains.reduce((a, b) => a + b, 0n);
+  }
+
+  /** How many more variables a limit admits in the classes that the undecided roots can reach. */
+  private room(limit: Constraint, roots: readonly Subtree[]): number {
+    if (limit.maximum.length === 1) return Math.max(0, this.domains.remaining(limit, 0));
     const byClass: number[] = [];
-    for (const option of options) {
-      if (!matches(option, limit.subjectRole)) continue;
-      byClass[at(limit.classes, option.node)] = Math.max(0, this.domains.remaining(limit, option.node));
+    for (const { vertex } of roots) {
+      const domain = this.domains.of(vertex);
+      this.domains.meter.steps += domain.length;
+      for (const option of domain) {
+        if (domain.length === 1 || !matches(option, limit.subjectRole)) continue;
+        byClass[at(limit.classes, option.node)] = Math.max(0, this.domains.remaining(limit, option.node));
+      }
     }
     return byClass.reduce((a, b) => a + b, 0);
   }
+}
+
+/** The base is the last option of the domain: the only one if the variable is decided, and otherwise STOPPED. */
+function gainsOf(domain: Domain, table: readonly bigint[]): Gains {
+  const base = table[table.length - 1] as bigint;
+  let unpromoted = base;
+  let best = base;
+  for (let position = 0; position < table.length - 1; position++) {
+    const value = table[position] as bigint;
+    if (value > best) best = value;
+    if (value > unpromoted && !domain[position]?.promoted) unpromoted = value;
+  }
+  return { base, start: unpromoted - base, promotion: best - unpromoted };
 }
 
 /** The larger of two utilities, where undefined means impossible. */

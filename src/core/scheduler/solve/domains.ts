@@ -63,7 +63,7 @@ export class Domains {
 
   /** What is left of a quota in the class that `node` belongs to. */
   remaining(quota: Constraint, node: number): number {
-    return at(quota.maximum, at(quota.classes, node)) - this.count(quota, node);
+    return (quota.maximum[quota.classes[node] as number] as number) - this.count(quota, node);
   }
 
   /** Whether a mandatory constraint can still hold if its subject takes this option from its domain. */
@@ -107,7 +107,7 @@ export class Domains {
    * demoted or stopped, so a complete placement ends up valid. Of two variables in conflict, the later one yields.
    */
   enforce(vertices: readonly Vertex[]): void {
-    const pending = new Set(vertices.toReversed());
+    const pending = new Set(vertices.filter((v) => v.mandatory.length > 0 && this.of(v)[0] !== STOPPED).reverse());
     this.onAffected = ({ kind, subjects }) => {
       if (kind === "need") for (const subject of subjects) pending.add(subject);
     };

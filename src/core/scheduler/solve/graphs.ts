@@ -11,9 +11,15 @@ export function strongComponents<T>(vertices: Iterable<T>, successors: (vertex: 
   const unassigned: T[] = [];
   const path: { edges: readonly T[]; next: number; position: number; low: number }[] = [];
   const enter = (vertex: T) => {
+    const edges = successors(vertex);
+    if (edges.length === 0) {
+      positions.set(vertex, Infinity);
+      components.push([vertex]);
+      return;
+    }
     const position = unassigned.push(vertex) - 1;
     positions.set(vertex, position);
-    path.push({ edges: successors(vertex), next: 0, position, low: position });
+    path.push({ edges, next: 0, position, low: position });
   };
   for (const root of vertices) {
     if (!positions.has(root)) enter(root);

@@ -4,7 +4,7 @@
  */
 
 import { at } from "../../model/collections.js";
-import { Bound } from "./bound.js";
+import { Bound, descending } from "./bound.js";
 import { Domains, type Meter } from "./domains.js";
 import { type Block, type Layout, layoutOf } from "./layout.js";
 import { type Network, type Option, STOPPED, sameValue, type Vertex } from "./network.js";
@@ -39,7 +39,7 @@ export class Incumbent {
 
   /** Whether a block could not do better even if all other blocks made way for it. */
   isIdeal(block: Block): boolean {
-    if (block.every((vertex) => this.hasBestOption(vertex))) return true;
+    if (block.every((vertex) => this.hasBestOption(vertex)) || this.fillsLimit(block)) return true;
     const ceiling = this.ceilings.get(block) ?? new Bound(this.possible, block).value();
     this.ceilings.set(block, ceiling);
     return this.placed.total(block) >= ceiling;
@@ -92,6 +92,22 @@ export class Incumbent {
     const { options } = search(placed, { scope, initial: possible, observers: observersOf(scope), budget });
     if (options) placed.assign(scope, options);
     else for (const vertex of scope) if (placed.of(vertex).length > 1) placed.set(vertex, [STOPPED]);
+  }
+
+  /** A shortcut for a block that is one clone: `clone-max` instances run, and no stopped one would be worth more. */
+  private fillsLimit(block: Block): boolean {
+    const { placed, possible } = this;
+    const limit = at(block, 0).mandatory.find(({ relation }) => relation.kind === "limit");
+    if (limit?.subjects.length !== block.length || limit.subjectRole || limit.maximum.length !== 1) return false;
+    const active = block.filter((vertex) => placed.chosen(vertex) !== STOPPED);
+    if (active.length === 0 || placed.remaining(limit, 0) > 0) return false;
+    const utilities = active.map((vertex) => placed.utility(vertex, placed.chosen(vertex)));
+    const least = at(utilities.sort(descending), active.length - 1);
+    return block.every((vertex) =>
+      placed.chosen(vertex) === STOPPED
+        ? possible.of(vertex).every((option) => possible.utility(vertex, option) <= least)
+        : this.hasBestOption(vertex),
+    );
   }
 
   private hasBestOption(vertex: Vertex): boolean {

@@ -1,7 +1,7 @@
 /** Divides the network into blocks and components, and decides the order in which variables are placed. */
 import { append, at } from "../../model/collections.js";
 import { connectedComponents, strongComponents } from "./graphs.js";
-import type { Network, Vertex } from "./network.js";
+import type { Constraint, Network, Vertex } from "./network.js";
 
 /** Variables that are always searched together: those joined by mandatory colocations, or by the limits of a clone. */
 export type Block = readonly Vertex[];
@@ -32,13 +32,7 @@ export function layoutOf({ problem, vertices, constraints }: Network): Layout {
     ranks[vertex.index] = rank;
   });
 
-  const joining = constraints.filter(
-    ({ kind, partner, relation }) => (kind === "need" && partner) || relation.kind === "limit",
-  );
-  const unordered = connectedComponents(
-    ordered,
-    joining.map(({ subjects, counted }) => subjects.concat(counted)),
-  );
+  const unordered = connectedComponents(ordered, constraints.filter(joinsBlock).map(membersOf));
   const owners = new Map<Vertex, Block>();
   for (const block of unordered) for (const vertex of block) owners.set(vertex, block);
   const blockOf = (vertex: Vertex) => owners.get(vertex) as Block;
@@ -48,10 +42,22 @@ export function layoutOf({ problem, vertices, constraints }: Network): Layout {
     blockOf,
     scopeOf: (some) => [...some].flat().sort((a, b) => at(ranks, a.index) - at(ranks, b.index)),
     components() {
-      const links = constraints.map(({ subjects, counted }) => subjects.concat(counted));
-      return connectedComponents(blocks.flat(), links).map((members) => [...new Set(members.map(blockOf))]);
+      const items = new Map(blocks.map((block, index) => [block, { block, index }]));
+      const itemOf = (vertex: Vertex) => items.get(blockOf(vertex)) as { block: Block; index: number };
+      const links = constraints
+        .filter((constraint) => !joinsBlock(constraint))
+        .map((each) => membersOf(each).map(itemOf));
+      return connectedComponents([...items.values()], links).map((members) => members.map(({ block }) => block));
     },
   };
+}
+
+function joinsBlock({ kind, partner, relation }: Constraint): boolean {
+  return (kind === "need" && partner !== undefined) || relation.kind === "limit";
+}
+
+function membersOf({ kind, subjects, counted }: Constraint): readonly Vertex[] {
+  return kind === "quota" ? counted : subjects.concat(counted);
 }
 
 /**

@@ -152,8 +152,9 @@ class NetworkBuilder {
     let anywhere = 0;
     for (const index of members.variables) {
       const options = at(this.vertices, index).options.filter((option) => matches(option, members.role));
-      for (const node of new Set(options.map((option) => option.node))) onNode[node] = at(onNode, node) + 1;
       if (options.length > 0) anywhere++;
+      if (perNode === Infinity) continue;
+      for (const node of new Set(options.map((option) => option.node))) onNode[node] = at(onNode, node) + 1;
     }
     const add = (details: Details) => this.add("quota", relation, this.select(members, "free"), members, details);
     if (anywhere > total) add({ classes: this.oneClass, maximum: [total] });

@@ -30,11 +30,9 @@ export interface SearchResult {
 /** A variable being branched on. */
 interface Branch {
   readonly position: number;
-  /** The options not yet tried, best last. */
-  readonly untried: Option[];
+  /** The options not yet tried, best last. No result with an option is better than its ceiling. */
+  readonly untried: { readonly option: Option; readonly ceiling: bigint }[];
   readonly trailLength: number;
-  /** No result below this branch is better. */
-  readonly ceiling: bigint;
 }
 
 /** Searches, and leaves `domains` as they were. */
@@ -99,12 +97,13 @@ class Search {
     const { meter } = this.domains;
     let deadline = Infinity;
     let descended = true;
+    if (!this.isPromising(this.bound.value())) return true;
     this.order = this.branchingOrder();
     this.descend(0, this.bound.value());
     for (let branch = this.branches.at(-1); branch; branch = this.branches.at(-1)) {
       if (this.best && this.request.first) break;
-      const option = this.isPromising(branch.ceiling) ? branch.untried.pop() : undefined;
-      if (!option) {
+      const next = branch.untried.pop();
+      if (!next || !this.isPromising(next.ceiling)) {
         this.branches.pop();
         continue;
       }
@@ -115,11 +114,11 @@ class Search {
       meter.steps += BRANCH_STEPS;
       const vertex = at(this.order, branch.position);
       this.undo(branch.trailLength);
-      this.change(vertex, [option]);
+      this.change(vertex, [next.option]);
       // The bound already assumes that a child takes its best option. Computing it again at every level would make
       // the first descent through a large tree quadratic.
       const assumed = deadline === Infinity && this.bound.hasParent(vertex);
-      descended = this.propagate() && this.descend(branch.position + 1, assumed ? branch.ceiling : this.bound.value());
+      descended = this.propagate() && this.descend(branch.position + 1, assumed ? next.ceiling : this.bound.value());
     }
     return true;
   }
@@ -130,8 +129,13 @@ class Search {
     for (let position = from; position < this.order.length; position++) {
       const vertex = at(this.order, position);
       if (this.domains.of(vertex).length === 1) continue;
-      const untried = this.rankOptions(vertex).map(({ option }) => option);
-      this.branches.push({ position, untried: untried.reverse(), trailLength: this.trail.length, ceiling });
+      const choices = this.rankOptions(vertex);
+      const rest = this.bound.isAdditive(vertex) ? ceiling - at(choices, 0).estimate : undefined;
+      const untried = choices.map(({ option, estimate }) => ({
+        option,
+        ceiling: rest === undefined ? ceiling : rest + estimate,
+      }));
+      this.branches.push({ position, untried: untried.reverse(), trailLength: this.trail.length });
       return true;
     }
     if (this.isPromising(this.bound.value())) {
@@ -208,7 +212,8 @@ class Search {
   }
 
   private undo(trailLength: number): void {
-    for (const { vertex, domain } of this.trail.splice(trailLength).reverse()) {
+    while (this.trail.length > trailLength) {
+      const { vertex, domain } = this.trail.pop() as (typeof this.trail)[number];
       this.domains.set(vertex, domain);
       this.bound.invalidate(vertex);
     }
