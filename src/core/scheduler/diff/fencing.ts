@@ -134,10 +134,11 @@ function mayRunUnnoticed(model: Model, step: Step, { node, reported }: Suspect):
   return requiresFencing(model, instance) || !reported.has(instance.historyId);
 }
 
-/** Whether a reachable node holds the role that the step leads to. A failed probe is no evidence of that. */
+/** Whether a clean, online node holds the role that the step leads to. A failed probe is no evidence of that. */
 function isHeldByPartition(model: Model, instance: ObservedInstance, { operation }: Step): boolean {
   const holds = ({ node, role, failure }: Activity) =>
     at(model.observation.nodes, node).presence === "online" &&
+    !at(model.observation.nodes, node).unclean &&
     (operation !== "promote" || role === "Promoted") &&
     !(failure?.record.operation === "monitor" && failure.record.interval === 0);
   const holders = operation === "promote" ? model.observation.instancesOf.get(instance.resource.id) : [instance];

@@ -124,7 +124,9 @@ function observeInstance(context: Context, instance: ReportedInstance, index: nu
     index,
     kind,
     resource,
-    historyId: statuses.find(({ activity }) => activity)?.report.history?.resource ?? instance.historyId,
+    historyId:
+      statuses.find((each) => each.activity || each.monitors.length > 0)?.report.history?.resource ??
+      instance.historyId,
     number,
     node,
     active,

@@ -6,7 +6,20 @@ import { currentView, instanceViews } from "../../../../src/core/scheduler/curre
 import type { Schedule } from "../../../../src/core/scheduler/schedule.js";
 import { anyEvent, anyHonestEvent, anyNewCluster, type Event } from "./any-cluster.js";
 import { carryOut, settled, type World } from "./carry-out.js";
-import { actionName, type Cluster, decide, input, summary, waitsFor } from "./small-cluster.js";
+import {
+  actionName,
+  type Cluster,
+  clone,
+  cluster,
+  decide,
+  fenceDevice,
+  input,
+  primitive,
+  summary,
+  waitsFor,
+  withAwaited,
+  withOperation,
+} from "./small-cluster.js";
 
 const RUNS = {
   numRuns: Number(process.env.SCHEDULER_RUNS ?? 150),
@@ -57,7 +70,7 @@ test("a cluster settles after anything that can happen to it", () => {
     fc.property(anyCluster, (any) => {
       settled(any, believed(any));
     }),
-    RUNS,
+    { ...RUNS, examples: [[monitorOfNumberedInstance()]] },
   );
 });
 
@@ -109,14 +122,14 @@ test("nothing that could be active on an unclean node is started elsewhere befor
   fc.assert(
     fc.property(anyCluster, (any) => {
       const answer = decide(any);
-      const cluster = currentView(input(any));
+      const view = currentView(input(any));
       const world = believed(any);
       const runsOn = (resource: string, { name }: { name: string }) => world.has(`${resource}@${name}`);
-      for (const node of cluster.nodes.filter(({ unclean }) => unclean)) {
+      for (const node of view.nodes.filter(({ unclean }) => unclean)) {
         for (const action of answer.graph.actions) {
           if (action.kind !== "resource" || action.operation !== "start" || action.agent.class === "stonith") continue;
           if (action.instance !== action.resource) continue;
-          const runsElsewhere = cluster.nodes.some((other) => !other.unclean && runsOn(action.resource, other));
+          const runsElsewhere = view.nodes.some((other) => !other.unclean && runsOn(action.resource, other));
           if (runsElsewhere && !runsOn(action.resource, node)) continue;
           assert.ok(
             !node.awaited && waitsFor(answer, actionName(action), `fence ${node.name}`),
@@ -125,6 +138,17 @@ test("nothing that could be active on an unclean node is started elsewhere befor
         }
       }
     }),
-    RUNS,
+    { ...RUNS, examples: [[failedStopWithAwaitedNode()]] },
   );
 });
+
+/** The clone was unique when the monitor was started, so the node knows the stopped instance as `x:0`. */
+function monitorOfNumberedInstance(): Cluster {
+  const resources = [fenceDevice(), clone("cx", primitive("x"), { maintenance: "true" })];
+  return withOperation(cluster(["n1"], { resources }), "n1", "x:0", "monitor", { interval: 10_000, rc: 7 });
+}
+
+function failedStopWithAwaitedNode(): Cluster {
+  const fresh = cluster(["n1", "n2", "n3"], { resources: [fenceDevice(), primitive("a")] });
+  return withAwaited(withOperation(fresh, "n1", "a", "stop", { rc: 1 }), "n2");
+}
