@@ -58,7 +58,7 @@ function readCommand(command: string): { tool: "crm_simulate"; argv: readonly st
   return { tool: "crm_simulate", argv: words.split(" ").filter(Boolean), from };
 }
 
-/** When a failure was injected is the time of the test. */
+/** Masks the timings of `--profile`. */
 function timeless(text: string): string {
-  return text.replace(/(last-failure-[^=]+=)\d+/g, "$1NOW").replace(/ \.\.\. \d+\.\d\d secs/g, " ... T secs");
+  return text.replace(/ \.\.\. \d+\.\d\d secs/g, " ... T secs");
 }
