@@ -1,7 +1,7 @@
 /**
  * Who is told of an event, and in which words: one run of a program for each recipient of each alert that selects it.
  *
- * The variables and their values are those of Pacemaker Explained, "Writing an Alert Agent", each also as `CRM_notify_...`.
+ * The variables and their values are those of Pacemaker Administration, "Writing an Alert Agent", each also as `CRM_notify_...`.
  * `QUORATE_ALERT_ONCE` is ours: where several nodes run an alert for the same event, it is `yes` on one of them, so that a
  * mail can be sent once.
  */

@@ -23,7 +23,7 @@ export function migrationEnds({
 }
 
 /**
- * A notification changes nothing of what runs, and its result means nothing (Pacemaker Explained, "Clone Notifications"): the
+ * A notification changes nothing of what runs, and its result means nothing (Pacemaker Administration, "Clone Notifications"): the
  * status says nothing of it.
  */
 export function leavesRecord({ operation }: Pick<OperationRecord, "operation">): boolean {
@@ -32,7 +32,7 @@ export function leavesRecord({ operation }: Pick<OperationRecord, "operation">):
 
 /**
  * A probe only asks: whatever it finds, running or not, it has not failed. "Not installed" answers it too: what is not
- * installed does not run (Pacemaker Administration, "How the cluster interprets failures").
+ * installed does not run (Pacemaker Administration, "How Are OCF Return Codes Interpreted?").
  */
 export function isFailedOperation(record: Result): boolean {
   if (record.outcome === "pending") return false;

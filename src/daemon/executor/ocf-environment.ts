@@ -22,7 +22,7 @@ export interface AgentDirectories {
   readonly kept: string;
 }
 
-/** Of Pacemaker, by which agents tell what their cluster can do (Pacemaker Administration, "Resource agents"). */
+/** Of Pacemaker, by which agents tell what their cluster can do (Pacemaker Administration, "Resource Agents"). */
 const FEATURE_SET = "3.19.0";
 
 /** A shell can read a variable of such a name, and no other. */
