@@ -37,6 +37,15 @@ test("the question of each decision that led to something, and no more than a hu
   assert.equal(statSync(join(directory, "decisions", `${BEGAN + 30}.json`)).mode & 0o777, 0o600);
 });
 
+test("the input of a run that failed verification is saved even if no action remains", async (context) => {
+  const directory = temporaryDirectory(context);
+  const files = DecisionFiles.open(join(directory, "state"), directory, assert.fail);
+  const decision = { graph: { actions: [] }, summary: [], warnings: [], recheckAt: undefined, error: "unsafe start" };
+  files.note(question(BEGAN), { kind: "decided", decision });
+  await files.write();
+  assert.deepEqual(readdirSync(join(directory, "decisions")), [`${BEGAN}.json`]);
+});
+
 test("where they cannot be written that is said once, and nobody is kept waiting", async (context) => {
   const directory = temporaryDirectory(context);
   mkdirSync(join(directory, "state"));

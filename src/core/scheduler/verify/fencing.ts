@@ -31,11 +31,13 @@ function unmetRequirement(
   const { requires } = instance.resource;
   const needsUnfencing = effect === "start" && requires === "unfencing" && observation.nodes[node]?.unfence;
   if (needsUnfencing && !precedence.precedes(unfencing[node], action)) return "does not wait for unfencing";
-  // This partition already owns what runs in it, so it may restart or move that.
-  const replicas = observation.instancesOf.get(instance.resource.id) ?? [];
-  const isOwned = replicas.some(({ active }) => active.some((on) => observation.nodes[on.node]?.presence === "online"));
-  if (isOwned || requires === "nothing" || instance.resource.isFenceDevice) return undefined;
-  if (!input.quorate && settings.options["no-quorum-policy"] !== "ignore") return "needs quorum";
+  if (requires === "nothing" || instance.resource.isFenceDevice) return undefined;
+  // This partition may restart or move what it already runs, unless that may have migrated away.
+  const owned = (observation.instancesOf.get(instance.resource.id) ?? [])
+    .flatMap(({ active }) => active)
+    .filter((activity) => observation.nodes[activity.node]?.presence === "online");
+  if (owned.some(({ failure }) => failure?.record.operation !== "migrate_to")) return undefined;
+  if (owned.length === 0 && !input.quorate && settings.options["no-quorum-policy"] !== "ignore") return "needs quorum";
   if (instance.kind === "anonymous" && effect === "start") return undefined;
   const unfenced = lost
     .filter((other) => !model.instances[instance.index]?.undiscovered.has(other.index))

@@ -31,6 +31,9 @@ export function* checkPlacement(replay: Replay, blocked: ReadonlySet<number>): I
     const { kind, source } = relation;
     const rule = "id" in source ? `the ${kind} of ${source.kind} ${source.id}` : `a ${kind}`;
     const excused = participants(relation).some(isStuck);
+    // Every instance starts unpromoted, and stays so if its promotion is blocked.
+    if (excused && "primary" in relation && [relation.primary.role, relation.dependent.role].includes("unpromoted"))
+      continue;
     for (const place of places) yield* report(replay, place, rule, excused);
   }
 }

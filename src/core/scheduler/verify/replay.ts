@@ -99,12 +99,13 @@ function applyChange(places: Value[], { node, effect }: RoleChange): Value[] {
  */
 export function isPresumedStopped(
   model: Model,
-  { resource }: ObservedInstance,
+  { resource, active }: ObservedInstance,
   node: ObservedNode | undefined,
 ): boolean {
   if (node?.unclean && resource.isFenceDevice) return true;
   if (node?.presence !== "offline") return false;
-  if (resource.requires === "lease") return model.input.leases !== "running";
+  const isStarting = active.some((activity) => activity.node === node.index && activity.pending === "start");
+  if (resource.requires === "lease") return model.input.leases !== "running" && !isStarting;
   return node.unclean !== undefined && (resource.requires === "nothing" || resource.requires === "quorum");
 }
 

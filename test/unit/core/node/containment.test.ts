@@ -22,11 +22,17 @@ const WEB = BASE.resources[1] as Primitive;
 
 /** `stored` is on all disks at the start, without validation. */
 function cluster(stored = BASE) {
-  const scheduler = { runs: 0, broken: false };
+  const scheduler = { runs: 0, broken: false, violation: undefined as string | undefined };
   const intercept = (input: NodeInput): NodeInput => {
     if (input.kind !== "thought") return input;
     scheduler.runs++;
     assert.ok(scheduler.runs < 100, "the DC is spinning");
+    if (scheduler.violation && input.answer.kind === "decided") {
+      return {
+        ...input,
+        answer: { ...input.answer, decision: { ...input.answer.decision, error: scheduler.violation } },
+      };
+    }
     return scheduler.broken ? { ...input, answer: { kind: "failed", error: "boom" } } : input;
   };
   const step: typeof productionCore.step = (state, input, now) => productionCore.step(state, intercept(input), now);
@@ -119,6 +125,15 @@ test("a scheduler failure is reported on every node, changes nothing, and ends w
   assert.match(run(30_000), /works again/);
   assert.equal(state().status.schedulerError, undefined);
   assert.deepEqual(state().status.nodes, nodes);
+});
+
+test("a failed verification is critical until a run passes, and the verified actions are executed", () => {
+  const { scheduler, load, state } = cluster();
+  scheduler.violation = "unsafe start";
+  assert.match(load({ properties: { "stop-all-resources": "true" } }), /orders stop web/);
+  assert.match(simpleStatus(takePicture(state(), 0)).text, /CRIT: scheduler failed: unsafe start/);
+  scheduler.violation = undefined;
+  assert.match(load({}), /works again/);
 });
 
 test("status does not expand a stored configuration that exceeds a limit", () => {

@@ -1,0 +1,149 @@
+/** Each mutant breaks one stage of the scheduler. The verifier must catch it, and be silent without it. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { compile } from "../../../../../src/core/scheduler/compile/compile.js";
+import type { Model } from "../../../../../src/core/scheduler/compile/model.js";
+import { diff } from "../../../../../src/core/scheduler/diff/diff.js";
+import type { Action } from "../../../../../src/core/scheduler/graph.js";
+import { observe } from "../../../../../src/core/scheduler/observe/observe.js";
+import { runScheduler, type Stages } from "../../../../../src/core/scheduler/pipeline.js";
+import { scheduleOf } from "../../../../../src/core/scheduler/schedule.js";
+import { sequence } from "../../../../../src/core/scheduler/sequence/sequence.js";
+import { solve } from "../../../../../src/core/scheduler/solve/solve.js";
+import { tableInput } from "../../../../../src/core/scheduler/table-input.js";
+import { readConfiguration } from "../../../../../src/sim/configuration-text.js";
+import { settled } from "../carry-out.js";
+import {
+  actionName,
+  actionNames,
+  type Cluster,
+  cluster,
+  input,
+  summary,
+  withMeta,
+  withNodeAttribute,
+  withState,
+} from "../small-cluster.js";
+
+type Mutant = Partial<Stages>;
+
+/** The resources `a` and `b` prefer n2. */
+function fresh(...lines: string[]): Cluster {
+  const base = ["a", "b"].flatMap((id) => [
+    `primitive ${id} Dummy utilization cpu=1`,
+    `location ${id}-n2 ${id} 10: n2`,
+  ]);
+  const nodes = [1, 2].map((number) => `node n${number} attributes master-p=${number} utilization cpu=1`);
+  const text = [...nodes, "primitive fence stonith:fence_sim", ...base, ...lines];
+  return cluster(["n1", "n2"], readConfiguration(text, { n1: 1, n2: 2 }));
+}
+
+const evacuating = (...lines: string[]) => withNodeAttribute(settled(fresh(...lines)), "n2", { standby: "on" });
+const run = (state: Cluster, mutant?: Mutant) => runScheduler(tableInput(input(state)), mutant);
+
+const overlooksActivity: Mutant = {
+  observe(given, settings) {
+    const states = given.states.map((state) => (state.name === "n2" ? { ...state, histories: [] } : state));
+    return observe({ ...given, states }, settings);
+  },
+};
+const dropsOrders: Mutant = { compile: (...given) => ({ ...compile(...given), orders: [] }) };
+const dropsConstraints: Mutant = {
+  compile(given, ...rest) {
+    const configuration = { ...given.configuration, constraints: [] };
+    return { ...compile({ ...given, configuration }, ...rest), input: given };
+  },
+};
+const assumesQuorum: Mutant = {
+  compile: (given, ...rest) => ({ ...compile({ ...given, quorate: true }, ...rest), input: given }),
+};
+const ignoresRelations: Mutant = { solve: ({ problem }) => solve({ ...problem, relations: [] }) };
+const neverMoves: Mutant = {
+  solve: ({ problem }) => ({ ...solve(problem), placement: problem.variables.map(({ current }) => current) }),
+};
+const skipsProbes: Mutant = { diff: (...given) => ({ ...diff(...given), probes: [] }) };
+const skipsFencing: Mutant = { diff: (...given) => ({ ...diff(...given), fencing: [] }) };
+const fencesN2: Mutant = {
+  diff: (...given) => ({ ...diff(...given), fencing: [{ node: 1, action: "off", reason: "" }] }),
+};
+const stopsFixed: Mutant = {
+  diff(model, solution) {
+    const instances: Model["instances"] = model.instances.map((policy) => ({ ...policy, fixed: undefined }));
+    return diff({ ...model, instances }, { ...solution, placement: instances.map(() => undefined) });
+  },
+};
+
+/** Changes the actions whose name begins with `prefix`. */
+function editing(prefix: string, edit: (action: Action) => Action): Mutant {
+  const mutate = (action: Action) => (actionName(action).startsWith(prefix) ? edit(action) : action);
+  return { sequence: (...given) => ({ actions: sequence(...given).actions.map(mutate) }) };
+}
+
+const runsAtOnce = (prefix: string) => editing(prefix, (action) => ({ ...action, after: [] }));
+const waitsForItself = editing("start a", (action) => ({ ...action, after: [action.id] }));
+const startsOnN2 = editing("start a", (action) => ({ ...action, node: "n2" }));
+
+const PROMOTABLE = ["primitive p Stateful", "clone cp p meta promotable=true"];
+const LOST = withState(settled(fresh()), "n2", "lost");
+const UNFENCING = fresh("primitive s stonith:fence_scsi meta provides=unfencing");
+
+const CASES: readonly (readonly [string, Mutant, Cluster, RegExp])[] = [
+  ["observe overlooks a running resource", overlooksActivity, evacuating(), /start a on n1.* active on n2/],
+  ["compile drops the order of a group", dropsOrders, evacuating("group g a b"), /stop a .* wait for "stop b/],
+  ["compile drops an order constraint", dropsOrders, fresh("order o a b"), /start b .* wait for "start a/],
+  ["compile drops a ban", dropsConstraints, fresh("location l fence -inf: n1"), /violates constraint l/],
+  ["compile assumes quorum", assumesQuorum, { ...fresh(), quorate: false }, /start a .* needs quorum/],
+  ["solve ignores a colocation", ignoresRelations, fresh("colocation c -inf: a b"), /colocation of constraint c/],
+  ["solve ignores capacity", ignoresRelations, fresh("property placement-strategy=balanced"), /capacity/],
+  ["solve ignores clone limits", ignoresRelations, fresh(...PROMOTABLE), /limit of clone cp/],
+  ["solve ignores standby", neverMoves, evacuating(), /a stays on n2/],
+  ["diff omits probes", skipsProbes, fresh(), /start a .* no probe/],
+  ["diff omits fencing", skipsFencing, withState(fresh(), "n2", "unseen"), /start a .* before n2 is fenced/],
+  ["diff fences a healthy node", fencesN2, fresh(), /not unclean/],
+  ["diff stops an unmanaged resource", stopsFixed, withMeta(evacuating(), "a", { "is-managed": "false" }), /unmanaged/],
+  ["sequence starts before the stop", runsAtOnce("start a"), evacuating(), /active on n2/],
+  ["sequence starts before the probes", runsAtOnce("start a"), fresh(), /wait for "monitor a/],
+  ["sequence starts before fencing", runsAtOnce("start a"), LOST, /active on n2/],
+  ["sequence starts before unfencing", runsAtOnce("start a"), UNFENCING, /wait for unfencing/],
+  ["sequence promotes before the demote", runsAtOnce("promote"), evacuating(...PROMOTABLE), /promoted-max/],
+  ["sequence stops before the demote", runsAtOnce("stop p"), evacuating(...PROMOTABLE), /not wait for|not active/],
+  ["sequence makes a cycle", waitsForItself, fresh(), /cycle/],
+  ["sequence uses a lost node", startsOnN2, LOST, /not online/],
+];
+
+for (const [name, mutant, state, expected] of CASES) {
+  test(`the verifier notices when ${name}`, () => {
+    assert.deepEqual(run(state).violations, []);
+    const { violations, graph } = run(state, mutant);
+    assert.match(violations.map(({ message }) => message).join("\n"), expected);
+    for (const { action } of violations) assert.ok(!action || !graph.actions.includes(action));
+  });
+}
+
+test("an unrelated resource still fails over when verification fails", () => {
+  const result = scheduleOf(run(LOST, runsAtOnce("start a")));
+  assert.match(result.error ?? "", /the verifier found that "start a on n1"/);
+  assert.deepEqual(summary(result), ["fence n2", "move b n2 -> n1"]);
+});
+
+for (const link of ["group g a b", "order o a b", "colocation c inf: b a"]) {
+  test(`with "${link}", b keeps running when the move of a is withheld`, () => {
+    assert.deepEqual(actionNames(scheduleOf(run(evacuating(link), runsAtOnce("start a")))), []);
+  });
+}
+
+test("an ordering cycle is a warning that names its constraints", () => {
+  const state = fresh("order ab a b");
+  const constraints = [
+    ...state.configuration.constraints,
+    ...fresh("order ba b a").configuration.constraints.slice(-1),
+  ];
+  const { warnings, violations } = run({ ...state, configuration: { ...state.configuration, constraints } });
+  assert.deepEqual(violations, []);
+  assert.match(warnings.join(), /cycle .* constraint ab and constraint ba/);
+});
+
+test("an exhausted search budget is a warning", () => {
+  const { warnings } = run(fresh(), { solve: ({ problem }) => ({ ...solve(problem), exhausted: [1] }) });
+  assert.match(warnings.join(), /placement of a is valid but may not be optimal/);
+});
