@@ -19,7 +19,7 @@ import { memberNames } from "../membership/view.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import { isEmptied, stopEverything } from "./execution.js";
 import { journalFencing } from "./journal-events.js";
-import { mayHaveArrived } from "./lost-migrations.js";
+import { mayHaveArrived, underWayTo } from "./lost-migrations.js";
 import type { Heartbeat } from "./messages.js";
 import { changeStatus } from "./replication.js";
 import { newestRevision, type Turn } from "./turn.js";
@@ -97,7 +97,9 @@ function mayRunUnknown({ state, self }: Turn): boolean {
   const isKnown = ({ id, agent }: Primitive) =>
     agent?.class === "stonith" || known.some((resource) => resource === id || resource.startsWith(`${id}:`));
   const { resources } = newestRevision(state).configuration;
-  return mayHaveArrived(state.table.nodes, self) || !resources.flatMap(primitivesOf).every(isKnown);
+  // A stop here does not rule out an arrival while the source is still sending.
+  const isMigrationTarget = mayHaveArrived(state.table.nodes, self) || underWayTo(state.table.nodes, self).length > 0;
+  return isMigrationTarget || !resources.flatMap(primitivesOf).every(isKnown);
 }
 
 export function endIfEmptied(turn: Turn): void {

@@ -61,6 +61,10 @@ const ACROSS_NODES = /^(start|stop) \S+ (\S+) < \1 \S+ (?!\2$)/;
 /** Orderings of Pacemaker's graph that ours omits although the outcome is the same. */
 export const ORDERING_EXCEPTIONS: readonly OrderingException[] = [
   {
+    reason: "A resource that runs in this partition moves at once if the lost node had reported it as stopped.",
+    cases: { 594: /^fence reboot hadev3 < start DcIPaddr / },
+  },
+  {
     reason: "A fence device requires only quorum, so its start does not wait for fencing.",
     cases: {
       "bug-lf-2508": FENCE_BEFORE_DEVICE,

@@ -5,6 +5,7 @@
 import { at } from "../../model/collections.js";
 import { memoize } from "../../model/records.js";
 import type { Model } from "../compile/model.js";
+import { Status } from "../input.js";
 import { describeUnclean } from "../observe/nodes.js";
 import type { Activity, Observation, ObservedInstance, ObservedNode } from "../observe/observation.js";
 import { activityOn, instanceAt, isActivation } from "./lookup.js";
@@ -64,7 +65,18 @@ export function isAbandoned(model: Model, step: Step): boolean {
   if (!step.implied) return false;
   const instance = instanceAt(model, step.instance);
   const { presence } = at(model.observation.nodes, step.node);
-  return instance.resource.isFenceDevice || (presence === "offline" && !requiresFencing(model, instance));
+  if (instance.resource.isFenceDevice) return true;
+  return presence === "offline" && !requiresFencing(model, instance) && !mayOutliveLease(model, instance, step.node);
+}
+
+/** Quorate rule: an agent that is still starting an address can add it after the lease has expired. */
+function mayOutliveLease({ input, observation }: Model, instance: ObservedInstance, node: number): boolean {
+  if (instance.resource.requires !== "lease") return false;
+  const state = input.states.find(({ name }) => name === at(observation.nodes, node).name);
+  const records = state?.histories.find(({ resource }) => resource === instance.historyId)?.operations ?? [];
+  return records.some(
+    ({ operation, status }) => status === Status.pending && ["start", "migrate_from"].includes(operation),
+  );
 }
 
 function requiresFencing({ input }: Model, { resource: { requires } }: ObservedInstance): boolean {
@@ -93,9 +105,13 @@ const suspectsOf = memoize((model: Model): Suspect[] =>
 export function awaitedFencing(model: Model, step: Step): number[] {
   if (step.implied) return isAbandoned(model, step) ? [] : [step.node];
   if (!isActivation(step.operation) || step.operation === "reload") return [];
-  const waitsForAll = requiresFencing(model, instanceAt(model, step.instance));
+  const instance = instanceAt(model, step.instance);
+  // Quorate rule: a resource that runs here is restarted or moved at once if the suspect had reported it as stopped.
+  const isUnrelated = ({ reported }: Suspect) =>
+    !instance.resource.clone && reported.has(instance.historyId) && isHeldByPartition(model, instance, step);
+  const isRequired = (suspect: Suspect) => requiresFencing(model, instance) && !isUnrelated(suspect);
   return suspectsOf(model)
-    .filter((suspect) => suspect.node.fence && (waitsForAll || mayRunUnnoticed(model, step, suspect)))
+    .filter((suspect) => suspect.node.fence && (isRequired(suspect) || mayRunUnnoticed(model, step, suspect)))
     .map(({ node }) => node.index);
 }
 
@@ -140,6 +156,7 @@ function isHeldByPartition(model: Model, instance: ObservedInstance, { operation
     at(model.observation.nodes, node).presence === "online" &&
     !at(model.observation.nodes, node).unclean &&
     (operation !== "promote" || role === "Promoted") &&
+    failure?.record.operation !== "migrate_to" &&
     !(failure?.record.operation === "monitor" && failure.record.interval === 0);
   const holders = operation === "promote" ? model.observation.instancesOf.get(instance.resource.id) : [instance];
   return holders?.some(({ active }) => active.some(holds)) ?? false;

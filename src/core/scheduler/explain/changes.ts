@@ -31,7 +31,11 @@ export function changesOf(context: Context, instance: number): InstanceChange[] 
 }
 
 function classify(steps: readonly Step[]): Pick<InstanceChange, "change" | "from" | "to"> {
-  const nodeOf = (operation: StepOperation) => steps.find((step) => step.operation === operation)?.node;
+  const nodeOf = (operation: StepOperation) =>
+    (
+      steps.find((step) => step.operation === operation && !step.implied) ??
+      steps.find((step) => step.operation === operation)
+    )?.node;
   const [stop, start, promote, target] = (["stop", "start", "promote", "migrate_from"] as const).map(nodeOf);
   const failed = steps.some(({ cause }) => cause.kind === "failure");
   if (target !== undefined) return { change: "migrate", from: nodeOf("migrate_to") ?? stop, to: target };

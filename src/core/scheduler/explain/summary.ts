@@ -1,4 +1,5 @@
 /** The summary of a transition: as data for the journal, and as the text under "Transition Summary". */
+import { isAbandoned } from "../diff/fencing.js";
 import { instanceLabel } from "../diff/numbers.js";
 import type { Fencing } from "../diff/plan.js";
 import { LINES_TOLD, type SummaryLine } from "../graph.js";
@@ -25,7 +26,8 @@ export function summarize(run: Run): SummaryLine[] {
     }),
   );
   for (const each of allChanges(context)) {
-    if (each.blocked) continue;
+    // Nothing executes or confirms an abandoned stop, so it would be listed again in every transition.
+    if (each.blocked || (each.change === "stop" && each.steps.every((step) => isAbandoned(run.model, step)))) continue;
     lines.push({
       change: each.change,
       subject: each.label,

@@ -67,7 +67,7 @@ function happenedAfter(record: OperationHistory, departure: OperationHistory, gl
 /** The source only has to clean up. If that stop has failed, the resource still counts as active there. */
 function afterArrival(before: Whereabouts, { activity, report }: LocalStatus): Whereabouts {
   if (!activity || activity.failure) return before;
-  const dangling = report.node.presence === "online" ? [activity.node] : [];
+  const dangling = report.node.presence === "online" && !report.node.maintenance ? [activity.node] : [];
   return {
     ...before,
     active: before.active.filter(({ node }) => node !== activity.node),

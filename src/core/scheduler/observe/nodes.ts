@@ -97,7 +97,7 @@ export function canFence(
   if (!hasFenceDevice) return false;
   // Quorate rule: a node never fences itself, so the last node of a partition without quorum only stops its resources.
   const alone = !nodes.some(({ index, presence }) => index !== target.index && presence === "online");
-  if (alone && target.unclean?.kind === "no-quorum") return false;
+  if (alone && target.presence === "online" && !input.quorate && options["no-quorum-policy"] !== "ignore") return false;
   if (!options["stonith-enabled"] || options["maintenance-mode"]) return false;
   return input.quorate || options["no-quorum-policy"] === "ignore" || target.presence !== "offline";
 }

@@ -8,6 +8,7 @@ import type { ResourceId } from "../../model/names.js";
 import type { ScheduleInput } from "../input.js";
 import type { Settings } from "../resolve/settings.js";
 import { type ReportedInstance, reportedInstances } from "./instances.js";
+import { type LocalStatus, localStatus } from "./local-status.js";
 import { whereabouts } from "./migration.js";
 import { canFence, joinDeadline, observeNode } from "./nodes.js";
 import type {
@@ -29,7 +30,7 @@ export function observe(input: ScheduleInput, settings: Settings): Observation {
     const state = states.get(nodeSettings.name);
     return { node: observeNode(input, settings, nodeSettings, state), nodeSettings, state };
   });
-  const reported = reportedInstances(settings, reporting);
+  const reported = reportedInstances(settings, reporting).map((each) => keepStartFailures(each, settings.now));
   const nodes = escalateFailures(
     reporting.map(({ node }) => node),
     reported,
@@ -54,6 +55,19 @@ interface Context {
   readonly nodes: readonly ObservedNode[];
   readonly online: readonly NodeIndex[];
   readonly cloneBans: ReadonlyMap<ResourceId, FailureBan>;
+}
+
+/** Quorate rule: a failed start does not expire while the resource works elsewhere, as each retry would be an outage. */
+function keepStartFailures(instance: ReportedInstance, now: number): ReportedInstance {
+  const failedToStart = ({ activity, report }: LocalStatus) =>
+    !activity && report.counters.some(({ operation }) => operation === "start");
+  const works = ({ activity, report }: LocalStatus) => activity && !activity.failure && report.node.available;
+  if (!instance.statuses.some(failedToStart) || !instance.statuses.some(works)) return instance;
+  const resource = { ...instance.resource, failureTimeout: 0 };
+  const statuses = instance.statuses.map((each) =>
+    failedToStart(each) ? localStatus(resource, each.report, now) : each,
+  );
+  return { ...instance, statuses };
 }
 
 /** Applies `on-fail=fence` and `on-fail=standby`, and distrusts a node that went offline with resources active. */

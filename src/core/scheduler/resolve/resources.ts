@@ -157,7 +157,7 @@ export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ance
     requires: effectiveRequires(typed.requires, isFenceDevice, scope),
     migrationThreshold: typed["migration-threshold"],
     failureTimeout: typed["failure-timeout"],
-    allowMigrate: typed["allow-migrate"],
+    allowMigrate: common.meta["allow-migrate"] === undefined ? supportsHandover(agent) : typed["allow-migrate"],
     utilization: readUtilization(evaluateSets(utilization, { now })),
     recurring: operations.recurring,
     operation: operations.operation,
@@ -176,6 +176,11 @@ function effectiveRequires(configured: Requires | undefined, isFenceDevice: bool
   if (configured === "fencing" || configured === "lease") return "fencing";
   if (isFenceDevice) return "quorum";
   return configured ?? (scope.unfencing ? "unfencing" : "fencing");
+}
+
+/** Quorate rule: these agents of ours keep client connections through a migration, so they migrate by default. */
+function supportsHandover({ provider, type }: PrimitiveSettings["agent"]): boolean {
+  return provider === "quorate" && ["vip", "haproxy", "nginx", "httpd"].includes(type);
 }
 
 function resolveGroup(config: Group, scope: ClusterScope, { layers: outer, clone }: Ancestors): GroupSettings {
