@@ -2,6 +2,7 @@
 import { compile } from "./compile/compile.js";
 import type { Model } from "./compile/model.js";
 import { diff } from "./diff/diff.js";
+import { fixImmovable } from "./diff/immovable.js";
 import type { Plan } from "./diff/plan.js";
 import { warningsOf } from "./explain/warnings.js";
 import type { TransitionGraph } from "./graph.js";
@@ -40,9 +41,13 @@ export type Stages = typeof STAGES;
 export function runScheduler(input: ScheduleInput, replacements: Partial<Stages> = {}): SchedulerRun {
   const stages = { ...STAGES, ...replacements };
   const settings = resolve(input);
-  const model = stages.compile(input, settings, stages.observe(input, settings));
-  const solution = stages.solve(model);
-  const plan = stages.diff(model, solution);
+  const planFor = (model: Model) => {
+    const solution = stages.solve(model);
+    return { model, solution, plan: stages.diff(model, solution) };
+  };
+  const first = planFor(stages.compile(input, settings, stages.observe(input, settings)));
+  const revised = fixImmovable(first.model, first.plan);
+  const { model, solution, plan } = revised ? planFor(revised) : first;
   const proposed = stages.sequence(model, plan);
   const blocked = plan.steps.flat().flatMap((step) => (step.blocked ? step.instance : []));
   const violations = verify(model, proposed, new Set(blocked));

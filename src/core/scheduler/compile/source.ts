@@ -44,6 +44,8 @@ export type Source =
   | { readonly kind: "multiple-active"; readonly policy: string }
   /** `is-managed` is false, or the resource, its node or the cluster is in maintenance. */
   | { readonly kind: "unmanaged" }
+  /** A mandatory order makes the stop or demote wait for an action of the instance `waitsFor`, which cannot run. */
+  | { readonly kind: "immovable"; readonly order: Source; readonly waitsFor: number | undefined }
   /** A live migration is in flight. */
   | { readonly kind: "migrating" }
   | { readonly kind: "orphan" }

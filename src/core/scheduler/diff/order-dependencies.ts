@@ -112,7 +112,7 @@ function isStuck(model: Model, order: Order, side: OrderSide, index: number): bo
     if (!isOnSide(side, activity) || (side.action === "demote" && activity.role !== "Promoted")) return false;
     const { presence, fence } = at(model.observation.nodes, activity.node);
     if (fence) return false;
-    if (blocked || fixed.kind === "migrating") return true;
+    if (blocked || fixed.kind === "migrating" || fixed.kind === "immovable") return true;
     return !isMinority(model) && (presence === "awaited" || order.source.kind === "group");
   });
 }

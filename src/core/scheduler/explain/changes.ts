@@ -160,7 +160,11 @@ function describeBlocker(context: Context, instance: number, blocker: Blocker): 
     case "policy":
       return [describeRestriction(context, instance, blocker.source)];
     case "occupied": {
-      const text = `${context.name(blocker.instance)} must make room for ${name} first, and is blocked`;
+      const other = context.name(blocker.instance);
+      const text =
+        other === name
+          ? `another instance of ${name} must stop or be demoted first, and is blocked`
+          : `${other} must make room for ${name} first, and is blocked`;
       return [{ text, next: nextInstance(context, blocker.instance) }];
     }
     case "order":

@@ -127,6 +127,12 @@ export function describeRestriction(context: Context, instance: number, source: 
       const command = `crm resource refresh ${resource.id} ${holder}`;
       return { text: `${name} is locked to ${holder}, which was shut down cleanly (shutdown-lock)`, command };
     }
+    case "immovable": {
+      const other = source.waitsFor === undefined ? "another resource" : context.name(source.waitsFor);
+      return {
+        text: `${name} cannot move: ${describeSource(source.order)} makes it wait for ${other}, which is blocked`,
+      };
+    }
     case "multiple-active": {
       const nodes = listed(active.map((each) => context.nodeName(each.node)));
       return { text: `${name} is active on ${nodes} at the same time (multiple-active=${source.policy})` };

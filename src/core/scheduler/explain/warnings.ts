@@ -4,10 +4,25 @@ import type { Model } from "../compile/model.js";
 import type { Plan } from "../diff/plan.js";
 import type { Solution } from "../solve/problem.js";
 import { listed } from "./context.js";
+import { contradictions } from "./contradictions.js";
 import { describeSource } from "./sources.js";
 
 export function warningsOf(model: Model, solution: Solution, plan: Plan): string[] {
-  return [...new Set(cycleWarnings(model, plan)), ...budgetWarnings(model, solution)];
+  return [
+    ...new Set([
+      ...colocationWarnings(model),
+      ...immovableWarnings(model),
+      ...cycleWarnings(model, plan),
+      ...budgetWarnings(model, solution),
+    ]),
+  ];
+}
+
+function colocationWarnings({ problem }: Model): string[] {
+  return contradictions(problem).map((colocations) => {
+    const sources = listed(colocations.map(({ source }) => describeSource(source)).sort());
+    return `the mandatory colocations in ${sources} contradict each other: remove one or give it a finite score`;
+  });
 }
 
 function cycleWarnings({ orders }: Model, { steps }: Plan): string[] {
@@ -22,4 +37,12 @@ function budgetWarnings({ observation }: Model, { exhausted }: Solution): string
   if (exhausted.length === 0) return [];
   const names = listed(exhausted.map((index) => at(observation.instances, index).resource.id));
   return [`the placement of ${names} is valid but may not be optimal: the search reached its step limit`];
+}
+
+function immovableWarnings({ instances, observation }: Model): string[] {
+  return instances.flatMap(({ fixed }, index) => {
+    if (fixed?.kind !== "immovable") return [];
+    const { id } = at(observation.instances, index).resource;
+    return `${id} stays where it is, because ${describeSource(fixed.order)} blocks its stop: see crm why ${id}`;
+  });
 }

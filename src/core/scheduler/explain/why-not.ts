@@ -180,9 +180,12 @@ function missingPrimary(context: Context, unmet: Dependency, dependent: Assignme
     relation.kind === "requirement" || relation.classes || nodes.includes(context.observed(each).node ?? node);
   const absent = variables.filter((each) => !present.includes(each) && canServe(each));
   const changed = absent.find((each) => context.steps(each).length > 0) ?? absent[0] ?? first;
+  // The stop of one replica does not explain why no surviving replica is promoted.
+  const survivor = absent.find((each) => context.placed(each) && context.steps(each).length === 0);
+  const blamed = context.placed(changed) ? changed : (survivor ?? changed);
   return {
     ...point,
-    next: { instance: changed, points: () => absent.flatMap((each) => whyNowhere(context, each, promoted)) },
+    next: { instance: blamed, points: () => absent.flatMap((each) => whyNowhere(context, each, promoted)) },
   };
 }
 

@@ -1,0 +1,70 @@
+/** Placements that cannot be reached: the damage is contained, and the cause is named. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { INFINITY } from "../../../../src/core/model/score.js";
+import { transitionSummary } from "../../../../src/core/scheduler/explain/summary.js";
+import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
+import { tableInput } from "../../../../src/core/scheduler/table-input.js";
+import { settled } from "./carry-out.js";
+import {
+  type Cluster,
+  clone,
+  cluster,
+  colocation,
+  input,
+  location,
+  order,
+  primitive,
+  withConfiguration,
+  withNodeAttribute,
+  withOperation,
+  withStatusAttributes,
+} from "./small-cluster.js";
+
+const NODES = ["lb1", "lb2"];
+const properties = { "stonith-enabled": "false" };
+const resources = ["db", "app", "vip", "other"].map((id) => primitive(id));
+const runOf = (before: Cluster) => runScheduler(tableInput(input(before)));
+
+for (const [purpose, score] of [
+  ["follow", INFINITY],
+  ["make room for", -INFINITY],
+] as const) {
+  test(`a healthy resource is not stopped to ${purpose} one that cannot move`, () => {
+    const constraints = [
+      order("db", "app"),
+      colocation("vip", "db", score),
+      location("db", "lb1", 9),
+      location("app", "lb1", 9),
+    ];
+    const running = settled(cluster(NODES, { properties, resources, constraints }));
+    const failed = withOperation(running, "lb1", "app", "stop", { rc: 1 });
+    const run = runOf(withConfiguration(failed, { constraints: [...constraints, location("db", "lb2", 500)] }));
+    assert.deepEqual(transitionSummary(run), []);
+    assert.deepEqual(run.violations, []);
+    assert.deepEqual(run.warnings, [
+      "db stays where it is, because constraint o-db-app blocks its stop: see crm why db",
+    ]);
+  });
+}
+
+test("a warning names only the colocations that contradict each other", () => {
+  const consistent = [colocation("other", "vip"), colocation("vip", "app"), colocation("app", "db", -INFINITY)];
+  assert.deepEqual(runOf(cluster(NODES, { properties, resources, constraints: consistent })).warnings, []);
+  const constraints = [...consistent, colocation("vip", "db")];
+  assert.match(
+    runOf(cluster(NODES, { properties, resources, constraints })).warnings.join(),
+    /in constraint c-app-db, constraint c-vip-app and constraint c-vip-db contradict/,
+  );
+});
+
+test("the summary says why no surviving replica is promoted", () => {
+  const unrated = cluster(NODES, {
+    properties,
+    resources: [clone("cl", primitive("db"), { promotable: "true" }), primitive("vip")],
+    constraints: [order("cl", "vip", { firstAction: "promote", thenAction: "start" })],
+  });
+  const running = settled(withStatusAttributes(unrated, "lb1", { "master-db": "10" }));
+  const run = runOf(withNodeAttribute(running, "lb1", { standby: "on" }));
+  assert.match(transitionSummary(run, { why: true }).join("\n"), /promotion score of db on lb2 is missing/);
+});
