@@ -150,7 +150,7 @@ function mayRunUnnoticed(model: Model, step: Step, { node, reported }: Suspect):
   return requiresFencing(model, instance) || !reported.has(instance.historyId);
 }
 
-/** Whether a clean, online node holds the role that the step leads to. A failed probe is no evidence of that. */
+/** Whether a clean, online node holds the role that the step leads to. A failed probe or migration does not count. */
 function isHeldByPartition(model: Model, instance: ObservedInstance, { operation }: Step): boolean {
   const holds = ({ node, role, failure }: Activity) =>
     at(model.observation.nodes, node).presence === "online" &&
