@@ -52,6 +52,7 @@ export function runScheduler(input: ScheduleInput, replacements: Partial<Stages>
   const blocked = plan.steps.flat().flatMap((step) => (step.blocked ? step.instance : []));
   const violations = verify(model, proposed, new Set(blocked));
   const graph = safeSubgraph(model, proposed, violations);
-  const warnings = warningsOf(model, solution, plan);
+  // Only the first plan shows the cycles among instances that were then fixed.
+  const warnings = warningsOf(model, solution, revised ? [first.plan, plan] : [plan]);
   return { input, settings, observation: model.observation, model, solution, plan, graph, violations, warnings };
 }

@@ -7,12 +7,12 @@ import { listed } from "./context.js";
 import { contradictions } from "./contradictions.js";
 import { describeSource } from "./sources.js";
 
-export function warningsOf(model: Model, solution: Solution, plan: Plan): string[] {
+export function warningsOf(model: Model, solution: Solution, plans: readonly Plan[]): string[] {
   return [
     ...new Set([
       ...colocationWarnings(model),
       ...immovableWarnings(model),
-      ...cycleWarnings(model, plan),
+      ...plans.flatMap((plan) => cycleWarnings(model, plan)),
       ...budgetWarnings(model, solution),
     ]),
   ];

@@ -68,3 +68,14 @@ test("the summary says why no surviving replica is promoted", () => {
   const run = runOf(withNodeAttribute(running, "lb1", { standby: "on" }));
   assert.match(transitionSummary(run, { why: true }).join("\n"), /promotion score of db on lb2 is missing/);
 });
+
+test("a clone instance is not stopped to follow a resource in an ordering cycle", () => {
+  const constraints = [order("db", "app"), colocation("cl", "db"), location("db", "lb1", 9)];
+  const all = [...resources, clone("cl", primitive("api"))];
+  const running = settled(cluster(NODES, { properties, resources: all, constraints }));
+  const run = runOf(
+    withConfiguration(running, { constraints: [...constraints, order("app", "db"), location("db", "lb2", 500)] }),
+  );
+  assert.deepEqual(transitionSummary(run), []);
+  assert.match(run.warnings.join(), /ordering cycle/);
+});
