@@ -5,7 +5,7 @@ import { isActivation } from "./lookup.js";
 import type { Plan, Step } from "./plan.js";
 
 /**
- * Quorate rule: if the plan strands a resource, the instances that an order keeps from stopping are fixed where they are.
+ * Quorate rule: if the plan strands a resource, the instances that an order keeps from stopping become fixed.
  * Returns the model to solve again, or undefined if the plan stands.
  */
 export function fixImmovable(model: Model, { steps }: Plan): Model | undefined {
