@@ -54,8 +54,8 @@ test("crm maintenance: everything, or one resource", async () => {
 });
 
 test("crm verify and crm simulate: what the cluster would do next", async () => {
-  assert.match(await said("verify -F"), /^The cluster would:\n {2}\* Move +vip +\( lb1 -> lb2 \)\n {6}because: /);
-  assert.match(await said("verify -F scores"), /^pcmk__primitive_assign: .*\nThe cluster would:\n/s);
+  assert.match(await said("verify -F"), /^The cluster would:\n {2}\* Start +api:2 +\( lb3 \)\n {6}because: /);
+  assert.match(await said("verify -F scores"), /^fence-lb1 score on lb1: .*\nThe cluster would:\n/s);
   assert.match(
     await said("simulate --fail lb1"),
     /^Failing node lb1\nThe cluster would:\n {2}\* Fence \(reboot\) lb1 .*\n {2}\* Move +vip .*\n {6}because: /s,
