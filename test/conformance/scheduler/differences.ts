@@ -32,7 +32,6 @@ export const OUTCOME_DIFFERENCES: Readonly<Record<string, readonly [DifferenceCl
   ],
   group9: ["tie", "Pacemaker moves a resource for load alone; we move nothing without a gain in score."],
   "promoted-7": ["tie", "Pacemaker moves a resource for load alone; we move nothing without a gain in score."],
-  "promoted-probed-score": ["tie", "The resources that are placed differently score the same on both nodes."],
   "stop-unexpected-2": ["tie", "Probes found it on two nodes with equal scores, so either may keep it."],
   "group-dependents": [
     "safer",
@@ -46,7 +45,6 @@ export const OUTCOME_DIFFERENCES: Readonly<Record<string, readonly [DifferenceCl
   "failed-probe-clone": ["better", "The probes failed with other parameters, so we probe again and start at once."],
   "rec-node-11": ["better", "rsc3 keeps running: its order says when it may stop, not that it must."],
   "migrate-1": ["safer", "Its parameters have changed, which a restart applies and a live migration would not."],
-  //
 };
 
 export interface OrderingException {
@@ -88,6 +86,9 @@ export const ORDERING_EXCEPTIONS: readonly OrderingException[] = [
       "clone-max-zero": ACROSS_NODES,
       clone_min_interleave_start_two: ACROSS_NODES,
       inc7: ACROSS_NODES,
+      "promoted-probed-score":
+        /^start (?:AdminLvm|FS\w+) (\S+) < start (?:Symlink|Cups|Libvirtd|Xinetd|Export)\w* (?!\1$)/,
+      "reload-becomes-restart": ACROSS_NODES,
       "unfence-definition": ACROSS_NODES,
       "unfence-parameters": ACROSS_NODES,
       "unfence-startup": ACROSS_NODES,
