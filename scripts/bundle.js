@@ -69,14 +69,30 @@ const lazyRe2 = {
   },
 };
 
+/**
+ * Large libraries, each in a bundle of its own, by import specifier. Node.js parses a whole file before it runs any of
+ * it, so a command that needs them only for some inputs would otherwise always pay for them.
+ */
+const LIBRARIES = { "#messages": "messages", yaml: "yaml", "protobufjs/minimal.js": "protobuf" };
+
+const separateLibraries = {
+  name: "libraries in their own bundles",
+  setup({ onResolve }) {
+    onResolve({ filter: new RegExp(`^(${Object.keys(LIBRARIES).join("|")})$`) }, ({ path, kind }) =>
+      kind === "entry-point" ? undefined : { path: `./${LIBRARIES[path]}.cjs`, external: true },
+    );
+  },
+};
+
 const made = Date.now();
 mkdirSync(BUNDLES, { recursive: true });
 const { metafile, outputFiles } = await bundle();
+const inputsOf = (name) => Object.keys(metafile.outputs[relative(ROOT, join(BUNDLES, `${name}.js`))].inputs);
 const kept = outputFiles.flatMap(({ path, contents }) => {
   const command = basename(path, ".js");
-  const { inputs } = metafile.outputs[relative(ROOT, path)];
+  const inputs = [command, ...Object.values(LIBRARIES)].flatMap(inputsOf);
   writeWhole(`${command}.cjs`, contents);
-  writeWhole(`${command}.json`, JSON.stringify({ made, inputs: whatCanChange(Object.keys(inputs)) }));
+  writeWhole(`${command}.json`, JSON.stringify({ made, inputs: whatCanChange(inputs) }));
   if (!currentBundle(command))
     console.error(`${command} starts from its modules: some of them are dated later than now`);
   return [`${command}.cjs`, `${command}.json`];
@@ -86,7 +102,7 @@ for (const file of readdirSync(BUNDLES)) if (!kept.includes(file)) rmSync(join(B
 function bundle() {
   return build({
     absWorkingDir: ROOT,
-    entryPoints: Object.fromEntries(BUNDLED.map((command) => [command, COMMANDS[command].module])),
+    entryPoints: Object.fromEntries([...Object.entries(LIBRARIES).map(([specifier, name]) => [name, specifier]), ...BUNDLED.map((command) => [command, COMMANDS[command].module])]),
     write: false,
     outdir: BUNDLES,
     bundle: true,
@@ -97,7 +113,7 @@ function bundle() {
     // A dynamic import would start the ES module loader.
     supported: { "dynamic-import": false },
     metafile: true,
-    plugins: [lazyRe2, withoutPrograms, moduleUrls],
+    plugins: [separateLibraries, lazyRe2, withoutPrograms, moduleUrls],
     logLevel: "warning",
   });
 }

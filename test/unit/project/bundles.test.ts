@@ -46,6 +46,7 @@ class Project {
   constructor(private readonly directory: string) {
     for (const path of ["bin", "scripts", "package.json"]) cpSync(join(root, path), this.at(path), { recursive: true });
     symlinkSync(join(root, "node_modules"), this.at("node_modules"));
+    this.write("proto/generated/messages.js", wordModule("message"));
     for (const [file, text] of [...idleModules(), ...Object.entries(MODULES)]) this.write(`dist/src/${file}`, text);
   }
 
@@ -89,6 +90,16 @@ test("a bundle is used while nothing that it was made of is newer, and then no m
   assert.deepEqual([bundled.status, bundled.stdout], [3, "first"]);
 
   place.write("dist/src/core/word.js", wordModule("second"), FAR_AHEAD);
+  assert.equal(place.run("crm").stdout, "second");
+});
+
+test("a command loads a library from its bundle until the library changes", (context) => {
+  const place = project(context);
+  place.write("dist/src/core/word.js", 'export { word } from "#messages";');
+  place.bundle();
+  place.write("proto/generated/messages.js", wordModule("second"), LONG_AGO);
+  assert.equal(place.run("crm").stdout, "message");
+  place.write("proto/generated/messages.js", wordModule("second"), FAR_AHEAD);
   assert.equal(place.run("crm").stdout, "second");
 });
 
