@@ -8,18 +8,35 @@ const SINES = Array.from({ length: 64 }, (_, step) => Math.floor(Math.abs(Math.s
 const HEX_BYTES = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 const UTF8 = new TextEncoder();
 
+interface Workspace {
+  readonly bytes: Uint8Array;
+  readonly view: DataView;
+}
+
+/** Allocating a buffer takes longer than hashing a short text, so texts up to this length share one. */
+const SHORT_TEXT = 1024;
+const SHARED = workspaceFor(SHORT_TEXT);
+
+/** A UTF-16 code unit takes at most 3 bytes, and the padding at most 72. */
+function workspaceFor(length: number): Workspace {
+  const bytes = new Uint8Array(3 * length + 72);
+  return { bytes, view: new DataView(bytes.buffer) };
+}
+
 export function md5(text: string): string {
-  const words = paddedWords(UTF8.encode(text));
+  const workspace = text.length <= SHORT_TEXT ? SHARED : workspaceFor(text.length);
+  const size = writePadded(text, workspace);
   const state: [number, number, number, number] = [0x67452301, 0xefcdab89 | 0, 0x98badcfe | 0, 0x10325476];
-  for (let block = 0; block < words.length; block += 16) mixBlock(state, words, block);
+  for (let block = 0; block < size; block += 64) mixBlock(state, workspace.view, block);
   return state.map(littleEndianHex).join("");
 }
 
-function mixBlock(state: [number, number, number, number], words: Int32Array, block: number): void {
+function mixBlock(state: [number, number, number, number], view: DataView, block: number): void {
   let [a, b, c, d] = state;
   for (let step = 0; step < 64; step++) {
     const round = step >> 4;
-    const sum = (a + choose(round, b, c, d) + (SINES[step] ?? 0) + (words[block + wordOf(round, step)] ?? 0)) | 0;
+    const sum =
+      (a + choose(round, b, c, d) + (SINES[step] ?? 0) + view.getInt32(block + 4 * wordOf(round, step), true)) | 0;
     const shift = SHIFTS[round * 4 + (step & 3)] ?? 0;
     const rotated = (sum << shift) | (sum >>> (32 - shift));
     // Destructuring would allocate an array in every step.
@@ -48,17 +65,15 @@ function wordOf(round: number, step: number): number {
   return (7 * step) & 15;
 }
 
-/** A one bit, zeros, and the length in bits: whole blocks of 64 bytes. */
-function paddedWords(bytes: Uint8Array): Int32Array {
-  const words = new Int32Array((((bytes.length + 8) >> 6) + 1) * 16);
-  for (let index = 0; index < bytes.length; index++) {
-    words[index >> 2] = (words[index >> 2] ?? 0) | ((bytes[index] ?? 0) << ((index & 3) * 8));
-  }
-  const end = bytes.length;
-  words[end >> 2] = (words[end >> 2] ?? 0) | (0x80 << ((end & 3) * 8));
-  words[words.length - 2] = (end << 3) | 0;
-  words[words.length - 1] = Math.floor(end / 2 ** 29);
-  return words;
+/** Writes the text, a one bit, zeros, and the length in bits. Returns the size in bytes, a multiple of 64. */
+function writePadded(text: string, { bytes, view }: Workspace): number {
+  const { written } = UTF8.encodeInto(text, bytes);
+  const size = (((written + 8) >> 6) + 1) * 64;
+  bytes.fill(0, written, size);
+  bytes[written] = 0x80;
+  view.setUint32(size - 8, written << 3, true);
+  view.setUint32(size - 4, written >>> 29, true);
+  return size;
 }
 
 function littleEndianHex(word: number): string {

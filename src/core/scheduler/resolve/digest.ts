@@ -48,16 +48,15 @@ export function operationDigest(operation: OperationSettings, node: NodeSettings
   const parameters = operation.digestedParametersOn(node);
   const cache = cachedDigests(parameters);
   const key = interval > 0 ? `${timeout} ${meta.fails} ${meta.timeouts}` : "";
-  const digest =
-    cache.get(key) ?? digestOf(interval > 0 ? { ...parameters, ...recurringOptions(operation) } : parameters);
+  const digest = cache.get(key) ?? digestOf(interval > 0 ? withRecurringOptions(parameters, operation) : parameters);
   cache.set(key, digest);
   return digest;
 }
 
-function recurringOptions({ timeout, meta: { fails, timeouts } }: OperationSettings): Values {
-  return {
-    CRM_meta_timeout: String(timeout),
-    ...(fails === undefined ? {} : { CRM_meta_fails: fails }),
-    ...(timeouts === undefined ? {} : { CRM_meta_timeouts: timeouts }),
-  };
+function withRecurringOptions(parameters: Values, { timeout, meta: { fails, timeouts } }: OperationSettings): Values {
+  const values: Record<string, string> = Object.assign({}, parameters);
+  values.CRM_meta_timeout = String(timeout);
+  if (fails !== undefined) values.CRM_meta_fails = fails;
+  if (timeouts !== undefined) values.CRM_meta_timeouts = timeouts;
+  return values;
 }

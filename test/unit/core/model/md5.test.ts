@@ -18,6 +18,12 @@ test("no parameters at all, as Pacemaker writes them", () => {
   assert.equal(md5(" <parameters/>\n"), "f2317cad3d54cec5d7d7aa7d0bf35cf8");
 });
 
+test("long texts, and a short one after them", () => {
+  for (const text of [1024, 1025, 5000, 1].map((length) => "漢".repeat(length))) {
+    assert.equal(md5(text), createHash("md5").update(text, "utf8").digest("hex"));
+  }
+});
+
 test("every length around a block, and all of Unicode's widths", () => {
   for (let length = 0; length < 200; length++) {
     const text = [..."aé漢😀".repeat(50)].slice(0, length).join("");
