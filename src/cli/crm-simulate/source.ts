@@ -1,4 +1,5 @@
 /** Where the simulated cluster comes from: a CIB as XML, our own YAML, or the running cluster. Only what is needed is loaded. */
+import { isAscii } from "node:buffer";
 import { readFileSync } from "node:fs";
 import type { ScheduleInput } from "../../core/scheduler/input.js";
 import type { CibDocument } from "../../formats/cib-xml/cib-reader.js";
@@ -24,7 +25,9 @@ export async function readSource(source: Source, keep: boolean): Promise<Simulat
 
 function readText(from: number | string, name: string): string {
   try {
-    return readFileSync(from, "utf8");
+    const bytes = readFileSync(from);
+    // ASCII needs no decoding, which is several times faster for a large CIB.
+    return bytes.toString(isAscii(bytes) ? "latin1" : "utf8");
   } catch (error) {
     const why = error instanceof Error ? error.message.replace(/, .*/, "") : String(error);
     throw new CommandError(ExitCode.noInput, `${name} cannot be read: ${why}`);

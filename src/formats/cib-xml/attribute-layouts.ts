@@ -16,8 +16,6 @@ const PLAIN_VALUE = '"([^"<&\\t\\r\\n]*)"';
 interface Layout {
   readonly names: readonly string[];
   readonly pattern: RegExp;
-  /** An object with the same keys. Copying it is faster than adding the keys one by one. */
-  readonly template: Readonly<Record<string, string>>;
 }
 
 export class AttributeLayouts {
@@ -26,11 +24,11 @@ export class AttributeLayouts {
 
   /** Reads all attributes of a start tag from `offset`, or returns undefined if they match no known layout. */
   read(tag: string, text: string, offset: number): { attributes: Record<string, string>; end: number } | undefined {
-    for (const { names, pattern, template } of this.layouts.get(tag) ?? []) {
+    for (const { names, pattern } of this.layouts.get(tag) ?? []) {
       pattern.lastIndex = offset;
       const match = pattern.exec(text);
       if (!match) continue;
-      const attributes = { ...template };
+      const attributes: Record<string, string> = {};
       for (let index = 0; index < names.length; index++)
         attributes[names[index] as string] = match[index + 1] as string;
       return { attributes, end: pattern.lastIndex };
@@ -49,7 +47,6 @@ export class AttributeLayouts {
     if (count !== MIN_OCCURRENCES) return;
     // The dot is the only character of an XML name that is special in a pattern.
     const source = names.map((name) => ` ${name.replaceAll(".", "\\.")}=${PLAIN_VALUE}`).join("");
-    const template = Object.fromEntries(names.map((name) => [name, ""]));
-    this.layouts.set(tag, [...known, { names, template, pattern: new RegExp(`${source} ?(?=[/>])`, "y") }]);
+    this.layouts.set(tag, [...known, { names, pattern: new RegExp(`${source} ?(?=[/>])`, "y") }]);
   }
 }

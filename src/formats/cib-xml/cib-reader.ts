@@ -21,11 +21,11 @@ import { configurationElement } from "./cib-printer.js";
 import { CibProblems } from "./cib-problems.js";
 import { checkedIds } from "./cib-schema.js";
 import { referenced, SetReader } from "./cib-sets.js";
-import { readNodeStates, readTickets } from "./cib-status.js";
+import { type Histories, historyCollector, readNodeStates, readTickets } from "./cib-status.js";
 import { upgraded } from "./cib-upgrade.js";
 import { childOf, childrenOf, type XmlElement } from "./xml-element.js";
 import { learnNotes } from "./xml-notes.js";
-import { readXml } from "./xml-reader.js";
+import { CIB_LIMITS, readXml } from "./xml-reader.js";
 
 export interface CibDocument {
   /** Why it cannot be used, with places: then the rest is empty. `data`: it is no XML, or no CIB; else the configuration is wrong. */
@@ -62,7 +62,8 @@ export function readCib(
   { places, notes = true, reportBundle }: CibReading = {},
 ): CibDocument {
   const problems = new CibProblems(text, fileName);
-  const root = readRoot(text, problems);
+  const histories: Histories = new Map();
+  const root = readRoot(text, histories, problems);
   if (!root) return { ...NOTHING, problems: problems.list, problemKind: "data" };
   const cib = upgraded(root);
   const section = childOf(cib, "configuration");
@@ -74,7 +75,7 @@ export function readCib(
     else problems.mistake(bundle, message);
   }
   // Notes preserve whatever the model omits, so they would write a skipped bundle back.
-  const document = readDocument(cib, problems, notes && bundles.length === 0);
+  const document = readDocument(cib, histories, problems, notes && bundles.length === 0);
   const { list, warnings } = problems;
   if (list.length > 0) return { ...NOTHING, problems: list, problemKind: "configuration", warnings };
   return { ...document, problems: [], warnings };
@@ -117,8 +118,8 @@ const NOTHING: CibDocument = {
   haveWatchdog: false,
 };
 
-function readRoot(text: string, problems: CibProblems): XmlElement | undefined {
-  const result = readXml(text);
+function readRoot(text: string, histories: Histories, problems: CibProblems): XmlElement | undefined {
+  const result = readXml(text, CIB_LIMITS, historyCollector(histories));
   if (result.kind === "mistake") {
     problems.mistakeAt(result.offset, result.message);
     return undefined;
@@ -140,14 +141,14 @@ function readSection(section: XmlElement | undefined, problems: CibProblems) {
   return { byId, configuration: new ConfigurationReader(problems, read, sets, byId).configuration(section) };
 }
 
-function readDocument(cib: XmlElement, problems: CibProblems, notes: boolean): CibDocument {
+function readDocument(cib: XmlElement, histories: Histories, problems: CibProblems, notes: boolean): CibDocument {
   const section = childOf(cib, "configuration");
   if (!section) problems.mistake(cib, "a CIB without <configuration>");
   const { byId, configuration } = readSection(section, problems);
   const status = childOf(cib, "status");
   const nodes = childrenOf(childOf(section, "nodes"), "node");
   const nameOfId = new Map(nodes.map((node) => [node.attributes.id ?? "", nameOf(node)]));
-  const states = readNodeStates(status, nameOfId);
+  const states = readNodeStates(status, nameOfId, histories);
   const xmlNotes =
     notes && section
       ? learnNotes(section, configurationElement(configuration, {}), (from) => referenced(from, byId))

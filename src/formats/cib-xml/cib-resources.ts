@@ -56,18 +56,9 @@ export class ResourceReader {
   }
 
   private primitive(element: XmlElement): Primitive {
-    const { template, ...body } = this.body(element);
-    return { kind: "primitive", ...body, ...defined({ template }) };
-  }
-
-  private template(element: XmlElement): Template {
-    const { template: _, ...body } = this.body(element);
-    return { kind: "template", ...body };
-  }
-
-  private body(element: XmlElement): Omit<Primitive, "kind"> {
     const utilization = this.sets.valuesOrSets(element, "utilization");
     return {
+      kind: "primitive",
       ...this.options(element),
       agent: this.agent(element),
       operations: childrenOf(element, "operations").flatMap((operations) => this.operations(operations)),
@@ -77,6 +68,11 @@ export class ResourceReader {
         utilizationSets: utilization.sets,
       }),
     };
+  }
+
+  private template(element: XmlElement): Template {
+    const { template: _, ...body } = this.primitive(element);
+    return { ...body, kind: "template" };
   }
 
   /** What every kind of resource may say. */
@@ -110,15 +106,14 @@ export class ResourceReader {
 
   private operations(written: XmlElement): OperationConfig[] {
     const operations = this.sets.referenced(written);
-    return childrenOf(operations, "op").map((child) => {
-      const { id, ...operation } = this.operation(child);
-      return operations === written ? { ...operation, ...defined({ id }) } : operation;
-    });
+    return childrenOf(operations, "op").map((child) =>
+      this.operation(child, operations === written ? child.attributes.id : undefined),
+    );
   }
 
   /** The one parameter that operations commonly have stands among their options. */
-  private operation(element: XmlElement): OperationConfig {
-    const { id, name: _, interval: __, ...attributes } = element.attributes;
+  private operation(element: XmlElement, id: string | undefined): OperationConfig {
+    const { id: _id, name: _name, interval: _interval, ...attributes } = element.attributes;
     const params = this.sets.sets(element, "instance_attributes");
     const meta = this.sets.sets(element, "meta_attributes");
     const [only] = params;
@@ -128,9 +123,9 @@ export class ResourceReader {
       interval: this.read.interval(element) ?? 0,
       options: plain ? { ...attributes, ...only.values } : attributes,
       ...defined({
-        id,
         paramSets: params.length > 0 && !plain ? params : undefined,
         metaSets: meta.length > 0 ? meta : undefined,
+        id,
       }),
     };
   }

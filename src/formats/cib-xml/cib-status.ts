@@ -4,22 +4,40 @@
  */
 import type { AgentClass, Values } from "../../core/cib/configuration.js";
 import { parseBoolean } from "../../core/model/boolean.js";
+import { append } from "../../core/model/collections.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { NodeStateInput, OperationHistory, ResourceHistory, TicketState } from "../../core/scheduler/input.js";
 import { defined } from "../defined.js";
 import { optionalInteger } from "./attribute-values.js";
 import { childOf, childrenOf, type XmlElement } from "./xml-element.js";
+import type { ElementConsumer } from "./xml-reader.js";
+
+/** Resource histories by the `<lrm_resources>` element that contained them. */
+export type Histories = Map<XmlElement | undefined, ResourceHistory[]>;
+
+/** Converts histories while the XML is being parsed. They are most of a CIB, and their elements are not needed again. */
+export function historyCollector(histories: Histories): ElementConsumer {
+  return (element, ancestors) => {
+    if (element.tag !== "lrm_resource" || ancestors[1]?.tag !== "status") return false;
+    append(histories, ancestors.at(-1), readResourceHistory(element));
+    return true;
+  };
+}
 
 export function readNodeStates(
   status: XmlElement | undefined,
   nameOfId: ReadonlyMap<string, NodeName>,
+  histories: Histories,
 ): readonly NodeStateInput[] {
-  return childrenOf(status, "node_state").map((state) => readNodeState(state, nameOfId));
+  return childrenOf(status, "node_state").map((state) => readNodeState(state, nameOfId, histories));
 }
 
-function readNodeState(element: XmlElement, nameOfId: ReadonlyMap<string, NodeName>): NodeStateInput {
+function readNodeState(
+  element: XmlElement,
+  nameOfId: ReadonlyMap<string, NodeName>,
+  histories: Histories,
+): NodeStateInput {
   const { id = "", uname, in_ccm, crmd, join, expected } = element.attributes;
-  const histories = childrenOf(childOf(childOf(element, "lrm"), "lrm_resources"), "lrm_resource");
   return {
     name: uname || nameOfId.get(id) || id,
     id: id || (uname ?? ""),
@@ -31,7 +49,7 @@ function readNodeState(element: XmlElement, nameOfId: ReadonlyMap<string, NodeNa
     }),
     attributes: transientValues(element, "instance_attributes"),
     utilization: transientValues(element, "utilization"),
-    histories: histories.map(readResourceHistory),
+    histories: histories.get(childOf(childOf(element, "lrm"), "lrm_resources")) ?? [],
   };
 }
 

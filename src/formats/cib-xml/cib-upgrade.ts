@@ -28,6 +28,7 @@ function changedChildren(parent: XmlElement, change: (child: XmlElement) => XmlE
 
 /** Children first, then the element itself. */
 function changedThroughout(from: XmlElement, change: (element: XmlElement) => XmlElement): XmlElement {
+  if (from.children.length === 0) return change(from);
   return change(changedChildren(from, (child) => changedThroughout(child, change)));
 }
 

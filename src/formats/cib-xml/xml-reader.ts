@@ -38,9 +38,15 @@ class Mistake extends Error {
   }
 }
 
-export function readXml(text: string, limits: XmlLimits = CIB_LIMITS): XmlResult {
+/**
+ * Is offered each complete element below the root, with its ancestors, outermost first. If it returns true, the element
+ * is left out of the tree, so that a large document need not be held in memory twice.
+ */
+export type ElementConsumer = (element: XmlElement, ancestors: readonly XmlElement[]) => boolean;
+
+export function readXml(text: string, limits: XmlLimits = CIB_LIMITS, consume?: ElementConsumer): XmlResult {
   try {
-    return { kind: "ok", root: new XmlReader(text, limits).document() };
+    return { kind: "ok", root: new XmlReader(text, limits, consume).document() };
   } catch (error) {
     if (!(error instanceof Mistake)) throw error;
     return { kind: "mistake", offset: error.offset, message: error.message };
@@ -60,6 +66,7 @@ class XmlReader {
   constructor(
     private readonly text: string,
     private readonly limits: XmlLimits,
+    private readonly consume: ElementConsumer | undefined,
   ) {}
 
   document(): XmlElement {
@@ -74,14 +81,12 @@ class XmlReader {
     return this.root;
   }
 
-  /** Text up to the next tag, and what the tag is. */
+  /** Reads the next tag, comment or processing instruction. */
   private next(): void {
-    const found = this.text.indexOf("<", this.at);
-    const end = found < 0 ? this.text.length : found;
-    this.refuseText(end);
-    this.at = end;
-    if (found < 0) return;
+    this.space();
     const { text, at } = this;
+    if (at === text.length) return;
+    if (text[at] !== "<") throw new Mistake(at, "text between elements is not allowed");
     const second = text[at + 1];
     if (second === "/") this.endTag();
     else if (second === "?") this.skipTo("?>", 2, "a processing instruction");
@@ -89,11 +94,6 @@ class XmlReader {
     else if (text.startsWith("<!--", at)) this.skipTo("-->", 4, "a comment");
     else if (text.startsWith("<!DOCTYPE", at)) throw new Mistake(at, "a document type is not allowed");
     else throw new Mistake(at, "only elements and comments are allowed");
-  }
-
-  private refuseText(end: number): void {
-    this.space();
-    if (this.at < end) throw new Mistake(this.at, "text between elements is not allowed");
   }
 
   private skipTo(mark: string, from: number, what: string): void {
@@ -104,19 +104,24 @@ class XmlReader {
 
   private startTag(): void {
     const offset = this.at++;
-    if (this.root && this.open.length === 0) throw new Mistake(offset, "a second element beside the first");
+    if (this.root) throw new Mistake(offset, "a second element beside the first");
     if (++this.count > this.limits.elements) throw new Mistake(offset, `more than ${this.limits.elements} elements`);
     if (this.open.length >= this.limits.depth) {
       throw new Mistake(offset, `elements more than ${this.limits.depth} levels deep`);
     }
     const tag = this.name();
     const opened: OpenElement = { tag, attributes: this.attributes(tag), children: [], offset };
-    const parent = this.open.at(-1);
-    if (parent) parent.children.push(opened);
-    else this.root = opened;
-    if (this.text[this.at] === "/") this.at++;
-    else this.open.push(opened);
+    const empty = this.text[this.at] === "/";
+    if (empty) this.at++;
     this.expect(">");
+    if (empty) this.complete(opened);
+    else this.open.push(opened);
+  }
+
+  private complete(element: XmlElement): void {
+    const parent = this.open.at(-1);
+    if (!parent) this.root = element;
+    else if (!this.consume?.(element, this.open)) parent.children.push(element);
   }
 
   private endTag(): void {
@@ -126,8 +131,8 @@ class XmlReader {
     this.space();
     this.expect(">");
     const opened = this.open.pop();
-    if (opened?.tag === tag) return;
-    throw new Mistake(offset, opened ? `</${tag}> where </${opened.tag}> is due` : `</${tag}> without its start`);
+    if (opened?.tag === tag) this.complete(opened);
+    else throw new Mistake(offset, opened ? `</${tag}> where </${opened.tag}> is due` : `</${tag}> without its start`);
   }
 
   private attributes(tag: string): Record<string, string> {
