@@ -176,7 +176,8 @@ test("the state of nodes and what they ran", () => {
     dc: "n2",
     now: 1_500_000_000_000,
   });
-  assert.deepEqual(states, [
+  // The round trip through JSON drops the fields that are undefined.
+  assert.deepEqual(JSON.parse(JSON.stringify(states)), [
     {
       name: "n1",
       id: "1",
