@@ -28,7 +28,10 @@ export function takeResult(turn: Turn, node: NodeName, record: OperationRecord):
   const { configuration } = turn.dc.revision;
   const timeout = isFailedOperation(record) ? failureTimeoutOf(turn, record.resource) : 0;
   const failures = failureChanges(configuration, node, status, record, timeout, turn.now.wall);
-  changeStatus(turn, [{ kind: "operation", node, key, record }, ...failures], { kind: "nothing" });
+  // A failed probe has no fail count, so it expires by its own timestamp, which the scheduler compares with the DC's clock.
+  const stored =
+    isProbe(record) && record.rc !== record.expectedRc ? { ...record, lastRcChange: turn.now.wall } : record;
+  changeStatus(turn, [{ kind: "operation", node, key, record: stored }, ...failures], { kind: "nothing" });
 
   const failed = isFailedOperation(record);
   // what a probe finds running, and what works but badly, has not failed; it is news all the same
