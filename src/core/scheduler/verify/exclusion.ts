@@ -6,7 +6,7 @@ import { isPresumedStopped, nodeName, type Replay, type Timeline } from "./repla
 import { unsafe, type Violation } from "./violation.js";
 
 export function* checkSingleActivity(replay: Replay): Iterable<Violation> {
-  const starting = replay.timelines.filter(
+  const starting = replay.changing.filter(
     ({ instance, changes }) => instance.kind !== "anonymous" && changes.some(({ effect }) => effect === "start"),
   );
   if (starting.length === 0) return;
@@ -65,8 +65,8 @@ function isReleased(replay: Replay, { instance, changes }: Timeline, node: numbe
 
 /** Pacemaker Explained, "Clone Options". */
 export function* checkPromotionLimits(replay: Replay): Iterable<Violation> {
-  const { settings, observation } = replay.model;
-  for (const { id, clone } of settings.primitives) {
+  const { observation } = replay.model;
+  for (const { id, clone } of new Set(replay.changing.map(({ instance }) => instance.resource))) {
     const timelines = (observation.instancesOf.get(id) ?? []).map(({ index }) => replay.timelines[index] as Timeline);
     for (const { action, node, effect } of timelines.flatMap(({ changes }) => changes)) {
       if (effect !== "promote") continue;

@@ -13,7 +13,7 @@ export function* checkFencing(replay: Replay): Iterable<Violation> {
     if (action && !unclean) yield unsafe("fencing", action, "targets a node that is not unclean");
   }
   const lost = nodes.filter(({ unclean, presence }) => presence === "awaited" || (unclean && presence === "offline"));
-  for (const timeline of replay.timelines) {
+  for (const timeline of replay.changing) {
     for (const change of activations(timeline)) {
       const problem = unmetRequirement(replay, timeline, change, lost);
       if (problem) yield unsafe("fencing", change.action, problem);

@@ -12,7 +12,7 @@ export function* checkGraph({ precedence, undeliverable }: Replay): Iterable<Vio
 }
 
 export function* checkLifeCycles(replay: Replay): Iterable<Violation> {
-  for (const timeline of replay.timelines) {
+  for (const timeline of replay.changing) {
     for (const [position, change] of timeline.changes.entries()) {
       const previous = timeline.changes.slice(0, position).findLast(({ node }) => node === change.node);
       const firsts = [...(previous ? [previous.action] : []), ...(change.effect === "start" ? timeline.probes : [])];

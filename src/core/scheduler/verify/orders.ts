@@ -9,14 +9,18 @@ type MandatoryOrder = Pick<Order, "first" | "then" | "needed">;
 
 export function* checkOrders(replay: Replay): Iterable<Violation> {
   const { model, precedence, timelines } = replay;
-  if (timelines.every(({ changes }) => changes.length === 0)) return;
+  if (replay.changing.length === 0) return;
   for (const order of [...model.orders.filter(({ mandatory }) => mandatory), ...configuredOrders(model)]) {
+    if (!order.then.instances.some((index) => timelines[index]?.changes.length)) continue;
     const thens = actionsOf(replay, order.then);
     if (thens.length === 0) continue;
     const firsts = actionsOf(replay, order.first);
     const missing = missingPrerequisite(replay, order);
     for (const then of thens) {
-      const first = precedence.firstNotPreceding(firsts.filter((action) => action !== then), then);
+      const first = precedence.firstNotPreceding(
+        firsts.filter((action) => action !== then),
+        then,
+      );
       if (first) yield unordered("order", first, then);
       if (missing) yield unsafe("order", then, `needs ${missing} to ${order.first.action} first`);
     }
@@ -27,7 +31,9 @@ export function* checkOrders(replay: Replay): Iterable<Violation> {
 function actionsOf(replay: Replay, side: OrderSide): Action[] {
   return timelinesOf(replay, side.instances)
     .filter(({ changes }) => !changes.some(({ action }) => action.operation === "migrate_from"))
-    .flatMap(({ changes, instance }) => changes.filter(({ node, effect }) => effect !== "stop" || !instance.danglingSources.includes(node)))
+    .flatMap(({ changes, instance }) =>
+      changes.filter(({ node, effect }) => effect !== "stop" || !instance.danglingSources.includes(node)),
+    )
     .filter(({ effect, node }) => effect === side.action && node === (side.node ?? node))
     .map(({ action }) => action);
 }

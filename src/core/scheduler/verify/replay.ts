@@ -24,10 +24,11 @@ export interface Timeline {
 
 export interface Replay {
   readonly model: Model;
-  readonly graph: TransitionGraph;
   readonly precedence: Precedence;
   /** Parallel to the instances of the observation. */
   readonly timelines: readonly Timeline[];
+  /** The timelines that have changes. */
+  readonly changing: readonly Timeline[];
   /** The action that fences, or unfences, each node. */
   readonly fencing: readonly (FenceAction | undefined)[];
   readonly unfencing: readonly (FenceAction | undefined)[];
@@ -76,7 +77,8 @@ export function replayGraph(model: Model, graph: TransitionGraph): Replay {
       .map(({ node, role }): Value => ({ node, promoted: role === "Promoted" }));
     return { instance, changes, probes, final: changes.reduce(applyChange, initial) };
   });
-  return { model, graph, precedence, timelines, fencing, unfencing, undeliverable };
+  const changing = timelines.filter(({ changes }) => changes.length > 0);
+  return { model, precedence, timelines, changing, fencing, unfencing, undeliverable };
 }
 
 /** Instances of an anonymous clone share their history id, and differ by node. */
