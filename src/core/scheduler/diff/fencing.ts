@@ -150,11 +150,15 @@ function mayRunUnnoticed(model: Model, step: Step, { node, reported }: Suspect):
   return requiresFencing(model, instance) || !reported.has(instance.historyId);
 }
 
-/** Whether a clean, online node holds the role that the step leads to. A failed probe or migration does not count. */
+/**
+ * Whether an online node holds the role that the step leads to. A failed probe or migration does not count. An unclean
+ * node counts only in a frozen partition, which recovers its own resources although it cannot fence the other side.
+ */
 function isHeldByPartition(model: Model, instance: ObservedInstance, { operation }: Step): boolean {
+  const isFrozen = !model.input.quorate && model.settings.options["no-quorum-policy"] === "freeze";
   const holds = ({ node, role, failure }: Activity) =>
     at(model.observation.nodes, node).presence === "online" &&
-    !at(model.observation.nodes, node).unclean &&
+    (!at(model.observation.nodes, node).unclean || isFrozen) &&
     (operation !== "promote" || role === "Promoted") &&
     failure?.record.operation !== "migrate_to" &&
     !(failure?.record.operation === "monitor" && failure.record.interval === 0);

@@ -129,7 +129,10 @@ test("nothing that could be active on an unclean node is started elsewhere befor
         for (const action of answer.graph.actions) {
           if (action.kind !== "resource" || action.operation !== "start" || action.agent.class === "stonith") continue;
           if (action.instance !== action.resource) continue;
-          const runsElsewhere = view.nodes.some((other) => !other.unclean && runsOn(action.resource, other));
+          const frozen = !any.quorate && any.configuration.properties["no-quorum-policy"] === "freeze";
+          const runsElsewhere = view.nodes.some(
+            (other) => (!other.unclean || (frozen && other.online)) && runsOn(action.resource, other),
+          );
           if (runsElsewhere && !runsOn(action.resource, node)) continue;
           assert.ok(
             !node.awaited && waitsFor(answer, actionName(action), `fence ${node.name}`),
