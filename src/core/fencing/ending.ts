@@ -1,3 +1,9 @@
+/**
+ * How an attempt at a node ends, and what is remembered of it: done, failed with a pause before the next one, or spared.
+ *
+ * Pauses double from 1 s to 30 s; after `stonith-max-attempts` failures in a row a quarter of an hour passes, unless an
+ * administrator asks for the shot.
+ */
 import { clusterProperty } from "../cib/option-tables.js";
 import type { FencingRecord } from "../cib/status.js";
 import { formatDuration } from "../model/duration.js";

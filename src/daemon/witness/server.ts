@@ -1,3 +1,10 @@
+/**
+ * A witness: the arbiter behind a port.
+ *
+ * Each connection speaks for one node of one cluster, which its key and identity say; a second one of the same node takes
+ * the place of the first. A stranger gets as far as the handshake and is counted against a bound, as are all connections; a
+ * node that asks nothing for a minute is hung up on. Leases are kept in memory only: after a start the arbiter waits.
+ */
 import type { TLSSocket } from "node:tls";
 import type { Millis } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
