@@ -59,6 +59,8 @@ async function play(site: Site): Promise<void> {
   });
   site.expect(`${first} was fenced, and is back`, await site.fencedBy(first), `fence-${first}`);
 
+  // A lab machine can reboot and rejoin before the fence agent returns. Both nodes would then tie for the group.
+  await cluster.crm("configure", "location", "prefer-survivor", "web", "50:", first);
   await addControllers(site);
   await site.step(`power cut of ${second}, which has a BMC now`, "unplanned", async () => {
     await site.machine(second).cutPower();
