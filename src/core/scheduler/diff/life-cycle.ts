@@ -84,7 +84,7 @@ function ordinarySteps(change: Change): Step[] {
 }
 
 /** Why the instance must stop everywhere, including the node on which it is placed. */
-function restartCause({ model, instance, demands }: Change, onTarget: Activity | undefined): Cause | undefined {
+function restartCause({ model, instance, target, demands }: Change, onTarget: Activity | undefined): Cause | undefined {
   const { restart } = at(model.instances, instance.index);
   const failed = (onTarget && !restart && !instance.migration ? [onTarget] : instance.active).find(
     ({ failure }) => failure && failure.recovery !== "demote",
@@ -93,8 +93,8 @@ function restartCause({ model, instance, demands }: Change, onTarget: Activity |
   if (instance.migration) return UNFINISHED_MIGRATION;
   if (restart) return { kind: restart };
   if (!onTarget) return undefined;
-  // A promotion elsewhere needs steps to wait for.
-  if (onTarget.pending === "stop" && onTarget.role === "Promoted") return PLACEMENT;
+  // A promotion elsewhere, or a resource that needs the promotion here, must have steps to wait for.
+  if (onTarget.pending === "stop" && (onTarget.role === "Promoted" || target?.promoted)) return PLACEMENT;
   if (onTarget.drift === "restart") return { kind: "parameters-changed" };
   const { node } = onTarget;
   if (!instance.resource.isFenceDevice && needsUnfencing(model, instance, node)) return { kind: "unfencing", node };

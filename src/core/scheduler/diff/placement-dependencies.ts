@@ -2,7 +2,9 @@
  * Dependencies that keep the relations of the placement true while the transition runs. The solver only guarantees them
  * for the final state, and only if no step is blocked.
  */
+
 import { groupBy } from "../../model/collections.js";
+import { memoize } from "../../model/records.js";
 import type { Model, Source } from "../compile/model.js";
 import {
   type Capacity,
@@ -99,7 +101,7 @@ function makeRoom({ steps }: Context, departing: Step[], arriving: Step[], class
 /** `clone-max`, `promoted-max` and their limits per node hold throughout (Pacemaker Explained, "Clone Options"). */
 function limit(context: Context, { members, total, perNode }: Limit<Source>): Dependency[] {
   const { model, placement } = context;
-  const earlier = departures(context, members);
+  const earlier = departures(context, members.role === "promoted" ? withOrphans(model, members) : members);
   if (earlier.length === 0) return [];
   const origin = { kind: "occupied" } as const;
   const arriving = arrivals(context, members);
@@ -113,3 +115,12 @@ function limit(context: Context, { members, total, perNode }: Limit<Source>): De
   };
   return [acrossNodes, ...(perNode === undefined ? [] : makeRoom(context, earlier, arriving))];
 }
+
+/** Adds the former instances of the same primitive, which a change of `clone-max` or `globally-unique` has orphaned. */
+function withOrphans(model: Model, members: Selector): Selector {
+  const ids = new Set(members.variables.map((index) => instanceAt(model, index).resource.id));
+  const orphans = orphansOf(model).filter(({ historyId }) => ids.has(historyId.replace(/:\d+$/, "")));
+  return { ...members, variables: [...members.variables, ...orphans.map(({ index }) => index)] };
+}
+
+const orphansOf = memoize(({ observation }: Model) => observation.instances.filter(({ kind }) => kind === "orphan"));

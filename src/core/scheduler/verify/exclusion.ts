@@ -66,7 +66,8 @@ function isReleased(replay: Replay, { instance, changes }: Timeline, node: numbe
 /** Pacemaker Explained, "Clone Options". */
 export function* checkPromotionLimits(replay: Replay): Iterable<Violation> {
   const { observation } = replay.model;
-  for (const { id, clone } of new Set(replay.changing.map(({ instance }) => instance.resource))) {
+  const promoting = replay.changing.filter(({ changes }) => changes.some(({ effect }) => effect === "promote"));
+  for (const { id, clone } of new Set(promoting.map(({ instance }) => instance.resource))) {
     const timelines = (observation.instancesOf.get(id) ?? []).map(({ index }) => replay.timelines[index] as Timeline);
     for (const { action, node, effect } of timelines.flatMap(({ changes }) => changes)) {
       if (effect !== "promote") continue;

@@ -20,8 +20,10 @@ import {
   cluster,
   input,
   summary,
+  waitsFor,
   withMeta,
   withNodeAttribute,
+  withOperation,
   withState,
 } from "../small-cluster.js";
 
@@ -146,4 +148,20 @@ test("an ordering cycle is a warning that names its constraints", () => {
 test("an exhausted search budget is a warning", () => {
   const { warnings } = run(fresh(), { solve: ({ problem }) => ({ ...solve(problem), exhausted: [1] }) });
   assert.match(warnings.join(), /placement of a is valid but may not be optimal/);
+});
+
+test("a promotion waits for the demotion of an orphaned instance of the same clone", () => {
+  const { configuration } = fresh("primitive p Stateful", "clone cp p meta promotable=true globally-unique=true");
+  const result = scheduleOf(run({ ...settled(fresh(...PROMOTABLE)), configuration }));
+  assert.equal(result.error, undefined);
+  const promote = actionNames(result).find((name) => name.startsWith("promote")) ?? "promote";
+  assert.ok(waitsFor(result, promote, "demote p on n2"));
+});
+
+test("a dependent does not follow a promotion that is not planned because a stop is in flight", () => {
+  const stopping = withOperation(evacuating(...PROMOTABLE, "colocation c inf: a cp:Promoted"), "n1", "p", "stop", {
+    agent: { class: "ocf", provider: "heartbeat", type: "Stateful" },
+    outcome: "pending",
+  });
+  assert.deepEqual(run(stopping).violations, []);
 });
