@@ -102,7 +102,10 @@ for (const file of readdirSync(BUNDLES)) if (!kept.includes(file)) rmSync(join(B
 function bundle() {
   return build({
     absWorkingDir: ROOT,
-    entryPoints: Object.fromEntries([...Object.entries(LIBRARIES).map(([specifier, name]) => [name, specifier]), ...BUNDLED.map((command) => [command, COMMANDS[command].module])]),
+    entryPoints: Object.fromEntries([
+      ...Object.entries(LIBRARIES).map(([specifier, name]) => [name, specifier]),
+      ...BUNDLED.map((command) => [command, COMMANDS[command].module]),
+    ]),
     write: false,
     outdir: BUNDLES,
     bundle: true,
