@@ -72,8 +72,10 @@ export function replayGraph(model: Model, graph: TransitionGraph): Replay {
   }
   const timelines = drafts.map(({ instance, changes, probes }) => {
     changes.sort((a, b) => precedence.depth(a.action.id) - precedence.depth(b.action.id));
+    // A fixed instance counts as active until a later run sees that its node has been fenced.
+    const isFixed = model.instances[instance.index]?.fixed !== undefined;
     const initial = instance.active
-      .filter(({ node }) => !fencing[node] && !isPresumedStopped(model, instance, nodes[node]))
+      .filter(({ node }) => isFixed || !(fencing[node] || isPresumedStopped(model, instance, nodes[node])))
       .map(({ node, role }): Value => ({ node, promoted: role === "Promoted" }));
     return { instance, changes, probes, final: changes.reduce(applyChange, initial) };
   });

@@ -165,3 +165,8 @@ test("a dependent does not follow a promotion that is not planned because a stop
   });
   assert.deepEqual(run(stopping).violations, []);
 });
+
+test("an unmanaged resource on a lost node raises no alarm about its dependents", () => {
+  const unmanaged = withMeta(settled(fresh("order o a b")), "a", { "is-managed": "false" });
+  assert.deepEqual(run(withState(unmanaged, "n2", "lost")).violations, []);
+});
