@@ -38,6 +38,8 @@ export interface ScheduleInput {
 export interface NodeStateInput {
   readonly name: NodeName;
   readonly id: string;
+  /** The state of a remote or guest node, which the scheduler refuses. */
+  readonly remote?: true;
   /** Whether the node is in the membership, or since when (seconds since the epoch; 0 means false). */
   readonly inCluster?: boolean | number;
   /** Whether its daemon responds, in the same form. */

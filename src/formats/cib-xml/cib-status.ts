@@ -42,6 +42,7 @@ function readNodeState(
     name: uname || nameOfId.get(id) || id,
     id: id || (uname ?? ""),
     ...defined({
+      remote: parseBoolean(element.attributes.remote_node ?? "") || undefined,
       inCluster: sinceWhen(in_ccm),
       peerOnline: crmd === "online" ? true : crmd === "offline" ? false : sinceWhen(crmd),
       join: (["down", "pending", "member", "banned"] as const).find((word) => word === join),

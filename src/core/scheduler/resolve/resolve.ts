@@ -7,7 +7,7 @@ import { optionSplitter } from "./operations.js";
 import { type ClusterScope, resolvePrimitive, resolveResource } from "./resources.js";
 import { nextRuleChange } from "./rule-changes.js";
 import { primitivesIn, type ResourceSettings, type Settings } from "./settings.js";
-import { refuseRemote } from "./unsupported.js";
+import { refuseRemote, refuseRemoteState } from "./unsupported.js";
 
 /** An invalid option counts as its default. Throws `UnsupportedConfigurationError` for remote and guest nodes. */
 export function resolve(input: ScheduleInput): Settings {
@@ -24,6 +24,7 @@ export function resolve(input: ScheduleInput): Settings {
     unfencing: false,
   });
   primitives.forEach(refuseRemote);
+  for (const state of input.states) refuseRemoteState(state);
   return {
     now,
     options,

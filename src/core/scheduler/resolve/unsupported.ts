@@ -1,13 +1,11 @@
 /** Refuses configurations that need Pacemaker Remote. Validation keeps them out of a live cluster, but not out of files. */
+import type { NodeStateInput } from "../input.js";
 import type { PrimitiveSettings } from "./settings.js";
 
 /** A configuration that the scheduler cannot evaluate. The message names the resource. */
 export class UnsupportedConfigurationError extends Error {
-  constructor(
-    readonly resource: string,
-    feature: string,
-  ) {
-    super(`${resource}: ${feature} are not supported; remove the resource from the configuration`);
+  constructor(name: string, feature: string, remedy = "remove the resource from the configuration") {
+    super(`${name}: ${feature} are not supported; ${remedy}`);
   }
 }
 
@@ -17,4 +15,9 @@ export function refuseRemote({ id, agent, meta }: PrimitiveSettings): void {
     throw new UnsupportedConfigurationError(id, "remote nodes (ocf:pacemaker:remote)");
   if (meta["remote-node"]) throw new UnsupportedConfigurationError(id, `guest nodes (${meta["remote-node"]})`);
   if (meta.container) throw new UnsupportedConfigurationError(id, `resources in a container (${meta.container})`);
+}
+
+/** Throws `UnsupportedConfigurationError` for the status of a remote node, on which resources may still be active. */
+export function refuseRemoteState({ name, remote }: NodeStateInput): void {
+  if (remote) throw new UnsupportedConfigurationError(name, "remote nodes", "remove its <node_state> from the CIB");
 }

@@ -229,7 +229,7 @@ test("the state of nodes and what they ran", () => {
         },
       ],
     },
-    { name: "r", id: "r", inCluster: 0, attributes: {}, utilization: {}, histories: [] },
+    { name: "r", remote: true, id: "r", inCluster: 0, attributes: {}, utilization: {}, histories: [] },
   ]);
 });
 
