@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { legacyReason } from "../client/saved-journal.js";
 import type { JournalEntry } from "../core/journal/entry.js";
-import { legacyReason } from "../wire/reason-shape.js";
 import { CommandError } from "./command-error.js";
 import { ExitCode } from "./exit-code.js";
 
