@@ -30,12 +30,17 @@ await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
   for (const { what, prefix, ...settings } of CASES) {
-    test(`a daemon that is killed and started again ${what} rejoins, and nothing else happens`, async () => {
+    test(`a daemon that is killed and started again ${what} rejoins, and nothing else happens`, async (t) => {
       const cluster = await Cluster.start(lab(), { ...settings, prefix });
       const watch = new ViewWatch(cluster.nodes);
       const names = cluster.nodes.map((node) => node.name);
       const machines = cluster.nodes.map((node) => node.machine);
       const client = await lab().startClient(`${prefix}-client`);
+      // The cases share one address, and an open watch would keep the process alive after a failure.
+      t.after(async () => {
+        await watch.close();
+        await Promise.all([client, ...machines].map((machine) => machine.cutPower()));
+      });
       const prober = lab().startProber({ machine: client, host: SITE_ADDRESS, port: SITE_PORT });
       await watch.waitForAll(COMES_UP_MS);
       await cluster.load(siteConfiguration(lab(), names));
@@ -57,7 +62,6 @@ await inLab(import.meta.url, () => {
       }
       const after = await cluster.waitUntilSettled(COMES_UP_MS);
       const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
-      await watch.close();
 
       assert.ok(killed.has(serving) && killed.size >= 2, `killed: ${[...killed].join(" ")}`);
       assert.equal(cluster.unexpectedEnds.length, 3);
@@ -68,8 +72,6 @@ await inLab(import.meta.url, () => {
       for (const name of names) assert.equal(fencedTimes(after, name), 0, name);
       assert.equal(outage.failed, 0, outage.firstError);
       assert.ok(outage.requests > 0);
-      // the address is the same in all cases
-      await Promise.all([client, ...machines].map((machine) => machine.cutPower()));
     });
   }
 });
