@@ -1,4 +1,4 @@
-/** Typed calls between two processes. Calls arrive in order; arguments and results are copied by structured clone. */
+/** Typed calls between two processes. Calls and results arrive in order and are copied by structured clone. */
 
 /** A child process, or `process` in the child. */
 interface Port {
@@ -24,7 +24,9 @@ export class Channel<Remote> {
     private readonly port: Port,
     private readonly served: object,
   ) {
-    port.on("message", (message: Message) => this.receive(message));
+    // Node.js emits all messages of one read before it runs any promise callback, so a notification would overtake the
+    // result before it. With one callback per message, the caller has seen a result before the next message is handled.
+    port.on("message", (message: Message) => setImmediate(() => this.receive(message)));
   }
 
   /** Rejects with an Error that has the name, message, code and stack of the original, but not its class. */
