@@ -47,11 +47,15 @@ export class Context {
   private readonly byNode: (readonly number[])[] = [];
   private relations: Relation<Source>[][] | undefined;
 
-  /** A `detailed` explanation answers an operator's question and may run the solver again. The DC's never does. */
+  /**
+   * A `detailed` explanation answers an operator's question and may run the solver again. The DC's never does.
+   * `explainsExclusions` adds what rules out each other node when only one is eligible.
+   */
   constructor(
     readonly run: Run,
     readonly detailed: boolean,
     private solverRunsLeft = detailed ? MAX_SOLVER_RUNS : 0,
+    readonly explainsExclusions = detailed,
   ) {
     this.model = run.model;
   }

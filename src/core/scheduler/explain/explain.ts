@@ -4,6 +4,7 @@ import type { Reason } from "../reason.js";
 import { changesOf, type InstanceChange, VERBS, whyChanged, whyPlaced } from "./changes.js";
 import { Context, type Point, type Run, withRootCauses } from "./context.js";
 import { topLevelId } from "./sources.js";
+import { whyLeftAlone } from "./stuck.js";
 import { whyHere } from "./why-here.js";
 import { judge, whyNot, whyNowhere } from "./why-not.js";
 
@@ -90,8 +91,9 @@ function statePoints(context: Context, instance: number): readonly Point[] {
       change.blocked && change.from !== undefined ? whyPlaced(context, change) : [];
     return changes.flatMap((change) => [...whyChanged(context, change), ...motive(change)]);
   }
+  if (context.variable(instance).fixed) return whyLeftAlone(context, instance);
   const placed = context.placed(instance);
-  if (!placed || context.variable(instance).fixed) return whyNowhere(context, instance, false);
+  if (!placed) return whyNowhere(context, instance, false);
   const { node, promoted } = placed;
   const unpromoted = context.observed(instance).resource.clone?.promotable && !promoted;
   return unpromoted

@@ -1,6 +1,6 @@
 /** The wording of scores, bans and node states, each with the command that changes it. */
 
-import type { Rule } from "../../cib/configuration.js";
+import type { AttributeCondition, Rule } from "../../cib/configuration.js";
 import { isPin } from "../../cib/pins.js";
 import { at } from "../../model/collections.js";
 import { OcfRc, ocfWord } from "../../model/ocf.js";
@@ -37,14 +37,26 @@ function ruleInputs(context: Context, source: Source, node: number): string {
   const values = [...names].map((name) =>
     attributes[name] === undefined ? `${name} is not set` : `${name}=${attributes[name]}`,
   );
+  const references = constraint.rules.flatMap(attributeConditions).flatMap(referenceOf);
+  if (references.length > 0) values.push(`compared with ${listed(references)}`);
   return values.length > 0 ? ` (${values.join(", ")})` : "";
 }
 
-function attributesIn({ conditions, scoreAttribute }: Rule): string[] {
-  const tested = conditions.flatMap((each) =>
-    "conditions" in each ? attributesIn(each) : "attribute" in each ? [each.attribute] : [],
+function attributeConditions({ conditions }: Rule): AttributeCondition[] {
+  return conditions.flatMap((each) =>
+    each.kind === "rule" ? attributeConditions(each) : each.kind === "attribute" ? [each] : [],
   );
-  return scoreAttribute === undefined ? tested : [...tested, scoreAttribute];
+}
+
+/** Names what `value-source` refers to. The value is left out, because a parameter may be a secret. */
+function referenceOf({ value, valueSource }: AttributeCondition): string[] {
+  if (valueSource === "param") return [`parameter ${value}`];
+  return valueSource === "meta" ? [`meta-attribute ${value}`] : [];
+}
+
+function attributesIn(rule: Rule): string[] {
+  const tested = attributeConditions(rule).map(({ attribute }) => attribute);
+  return rule.scoreAttribute === undefined ? tested : [...tested, rule.scoreAttribute];
 }
 
 /** Describes a term of an assignment. `subject.promoted` says that the term applies to the promotion only. */
@@ -208,7 +220,7 @@ const FAILURE_EFFECTS: Readonly<Record<string, string>> = {
   block: ", which blocks the resource until it is cleaned up",
 };
 
-/** Describes the failed operation of an instance on a node. */
+/** Describes the failure that affects an instance on a node. A migration may have failed on its other node. */
 export function describeFailure(context: Context, instance: number, node: number): Point {
   const { resource, active, bans } = context.observed(context.counterpart(instance, node));
   const name = context.nodeName(node);
@@ -217,19 +229,65 @@ export function describeFailure(context: Context, instance: number, node: number
   const [ban] = bans.flatMap((each) => (each.node === node && "record" in each ? [each] : []));
   const record = ban?.record ?? failure?.record;
   if (!record) return { text: `${context.name(instance)} failed on ${name}`, command };
-  if (record.operation === "migrate_to" && classify(record) !== "failure") {
-    return { text: `the live migration of ${context.name(instance)} to ${record.migrateTarget} was interrupted` };
+  if (record.operation === "migrate_to" && (classify(record) !== "failure" || record.migrateTarget === name)) {
+    return describeFailedMigration(context, instance, record);
   }
   if (record.operation === "monitor" && record.rc === 0 && record.status === 0) {
     const state = record.expectedRc === OcfRc.notRunning ? "running" : "unpromoted";
     return { text: `a monitor found ${context.name(instance)} ${state} on ${name} unexpectedly`, command };
   }
-  const operation = record.operation === "monitor" && record.interval === 0 ? "probe" : record.operation;
   const effect = FAILURE_EFFECTS[(failure?.recovery === "block" ? "block" : (ban?.kind ?? failure?.recovery)) ?? ""];
+  // Unless on-fail asks for it, a failed stop blocks only because its usual recovery, fencing, is disabled.
+  const lacksFencing =
+    failure?.recovery === "block" &&
+    record.operation === "stop" &&
+    resource.operation("stop", 0).meta["on-fail"] !== "block";
+  const unfenced = ` and stonith-enabled is false${effect}`;
+  return describeFailedOperation(context, instance, name, record, lacksFencing ? unfenced : effect);
+}
+
+function describeFailedOperation(
+  context: Context,
+  instance: number,
+  node: string,
+  record: OperationHistory,
+  effect = "",
+): Point {
+  const operation = record.operation === "monitor" && record.interval === 0 ? "probe" : record.operation;
   return {
-    text: `the ${operation} of ${context.name(instance)} failed on ${name} (${resultOf(record)})${effect ?? ""}`,
-    command,
+    text: `the ${operation} of ${context.name(instance)} failed on ${node} (${resultOf(record)})${effect}`,
+    command: `crm resource cleanup ${context.observed(instance).resource.id} ${node}`,
   };
+}
+
+/**
+ * Finds what ended the migration that began with the `migrate_to` record `departure`. The observation attaches that
+ * record to each node of the migration that has no failure of its own, whichever operation failed and wherever it ran.
+ */
+function describeFailedMigration(context: Context, instance: number, departure: OperationHistory): Point {
+  const { active, historyId } = context.observed(instance);
+  const { migrateSource: source, migrateTarget: target } = departure;
+  if (classify(departure) === "failure") {
+    const origin = active.find(
+      ({ node, failure }) => failure?.record === departure && context.nodeName(node) !== target,
+    );
+    if (origin) return describeFailure(context, instance, origin.node);
+    if (source !== undefined) return describeFailedOperation(context, instance, source, departure);
+  }
+  const culprit = active.find(({ failure }) => failure && failure.record.operation !== "migrate_to");
+  if (culprit) return describeFailure(context, instance, culprit.node);
+  // Once the target has been stopped, only its history tells that migrate_from failed.
+  const histories = context.model.input.states.find(({ name }) => name === target)?.histories;
+  const arrival = histories
+    ?.find(({ resource }) => resource === historyId)
+    ?.operations.find(
+      (each) =>
+        each.operation === "migrate_from" &&
+        classify(each) === "failure" &&
+        (each.lastRcChange ?? 0) >= (departure.lastRcChange ?? 0),
+    );
+  if (arrival && target !== undefined) return describeFailedOperation(context, instance, target, arrival);
+  return { text: `the live migration of ${context.name(instance)} to ${target} was interrupted` };
 }
 
 /** By `OperationHistory.status`: the cases in which the agent gave no exit code. */

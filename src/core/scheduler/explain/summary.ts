@@ -6,6 +6,7 @@ import { LINES_TOLD, type SummaryLine } from "../graph.js";
 import type { Reason } from "../reason.js";
 import { changesOf, type InstanceChange, whyChanged } from "./changes.js";
 import { Context, type Point, type Run, withRootCauses } from "./context.js";
+import { isStuck, whyLeftAlone } from "./stuck.js";
 import { whyNowhere } from "./why-not.js";
 
 /** Limits the size of a journal entry. `crm explain` gives all reasons. */
@@ -41,14 +42,14 @@ export function summarize(run: Run): SummaryLine[] {
 
 /**
  * One line per fencing action and change. With `why`, each change is followed by indented `because:` lines, and the
- * resources that should run but have no node are listed too.
+ * resources that are stuck, or that should run but have no node, are listed too.
  */
 export function transitionSummary(run: Run, { why = false } = {}): string[] {
-  const context = new Context(run, false);
+  const context = new Context(run, false, 0, why);
 
   const changes = allChanges(context);
-  const unplaced = why ? unplacedResources(context) : [];
-  const width = [...changes, ...unplaced].reduce((widest, { label }) => Math.max(widest, label.length), 0);
+  const unchanged = why ? [...stuckInstances(context), ...unplacedResources(context)] : [];
+  const width = [...changes, ...unchanged].reduce((widest, { label }) => Math.max(widest, label.length), 0);
   const heading = (change: string, label: string, where: string) =>
     `  * ${change.replace(/^./, (letter) => letter.toUpperCase()).padEnd(10)} ${label.padEnd(width)}     ( ${where} )`;
   const because = (reasons: readonly Reason[]) => reasons.map((reason) => `      because: ${reason}`);
@@ -58,12 +59,33 @@ export function transitionSummary(run: Run, { why = false } = {}): string[] {
       heading(each.change, each.label, route(context, each)) + (each.blocked ? "  blocked" : ""),
       ...(why ? because(reasonsFor(context, each)) : []),
     ]),
-    ...unplaced.flatMap(({ label, reasons }) => [heading("leave", label, "Stopped"), ...because(reasons)]),
+    ...unchanged.flatMap(({ label, state, reasons }) => [heading("leave", label, state), ...because(reasons)]),
   ];
 }
 
+/** A "Leave" line. `state` is `Stopped`, or a state for each node, as in `FAILED lb1`. */
+interface Unchanged {
+  readonly label: string;
+  readonly state: string;
+  readonly reasons: readonly Reason[];
+}
+
+function stuckInstances({ run }: Context): Unchanged[] {
+  const context = new Context(run, true);
+  const { model, plan } = run;
+  const stuck = model.observation.instances.filter(({ index }) => isStuck(context, index));
+  return stuck.map(({ index, active, resource }) => {
+    const states = active.map(({ node, role, failure }) => {
+      const state = failure ? "FAILED" : model.observation.nodes[node]?.unclean ? "UNCLEAN" : role;
+      return `${state} ${context.nodeName(node)}`;
+    });
+    const reasons = abridge(withRootCauses(whyLeftAlone(context, index)), resource.id);
+    return { label: instanceLabel(model, plan, index), state: states.join(", "), reasons };
+  });
+}
+
 /** The enabled, managed primitives that neither run nor will start. Contradictory constraints are named here. */
-function unplacedResources({ run }: Context): { label: string; reasons: Reason[] }[] {
+function unplacedResources({ run }: Context): Unchanged[] {
   const context = new Context(run, true, SOLVER_RUNS);
   const unplaced = [...run.model.observation.instancesOf].filter(
     ([, instances]) =>
@@ -80,7 +102,7 @@ function unplacedResources({ run }: Context): { label: string; reasons: Reason[]
       (each) => explained.has(each),
     );
     for (const { index } of instances) explained.add(index);
-    return { label, reasons: abridge(points, label) };
+    return { label, state: "Stopped", reasons: abridge(points, label) };
   });
 }
 

@@ -48,7 +48,7 @@ function compareNodes(context: Context, at: Assignment): readonly Point[] {
   if (!runnerUp) {
     const text = `no other node can ${at.promoted ? "promote" : "run"} ${context.name(at.instance)}`;
     const excluded = verdicts
-      .filter(({ kind }) => context.detailed || kind !== "forbidden")
+      .filter(({ kind }) => context.explainsExclusions || kind !== "forbidden")
       .flatMap(({ points }) => points());
     return verdicts.every(({ kind }) => kind === "forbidden") ? [{ text }, ...excluded] : excluded;
   }

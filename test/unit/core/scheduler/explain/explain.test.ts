@@ -339,7 +339,7 @@ describe("why nothing is done", () => {
       before: withOperation(unfenced, "lb1", "vip", "stop", { rc: 1 }),
       says: [
         "vip has failed on lb1 and is left alone.",
-        "  the stop of vip failed on lb1 (error), which blocks the resource until it is cleaned up -> crm resource cleanup vip lb1",
+        "  the stop of vip failed on lb1 (error) and stonith-enabled is false, which blocks the resource until it is cleaned up -> crm resource cleanup vip lb1",
       ],
     },
     {

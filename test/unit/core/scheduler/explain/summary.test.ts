@@ -25,6 +25,7 @@ import {
   withConfiguration,
   withMeta,
   withNodeAttribute,
+  withOperation,
   withState,
 } from "../small-cluster.js";
 
@@ -81,6 +82,76 @@ test("a resource without a node is reported with the constraints that conflict",
       ?.sort(),
     ["c-b-a", "c-c-a", "c-c-b"],
   );
+});
+
+const reportOf = (before: Cluster) => transitionSummary(runOf(before), { why: true });
+const reasonsOf = (before: Cluster) => summarize(runOf(before)).map(({ because }) => because[0]);
+
+test("a failed migration is blamed on the operation that failed and the node that ran it", () => {
+  const resources = [primitive("vm", { meta: { "allow-migrate": "true" } })];
+  const before = settled(cluster(NODES, { properties, resources }));
+  const route = { migrateSource: "lb1", migrateTarget: "lb2" };
+
+  const notSent = withOperation(before, "lb1", "vm", "migrate_to", { ...route, rc: 1 });
+  for (const state of [notSent, withOperation(notSent, "lb1", "vm", "stop")]) {
+    assert.deepEqual(new Set(reasonsOf(state)), new Set(["the migrate_to of vm failed on lb1 (error)"]));
+  }
+
+  const sent = withOperation(before, "lb1", "vm", "migrate_to", route);
+  const notReceived = withOperation(sent, "lb2", "vm", "migrate_from", { ...route, rc: 1, callId: 100 });
+  for (const state of [notReceived, withOperation(notReceived, "lb2", "vm", "stop")]) {
+    assert.deepEqual(new Set(reasonsOf(state)), new Set(["the migrate_from of vm failed on lb2 (error)"]));
+  }
+});
+
+test("a report says what rules out the other nodes", () => {
+  const resources = [primitive("a", { params: { need: "6" } })];
+  const condition = {
+    kind: "attribute",
+    id: "e",
+    attribute: "size",
+    operation: "lt",
+    value: "need",
+    valueSource: "param",
+  } as const;
+  const rule = { kind: "rule", id: "r", boolean: "and", score: -INFINITY, conditions: [condition] } as const;
+  const constraints = [
+    location("a", "lb1", -INFINITY),
+    { kind: "location-rule", id: "small", of: { kind: "resource", id: "a" }, rules: [rule] } as const,
+  ];
+  const nodes = {
+    lb1: { attributes: { size: "7" } },
+    lb2: { attributes: { size: "5" } },
+    lb3: { attributes: { size: "7" } },
+  };
+  assert.deepEqual(reportOf(cluster([...NODES, "lb3"], { properties, nodes, resources, constraints })), [
+    "  * Start      a     ( lb3 )",
+    "      because: no other node can run a",
+    "      because: constraint l-a-lb1 bans a from lb1",
+    "      because: constraint small bans a from lb2 (size=5, compared with parameter need)",
+  ]);
+});
+
+test("a report lists stuck resources, but not healthy ones that are left alone", () => {
+  const before = settled(cluster(NODES, { properties, resources: [primitive("a"), primitive("b")] }));
+  assert.deepEqual(reportOf(withOperation(before, "lb1", "a", "stop", { rc: 1 })), [
+    "  * Leave      a     ( FAILED lb1 )",
+    "      because: the stop of a failed on lb1 (error) and stonith-enabled is false, which blocks the resource until it is cleaned up",
+  ]);
+
+  const noDevice = withConfiguration(before, { properties: { "no-quorum-policy": "ignore" } });
+  assert.match(
+    reportOf({ ...withState(noDevice, "lb1", "lost"), dc: "lb2" }).join("\n"),
+    /^ +\* Leave +a +\( UNCLEAN lb1 \)\n.*lb1 is unclean.*\n.*no fence device is configured$/,
+  );
+  assert.match(reportOf(standby(noDevice)).join("\n"), /Leave +a +\( Started lb1 \)/);
+
+  const unmanaged = withMeta(before, "a", { "is-managed": "false" });
+  assert.deepEqual(reportOf(unmanaged), []);
+  assert.deepEqual(reportOf(withOperation(unmanaged, "lb1", "a", "monitor", { interval: 10_000, rc: 1 })).slice(1), [
+    "      because: the monitor of a failed on lb1 (error)",
+    "      because: a has is-managed=false",
+  ]);
 });
 
 test("only the lines that the journal keeps have reasons", () => {

@@ -1,0 +1,28 @@
+/** Active instances that need an action, but that the cluster has to leave alone. */
+import type { Context, Point } from "./context.js";
+import { describeFailure, describeNode, describeRestriction } from "./sources.js";
+
+/** Whether an active instance is left alone for a reason that the operator should hear about without asking. */
+export function isStuck(context: Context, instance: number): boolean {
+  const fixed = context.model.instances[instance]?.fixed;
+  if (!fixed) return false;
+  return context.observed(instance).active.some(({ node, failure }) => {
+    if (failure || context.model.observation.nodes[node]?.unclean) return true;
+    // A missing fence device holds every resource, so only those that would have to leave their node count.
+    if (fixed.kind === "no-fence-device") return context.score({ instance, node, promoted: false }) === undefined;
+    return fixed.kind !== "unmanaged";
+  });
+}
+
+/** What is wrong with an instance, followed by why the cluster leaves it alone. Empty unless the instance is fixed. */
+export function whyLeftAlone(context: Context, instance: number): Point[] {
+  const fixed = context.model.instances[instance]?.fixed;
+  if (!fixed) return [];
+  const troubles = context
+    .observed(instance)
+    .active.flatMap(({ node, failure }) => [
+      ...(failure ? [describeFailure(context, instance, node)] : []),
+      ...(context.model.observation.nodes[node]?.unclean ? [describeNode(context, node, "unclean")] : []),
+    ]);
+  return [...troubles, describeRestriction(context, instance, fixed)];
+}
