@@ -54,11 +54,14 @@ export function applyGraph(input: ScheduleInput, graph: TransitionGraph, options
 }
 
 function recordOperation(status: StatusEditor, action: ResourceAction, rc: ExitCode): void {
-  const { node, resource, agent, operation, interval, expectedRc, digest } = action;
+  const { node, resource, agent, operation, interval, expectedRc, digest, shutdownLock } = action;
   if (operation === "cancel") status.cancel(node, resource, interval);
   else if (leavesRecord(action)) {
     const details = { ...migrationEnds(action), ...(digest === "" ? {} : { digest }) };
     status.record({ node, resource, agent, operation, interval, rc, expectedRc, ...details });
+    // A lock lasts until the resource starts again (Pacemaker Explained, "Cluster Options", `shutdown-lock`).
+    if (operation === "start") status.setShutdownLock(node, resource, undefined);
+    if (operation === "stop") status.setShutdownLock(node, resource, rc === expectedRc ? shutdownLock : undefined);
   }
 }
 

@@ -64,13 +64,25 @@ export class StatusEditor {
     return { ...this.input, states };
   }
 
-  /** A node that goes down loses its history and its transient attributes. */
+  /** A node that goes down loses its history and its transient attributes, but keeps its shutdown locks. */
   setMembership(name: NodeName, membership: Membership): void {
     const node = this.node(name);
     node.state = { ...node.state, ...MEMBERSHIP[membership], awaited: false };
     if (membership !== "down") return;
     node.state = { ...node.state, attributes: {} };
-    node.histories.clear();
+    for (const [resource, history] of node.histories) {
+      if (history.shutdownLock) node.histories.set(resource, { ...history, operations: [] });
+      else node.histories.delete(resource);
+    }
+  }
+
+  /** `since` is in seconds since the epoch; undefined removes the lock. Does nothing if there is no history. */
+  setShutdownLock(name: NodeName, resource: ResourceId, since: number | undefined): void {
+    const { histories } = this.node(name);
+    const history = histories.get(resource);
+    if (!history || history.shutdownLock === since) return;
+    const { shutdownLock: _previous, ...unlocked } = history;
+    histories.set(resource, since === undefined ? unlocked : { ...unlocked, shutdownLock: since });
   }
 
   setAttributes(name: NodeName, values: Values): void {

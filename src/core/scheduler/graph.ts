@@ -42,6 +42,8 @@ export interface ResourceAction extends ActionBase {
   /** Parameters as the agent's environment takes them, without prefix: `ip`, `CRM_meta_timeout`, `OCF_CHECK_LEVEL`. */
   readonly params: Values;
   readonly digest: string;
+  /** On a stop that locks the resource to its node: when (seconds since the epoch) the node's shutdown began. */
+  readonly shutdownLock?: number;
 }
 
 /** A barrier: it does nothing, and lets many actions wait for many others. */

@@ -58,9 +58,16 @@ function currentActivity(context: Context, instance: ObservedInstance): Activity
   const { active, migration } = instance;
   if (active.length < 2) return active[0];
   if (migration?.state === "partial") return active.find(({ node }) => node === migration.target);
-  const usable = active.filter(({ node }) => context.observation.nodes[node]?.available);
+  const staying = active.filter(({ pending }) => pending !== "stop");
+  const usable = staying.filter(({ node }) => context.observation.nodes[node]?.available);
   const healthy = usable.filter(({ failure }) => !failure);
-  return healthy.find(({ node }) => lastStart(context, instance, node) >= 0) ?? healthy[0] ?? usable[0] ?? active[0];
+  return (
+    healthy.find(({ node }) => lastStart(context, instance, node) >= 0) ??
+    healthy[0] ??
+    usable[0] ??
+    staying[0] ??
+    active[0]
+  );
 }
 
 /** Quorate rule: negative stickiness counts as 0, because it would move the resource in every transition. */

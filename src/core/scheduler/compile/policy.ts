@@ -64,7 +64,10 @@ export function multipleActivePolicy(
   if (active.length <= (migration ? 2 : 1)) return undefined;
   // A resource that does not wait for fencing is expected to run elsewhere while its old node is still unclean.
   const awaitsFencing = resource.requires === "fencing" || resource.requires === "unfencing";
-  const counted = active.filter(({ node }) => awaitsFencing || !observation.nodes[node]?.unclean);
+  // Quorate rule: a pending stop counts as done, so that the outcome does not depend on when its result arrives.
+  const counted = active.filter(({ node, pending }) =>
+    observation.nodes[node]?.unclean ? awaitsFencing : pending !== "stop",
+  );
   return counted.length > 1 ? resource.multipleActive : undefined;
 }
 

@@ -30,7 +30,10 @@ export function whereabouts(
   let result: Whereabouts = { active, migration: undefined, danglingSources: [] };
   for (const source of statuses) {
     const { departure } = source.state;
-    if (!departure) continue;
+    if (!departure) {
+      if (statuses.some((target) => isCleaningUp(source, target, globalCallIds))) result = afterArrival(result, source);
+      continue;
+    }
     const target = statuses.find((other) => other !== source && other.report.node.name === departure.migrateTarget);
     const progress = target ? progressOf(source, target, departure, globalCallIds) : "unknown";
     result =
@@ -39,6 +42,14 @@ export function whereabouts(
         : afterInterruption(result, resource, { source, target, departure, waiting: progress === "waiting" });
   }
   return result;
+}
+
+/** Whether the source's pending stop ends a migration. In a CIB, that stop replaces the record of `migrate_to`. */
+function isCleaningUp({ state, report }: LocalStatus, target: LocalStatus, globalCallIds: boolean): boolean {
+  const { last: arrival, failure } = target.state;
+  if (state.pending?.operation !== "stop" || !target.activity || failure) return false;
+  if (arrival?.operation !== "migrate_from" || arrival.migrateSource !== report.node.name) return false;
+  return target.report !== report && !(state.last && happenedAfter(state.last, arrival, globalCallIds));
 }
 
 function progressOf(

@@ -134,6 +134,8 @@ function observeInstance(context: Context, instance: ReportedInstance, index: nu
   const bans = failed.flatMap(({ penalties }) => penalties?.bans ?? []);
   const cloneBan = cloneBans.get(resource.id);
   const lock = shutdownLockOf(settings, instance);
+  // A node that fails before it has stopped the resource was not shut down cleanly. A later failure leaves the lock.
+  const failsWhileActive = active.some(({ node }) => nodes[node]?.unclean);
   return {
     index,
     kind,
@@ -152,7 +154,7 @@ function observeInstance(context: Context, instance: ReportedInstance, index: nu
     blocked: active.some(({ failure, node }) => failure?.recovery === "block" && !nodes[node]?.unclean),
     migration,
     danglingSources,
-    lockedTo: lock && lock.expiresAt > settings.now && !nodes[lock.node.index]?.unclean ? lock.node.index : undefined,
+    lockedTo: lock && lock.expiresAt > settings.now && !failsWhileActive ? lock.node.index : undefined,
   };
 }
 

@@ -48,10 +48,19 @@ export function stepAction(model: Model, plan: Plan, step: Step, notification: V
   }
   const operation = step.operation === "reload" ? "reload-agent" : step.operation;
   const migration = operation.startsWith("migrate_") ? migrationOf(model, plan, instance) : undefined;
-  const action = resourceAction(model, plan, { instance, node, operation, migration, notification });
+  const action = {
+    ...resourceAction(model, plan, { instance, node, operation, migration, notification }),
+    ...lockTakenBy(model, step),
+  };
   // After a change of the agent, the one that started the instance must stop it.
   const running = isActivation(step.operation) ? undefined : activityOn(instanceAt(model, instance), node);
   return running ? { ...action, agent: running.agent } : action;
+}
+
+/** Pacemaker Explained, "Cluster Options" (`shutdown-lock`). */
+function lockTakenBy(model: Model, { instance, node, operation }: Step): Pick<ResourceAction, "shutdownLock"> {
+  if (operation !== "stop" || instanceAt(model, instance).lockedTo !== node) return {};
+  return { shutdownLock: Number(at(model.settings.nodes, node).attributes.shutdown) };
 }
 
 /** The steps of a migration end with `migrate_from` on the target and `stop` on the source. */

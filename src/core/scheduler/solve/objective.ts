@@ -21,6 +21,8 @@ interface Goal {
   depth: number;
   /** The weight of the last tier of this priority and depth. */
   weight: bigint;
+  /** Whether a running instance meets the goal now. */
+  met: boolean;
   readonly needs: Goal[];
   readonly avoids: Goal[];
 }
@@ -44,10 +46,13 @@ export function objectiveOf(problem: Problem<unknown>): Objective {
   inheritTiers(goals);
   // A variable adds at most two to any count.
   const radix = BigInt(2 * variables.length + 1);
-  assignWeights(goals, radix * BigInt(2 * scoreRange(problem) + 1), radix ** 3n);
-  const activeWeights = resources.map(({ active, instances }, index) =>
-    instances > 1 || isRunning(at(variables, index)) ? active.weight * radix : active.weight,
-  );
+  assignWeights(goals, radix * BigInt(2 * scoreRange(problem) + 1), radix ** 4n);
+  const interchangeable = interchangeableResources(problem, resources);
+  const sharedWeight = ({ weight, met }: Goal) => (met ? weight * radix : weight);
+  const activeWeights = resources.map((resource, index) => {
+    if (interchangeable.has(resource)) return sharedWeight(resource.active);
+    return resource.active.weight * (isRunning(at(variables, index)) ? radix * radix : 1n);
+  });
   return {
     point: radix,
     priority: (index) => at(resources, index).active.priority,
@@ -56,9 +61,9 @@ export function objectiveOf(problem: Problem<unknown>): Objective {
       const resource = at(resources, index);
       let utility = at(activeWeights, index);
       if (score !== 0) utility += BigInt(score) * radix;
-      if (promoted && resource.promoted) utility += resource.promoted.weight * radix;
+      if (promoted && resource.promoted) utility += sharedWeight(resource.promoted);
       if (current?.node !== node) return utility;
-      if (anchored) utility += resource.active.weight * radix * radix;
+      if (anchored) utility += resource.active.weight * radix ** 3n;
       return utility + (current.promoted === promoted ? 2n : 1n);
     },
   };
@@ -67,14 +72,41 @@ export function objectiveOf(problem: Problem<unknown>): Objective {
 /** The resource of each variable. */
 function resourcesOf(variables: readonly Variable[]): Resource[] {
   const byKey = new Map<Variable["resource"], Resource>();
-  const goal = (priority: number, needs: Goal[]): Goal => ({ priority, depth: 0, weight: 0n, needs, avoids: [] });
-  return variables.map(({ resource: key, priority, candidates }) => {
+  const goal = (priority: number, needs: Goal[]): Goal => ({
+    priority,
+    depth: 0,
+    weight: 0n,
+    met: false,
+    needs,
+    avoids: [],
+  });
+  return variables.map((variable) => {
+    const { resource: key, priority, candidates, current } = variable;
     const resource = byKey.get(key) ?? { instances: 0, active: goal(priority, []) };
     byKey.set(key, resource);
     resource.instances++;
     if (candidates.some(({ promoted }) => promoted)) resource.promoted ??= goal(priority, [resource.active]);
+    if (isRunning(variable)) {
+      resource.active.met = true;
+      if (resource.promoted && current?.promoted) resource.promoted.met = true;
+    }
     return resource;
   });
+}
+
+/**
+ * The clones in which one instance may have to stop so that another can start. That is a move, so both instances must
+ * have the same weight, or no score could ever cause it.
+ */
+function interchangeableResources({ relations }: Problem<unknown>, resources: readonly Resource[]): Set<Resource> {
+  const restricted = relations.flatMap((relation) => {
+    if (relation.kind === "colocation") {
+      return Math.abs(relation.score) >= MANDATORY_SCORE ? relation.dependent.variables : [];
+    }
+    if (relation.kind !== "limit" || relation.members.role) return [];
+    return (relation.total ?? Infinity) < relation.members.variables.length ? relation.members.variables : [];
+  });
+  return new Set(restricted.map((index) => at(resources, index)).filter(({ instances }) => instances > 1));
 }
 
 function linkGoals({ relations }: Problem<unknown>, resources: readonly Resource[]): void {

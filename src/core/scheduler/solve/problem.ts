@@ -12,8 +12,13 @@
  *    a. priority, highest first. The primary of a mandatory relation has at least the priority of its dependents;
  *    b. depth, lowest first. A dependent is at least as deep as what it needs, and deeper than what it must avoid.
  *       Resources that depend on each other in a cycle have the same depth;
- *    c. anchored variables that stay on their node, then running resources and clones, then the others. A variable
- *       is running if its current node is among its candidates.
+ *    c. state (Quorate rule). A variable is running if its current node is among its candidates. The order is:
+ *       - anchored variables that stay on their node;
+ *       - running variables that are not interchangeable;
+ *       - interchangeable variables of a clone that has a running one, and promotions in a clone that has a running
+ *         promoted one. The variables of a clone are interchangeable if a total limit keeps some of them stopped, or
+ *         if they are the dependent of a mandatory colocation;
+ *       - all other variables and promotions.
  * 2. The sum of the scores of the chosen candidates and of the advisory colocations. The sum does not saturate.
  * 3. The number of variables that keep their current node, plus the number that also keep their role.
  *

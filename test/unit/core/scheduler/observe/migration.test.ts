@@ -25,6 +25,10 @@ for (const [name, ordering] of Object.entries(ORDERINGS)) {
     after("a:migrate_to b:migrate_from=pending", "b:migrate_from a:stop");
     after("a:migrate_to b:migrate_from", "a:stop");
     after("a:migrate_to b:migrate_from a:stop", "");
+    after("a:migrate_to b:migrate_from a:stop=pending", "a:stop");
+    // In a CIB, the pending stop replaces the record of migrate_to.
+    after("b:migrate_from a:stop=pending", "a:stop");
+    after("b:migrate_from a:stop=pending", "a:fence", { nodes: { a: LOST } });
   });
 
   describe(`a migration that cannot continue, ${name}`, () => {

@@ -5,7 +5,7 @@ import { inputView } from "../../../../../src/core/scheduler/current.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
 import { digestOf } from "../../../../../src/core/scheduler/resolve/digest.js";
 import { monitor, operation } from "../small-cluster.js";
-import { BEGINNING, DOWN, expectAfter, inputOf, LOST, NO_FENCING, type Situation } from "./situation.js";
+import { BEGINNING, DOWN, expectAfter, inputOf, LOST, NO_FENCING, type Situation, transition } from "./situation.js";
 
 const PROMOTABLE = { promotable: "true", "clone-max": "2" };
 
@@ -131,6 +131,13 @@ describe("a promotion waits for the pending stop of a promoted instance", () => 
   });
 });
 
+describe("a surplus instance that is already stopping does not count as multiply active", () => {
+  for (const policy of ["stop_start", "stop_only", "block"]) {
+    expectAfter("a:start b:start a:stop=pending", "a:stop", { prefer: "b", meta: { "multiple-active": policy } });
+  }
+  expectAfter("a:start b:start a:stop=pending", "a:stop", { meta: { "resource-stickiness": "1000" } });
+});
+
 describe("shutdown locks", () => {
   const properties = { "shutdown-lock": "true" };
   const locked = { nodes: { a: DOWN }, historyOnA: { shutdownLock: BEGINNING } };
@@ -139,4 +146,21 @@ describe("shutdown locks", () => {
   expectAfter("a:stop", "a:start", { ...locked, properties, nodes: {}, prefer: "b" });
   expectAfter("a:stop", "b:start", { ...locked, properties: { ...properties, "shutdown-lock-limit": "60s" } });
   expectAfter("a:stop", "b:start", locked);
+  expectAfter("a:stop", "a:fence", { ...locked, properties, nodes: { a: LOST } });
+  const leaving = { properties, nodes: { a: { attributes: { shutdown: String(BEGINNING) } } } };
+  expectAfter("a:start a:stop=1", "a:fence b:start", leaving);
+
+  test("the stop records the lock", () => {
+    assert.equal(transition(transition(inputOf("a:start", leaving)).input).actions, "");
+  });
+
+  test("the lock outlasts the fencing of its node", () => {
+    const fenced = transition(inputOf("a:stop", { ...locked, properties, nodes: { a: LOST } }));
+    assert.equal(transition(fenced.input).actions, "");
+  });
+
+  test("a start removes the lock", () => {
+    const { input } = transition(inputOf("a:stop", { ...locked, properties, nodes: {} }));
+    assert.ok(input.states.every(({ histories }) => histories.every(({ shutdownLock }) => !shutdownLock)));
+  });
 });

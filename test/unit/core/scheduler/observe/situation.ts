@@ -93,7 +93,7 @@ export function inputOf(history: string, situation: Situation = {}): ScheduleInp
 }
 
 /** Runs one verified transition. Returns its actions on `r` and its fencing in order, without recurring operations. */
-function transition(before: ScheduleInput) {
+export function transition(before: ScheduleInput) {
   const { graph, violations } = runScheduler(before);
   assert.deepEqual(violations, []);
   const { input, executed } = applyGraph(before, graph);

@@ -6,6 +6,7 @@ import type {
   Relation,
   Selector,
   Value,
+  Variable,
 } from "../../../../../src/core/scheduler/solve/problem.js";
 
 type AnyProblem = Problem<unknown>;
@@ -107,20 +108,32 @@ export function judge(problem: AnyProblem): (placement: Placement) => number[] {
   const tiers = [...new Set(variables.flatMap((_, index) => [rank(index, false), rank(index, true)]))].sort(
     (a, b) => a - b,
   );
+  const runs = ({ candidates, current }: Variable) => candidates.some(({ node }) => node === current?.node);
+  const restricted = relations.flatMap((relation) => {
+    if (relation.kind === "colocation" && Math.abs(relation.score) >= MANDATORY) return relation.dependent.variables;
+    if (relation.kind !== "limit") return [];
+    const { members, total = Infinity } = relation;
+    return !members.role && total < members.variables.length ? members.variables : [];
+  });
+  const states = variables.map((variable) => {
+    const siblings = variables.filter(({ resource }) => resource === variable.resource);
+    const interchangeable = siblings.length > 1 && restricted.some((i) => variables[i]?.resource === variable.resource);
+    const active = interchangeable ? (siblings.some(runs) ? 2 : 3) : runs(variable) ? 1 : 3;
+    return { active, promoted: siblings.some((each) => runs(each) && each.current?.promoted) ? 2 : 3 };
+  });
   return (placement) => {
-    const counts = tiers.flatMap(() => [0, 0, 0]);
+    const counts = tiers.flatMap(() => [0, 0, 0, 0]);
     let score = 0;
     let kept = 0;
-    for (const [index, { fixed, current, candidates, anchored, resource }] of variables.entries()) {
+    for (const [index, { fixed, current, candidates, anchored }] of variables.entries()) {
       const value = placement[index];
       if (fixed || !value) continue;
       const count = (promoted: boolean, part: number) => {
-        const position = 3 * tiers.indexOf(rank(index, promoted)) + part;
+        const position = 4 * tiers.indexOf(rank(index, promoted)) + part;
         counts[position] = (counts[position] ?? 0) + 1;
       };
-      const cloned = variables.filter((other) => other.resource === resource).length > 1;
-      count(false, cloned || candidates.some(({ node }) => node === current?.node) ? 1 : 2);
-      if (value.promoted) count(true, 1);
+      count(false, states[index]?.active ?? 3);
+      if (value.promoted) count(true, states[index]?.promoted ?? 3);
       if (anchored && value.node === current?.node) count(false, 0);
       score += candidates.find((candidate) => same(candidate, value))?.score ?? 0;
       kept += Number(value.node === current?.node) + Number(same(value, current));

@@ -1,6 +1,7 @@
 /** The solver on its own: the objective, ties, large components, hard instances and explanations. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { at } from "../../../../../src/core/model/collections.js";
 import { solveAssuming } from "../../../../../src/core/scheduler/solve/alternatives.js";
 import type { Problem } from "../../../../../src/core/scheduler/solve/problem.js";
 import { solve } from "../../../../../src/core/scheduler/solve/solve.js";
@@ -56,6 +57,36 @@ describe("the objective", () => {
       problem.group(2, [100], { priority });
       problem.capacity([2], [2, 1, 1]);
       assert.equal(nodes(problem), expected);
+    }
+  });
+
+  test("a stopped promotable clone does not displace a running resource", () => {
+    const problem = new ProblemBuilder(1);
+    problem.primitive({}, { current: on(0) });
+    problem.clone({ 0: 10 });
+    problem.capacity([3], [2, 2]);
+    assert.equal(nodes(problem), "0-");
+  });
+
+  test("a further clone instance does not displace a running resource, whatever its score", () => {
+    for (const cloneMax of [2, 3]) {
+      const problem = new ProblemBuilder(3);
+      problem.primitive([0, BAN, BAN], { current: on(0) });
+      problem.clone(undefined, cloneMax, [100]);
+      problem.variables[2] = { ...at(problem.variables, 2), current: on(1) };
+      problem.capacity([1, 1, 0], [1, 1, 1, 1]);
+      assert.equal(nodes(problem), "0-1-");
+    }
+  });
+
+  test("a stopped clone does not displace a running clone", () => {
+    for (const cloneMax of [1, 2]) {
+      const problem = new ProblemBuilder(2);
+      problem.clone(undefined, cloneMax);
+      problem.clone({ 0: 10 }, cloneMax, [100]);
+      problem.variables[0] = { ...at(problem.variables, 0), current: on(0) };
+      problem.capacity([1, 0], [1, 1, 1, 1]);
+      assert.equal(nodes(problem), "0---");
     }
   });
 
