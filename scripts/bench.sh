@@ -1,5 +1,5 @@
 #!/bin/bash
-# npm run bench -- NAME [OPTION...]: measures one thing, in a lab (src/lab/bench) or, for `scheduler`, without; sets up what is
+# npm run bench -- NAME [OPTION...]: measures one thing, in a lab (lab/bench) or, for `scheduler`, without; sets up what is
 # missing first.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -22,4 +22,4 @@ else
 fi
 npm run --silent build
 # npm may be killed without a word: this ends with it
-exec setpriv --pdeathsig TERM node --enable-source-maps "dist/src/lab/bench/$bench" "$@"
+exec setpriv --pdeathsig TERM node --enable-source-maps "dist/lab/bench/$bench" "$@"

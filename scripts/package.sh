@@ -16,8 +16,8 @@ copy_programs() {
   # Nothing changes there by itself, so no command needs to look whether its bundle is current.
   sed -i 's/"inputs":\[[^]]*\]/"inputs":[]/' "$home"/dist/bundles/*.json
   production_packages | xargs cp -a --parents -t "$home"
-  # The lab and the simulator are for developers.
-  rm -rf "$home"/dist/src/{lab,sim} "$home"/resource-agents/fence_lab "$home"/node_modules/*/.[a-z]*
+  # The simulator and the lab fence agent are for developers.
+  rm -rf "$home"/dist/src/sim "$home"/resource-agents/fence_lab "$home"/node_modules/*/.[a-z]*
 }
 
 production_packages() {

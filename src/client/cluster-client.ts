@@ -6,14 +6,14 @@
  * haclient) is given the read-only one beside it: displays work, changes are refused by the daemon with the reason.
  *
  * The author of a change is who runs the command: it is shown by a directory that only he can have made
- * (daemon/ipc/client-names.ts).
+ * (daemon/ipc/peer-credentials.ts).
  */
 import { randomUUID } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { createConnection, type Socket } from "node:net";
 import { userInfo } from "node:os";
 import { dirname, join } from "node:path";
-import type { ClusterState, Request, Response } from "../core/node/requests.js";
+import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
 import { clientFrameCodec, serverFrameCodec } from "../wire/codec.js";
 import { type ClientFrame, PROOFS_DIRECTORIES, PROTOCOL, type ServerFrame } from "../wire/frames.js";
 import { FrameReader, frame } from "../wire/framing.js";

@@ -11,7 +11,7 @@ import {
   RETRY_WINDOW_MS,
   type Submission,
 } from "../core/client/retry.js";
-import type { Request, Response } from "../core/node/requests.js";
+import type { Request, Response } from "../core/protocol/client-api.js";
 import { type ClusterClient, NotConnected } from "./cluster-client.js";
 
 /** Returns an open connection, or throws NotConnected. Called before every attempt. */

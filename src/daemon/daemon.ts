@@ -7,17 +7,17 @@
  */
 
 import type { NodeName } from "../core/model/names.js";
-import type { NodeSettings } from "../core/node/io.js";
-import type { Request } from "../core/node/requests.js";
-import type { TraceEvent } from "../core/node/trace.js";
-import type { QuorateConfig } from "../formats/quorate-config.js";
+import type { TraceEvent } from "../core/model/trace.js";
+import type { Request } from "../core/protocol/client-api.js";
+import type { NodeSettings } from "../core/protocol/host-io.js";
+import type { QuorateConfig } from "../formats/node-config/quorate-config.js";
 import { KeyFile, type LinkKeys, linkKeysOf } from "./cluster-key.js";
 import { AddressLifetimes } from "./executor/address-lifetimes.js";
 import { ExecutorProxy } from "./executor/executor-proxy.js";
 import type { ExecutorEvents } from "./executor/executor-worker.js";
-import { GuestDesk, newToken } from "./guest-desk.js";
 import { IpcProxy, type IpcProxyHost } from "./ipc/ipc-proxy.js";
 import { IpcServer } from "./ipc/ipc-server.js";
+import { GuestDesk, newToken } from "./join-server.js";
 import { LayoutInFile } from "./layout-in-file.js";
 import { CarrierWatch } from "./links/carrier-watch.js";
 import { HeartbeatLinks } from "./links/heartbeat-links.js";

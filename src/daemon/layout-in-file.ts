@@ -9,7 +9,7 @@
 import { chmod, readFile, realpath, stat } from "node:fs/promises";
 import type { Layout } from "../core/cib/layout.js";
 import { layoutDifferences } from "../core/cib/layout-differences.js";
-import { withLayout } from "../formats/quorate-yaml-printer.js";
+import { withLayout } from "../formats/node-config/quorate-yaml-printer.js";
 import type { Logger } from "./log.js";
 import { replaceFile } from "./store/durable-file.js";
 

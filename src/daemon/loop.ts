@@ -18,6 +18,11 @@ import type { JournalEntry } from "../core/journal/entry.js";
 import { assertNever } from "../core/model/invariant.js";
 import type { NodeName, ResourceId } from "../core/model/names.js";
 import type { Now, Step } from "../core/model/step.js";
+import type { TraceEvent } from "../core/model/trace.js";
+import { newestRevision } from "../core/node/context/step-context.js";
+import { clusterState, createNode, type NodeState, nextDeadline, stepNode } from "../core/node/node.js";
+import type { Answer, Question } from "../core/planner/scheduler-job.js";
+import type { ClusterState, Response } from "../core/protocol/client-api.js";
 import type {
   AskOutcome,
   DiskRecord,
@@ -31,13 +36,8 @@ import type {
   OperationRun,
   WatchdogAct,
   WitnessKeyUpdate,
-} from "../core/node/io.js";
-import type { Heartbeat, PeerMessage } from "../core/node/messages.js";
-import { clusterState, createNode, type NodeState, nextDeadline, stepNode } from "../core/node/node.js";
-import type { ClusterState, Response } from "../core/node/requests.js";
-import type { Answer, Question } from "../core/node/thinking.js";
-import type { TraceEvent } from "../core/node/trace.js";
-import { newestRevision } from "../core/node/turn.js";
+} from "../core/protocol/host-io.js";
+import type { Heartbeat, PeerMessage } from "../core/protocol/peer-messages.js";
 import type { WitnessQuestion } from "../core/witness/question.js";
 import { SteadyClock } from "./steady-clock.js";
 import { isSliceUsedUp, startSlice } from "./time-slice.js";

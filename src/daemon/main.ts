@@ -4,9 +4,9 @@
  * and the cluster treats it as any lost node.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import { formatProblem } from "../formats/problem.js";
-import { type QuorateConfig, STANDARD_PLACES } from "../formats/quorate-config.js";
-import { parseQuorateYaml } from "../formats/quorate-yaml.js";
+import { formatProblem } from "../formats/common/problem.js";
+import { type QuorateConfig, STANDARD_PLACES } from "../formats/node-config/quorate-config.js";
+import { parseQuorateYaml } from "../formats/node-config/quorate-yaml.js";
 import { readClusterKey } from "./cluster-key.js";
 import { Daemon, type DaemonSettings } from "./daemon.js";
 import { type Log, openLog } from "./log.js";

@@ -1,7 +1,7 @@
 /** Which node of the list this machine is: as configured, else by its host name, else by an address that it has. */
 import { hostname, networkInterfaces } from "node:os";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
-import type { QuorateConfig } from "../formats/quorate-config.js";
+import type { QuorateConfig } from "../formats/node-config/quorate-config.js";
 
 export interface Machine {
   readonly hostname: string;

@@ -7,7 +7,7 @@ import {
   RETRY_PAUSE_MS,
   type Submission,
 } from "../core/client/retry.js";
-import type { Request, Response } from "../core/node/requests.js";
+import type { Request, Response } from "../core/protocol/client-api.js";
 import type { EventQueue } from "./event-queue.js";
 import { transmitRequest } from "./wire.js";
 

@@ -4,7 +4,7 @@
  * The command line tools read far more and check it against the cluster; a story needs only what changes something.
  */
 import { SECRET_CHANGES } from "../core/cib/secret-values.js";
-import type { LayoutEdit, Request } from "../core/node/requests.js";
+import type { LayoutEdit, Request } from "../core/protocol/client-api.js";
 
 export function commandRequest(words: readonly string[]): Request {
   const [level = "", command = "", first = "", second] = words;

@@ -1,8 +1,8 @@
 /** The crm lines of a story as a configuration; a mistake in them is a mistake of the story. */
 import type { Configuration } from "../core/cib/configuration.js";
 import type { NodeName } from "../core/model/names.js";
-import { parseCrmText } from "../formats/crm-text.js";
-import { formatProblem } from "../formats/problem.js";
+import { formatProblem } from "../formats/common/problem.js";
+import { parseCrmText } from "../formats/crm/parser.js";
 
 export function readConfiguration(
   lines: readonly string[],

@@ -11,7 +11,7 @@ import { KEPT_ENTRIES, newEntries, withEntries } from "../core/journal/entries.j
 import type { JournalEntry } from "../core/journal/entry.js";
 import type { Millis } from "../core/model/duration.js";
 import { assertNever } from "../core/model/invariant.js";
-import type { DiskRecord, DiskState } from "../core/node/io.js";
+import type { DiskRecord, DiskState } from "../core/protocol/host-io.js";
 import type { EventQueue } from "./event-queue.js";
 import type { Random } from "./random.js";
 

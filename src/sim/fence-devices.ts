@@ -7,7 +7,7 @@
  */
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName } from "../core/model/names.js";
-import type { FenceAgentResult, FenceAgentSpec } from "../core/node/io.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../core/protocol/host-io.js";
 import type { EventQueue } from "./event-queue.js";
 
 export interface DeviceManner {

@@ -4,9 +4,9 @@
  */
 import type { JournalEntry } from "../core/journal/entry.js";
 import type { Now, Step } from "../core/model/step.js";
-import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../core/node/io.js";
 import { clusterState, createNode, type NodeState, nextDeadline, stepNode } from "../core/node/node.js";
-import type { ClusterState } from "../core/node/requests.js";
+import type { ClusterState } from "../core/protocol/client-api.js";
+import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../core/protocol/host-io.js";
 
 export interface NodeCore<State> {
   create(settings: NodeSettings, disk: DiskState, now: Now): Step<State, NodeEffect>;

@@ -31,12 +31,12 @@ import {
   type ViewId,
   viewKey,
 } from "../core/membership/view.js";
+import { sameData } from "../core/model/deep-equal.js";
 import { type NodeName, type ResourceId, sortedNames } from "../core/model/names.js";
 import { OcfRc } from "../core/model/ocf.js";
-import { sameData } from "../core/model/same-data.js";
-import type { OperationSpec } from "../core/node/io.js";
-import type { PeerMessage } from "../core/node/messages.js";
-import type { ClusterState } from "../core/node/requests.js";
+import type { ClusterState } from "../core/protocol/client-api.js";
+import type { OperationSpec } from "../core/protocol/host-io.js";
+import type { PeerMessage } from "../core/protocol/peer-messages.js";
 import { Violation } from "./violation.js";
 
 /** Node attributes and utilization values of this form mark the writes whose survival is watched. */

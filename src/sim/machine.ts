@@ -10,7 +10,7 @@ import type { AttemptResult } from "../core/client/retry.js";
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName } from "../core/model/names.js";
 import type { Now } from "../core/model/step.js";
-import type { NodeInput } from "../core/node/io.js";
+import type { NodeInput } from "../core/protocol/host-io.js";
 import type { Disk } from "./disk.js";
 import { type EventQueue, onGrid } from "./event-queue.js";
 import { Gate, type HangingPart } from "./gate.js";

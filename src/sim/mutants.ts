@@ -6,9 +6,9 @@
  */
 import { OcfRc } from "../core/model/ocf.js";
 import type { Now } from "../core/model/step.js";
-import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../core/node/io.js";
 import type { NodeState } from "../core/node/node.js";
-import type { Response } from "../core/node/requests.js";
+import type { Response } from "../core/protocol/client-api.js";
+import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../core/protocol/host-io.js";
 import type { FuzzOptions } from "./fuzz-world.js";
 import { type NodeCore, productionCore } from "./host.js";
 

@@ -15,7 +15,7 @@
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName, ResourceId } from "../core/model/names.js";
 import { type ExitCode, OcfRc, ocfWord } from "../core/model/ocf.js";
-import type { OperationResult, OperationSpec } from "../core/node/io.js";
+import type { OperationResult, OperationSpec } from "../core/protocol/host-io.js";
 import type { EventQueue } from "./event-queue.js";
 
 export type Activity = "starting" | "started" | "stopping";

@@ -1,7 +1,7 @@
 /** What happened, in order: the nodes' own traces, and what the world did by itself. */
 import type { Millis } from "../core/model/duration.js";
 import { compareNames, type NodeName } from "../core/model/names.js";
-import type { TraceEvent } from "../core/node/trace.js";
+import type { TraceEvent } from "../core/model/trace.js";
 
 export interface TraceLine {
   readonly at: Millis;

@@ -1,5 +1,5 @@
 /** The production codec inside the simulator: a receiver gets what it would decode from the sender's bytes. */
-import type { Request, Response } from "../core/node/requests.js";
+import type { Request, Response } from "../core/protocol/client-api.js";
 import { type Codec, clientFrameCodec, serverFrameCodec } from "../wire/codec.js";
 import { Violation } from "./violation.js";
 

@@ -10,7 +10,7 @@ import type { WitnessOptions } from "../core/cib/layout.js";
 import { formatViewId, memberNames } from "../core/membership/view.js";
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName } from "../core/model/names.js";
-import type { AskOutcome } from "../core/node/io.js";
+import type { AskOutcome } from "../core/protocol/host-io.js";
 import {
   type ArbiterState,
   createArbiter,

@@ -2,7 +2,7 @@
  * A world we own: machines with power, disks, agents and daemons, a network between them, fence devices, and one clock
  * that jumps from event to event.
  *
- * It hosts cores exactly as io.ts asks: one input at a time, effects in order, one timer, every ticket answered once,
+ * It hosts cores exactly as protocol/host-io.ts asks: one input at a time, effects in order, one timer, every ticket answered once,
  * unless the daemon that asked is gone. All that happens comes out of the event queue and of seeded chance, so one seed
  * has one history. It knows the truth, and the invariants look at it after every event.
  */
@@ -15,6 +15,8 @@ import { memberNames, sameViewId } from "../core/membership/view.js";
 import type { Millis } from "../core/model/duration.js";
 import { compareNames, type NodeName, type ResourceId } from "../core/model/names.js";
 import type { Now, Step } from "../core/model/step.js";
+import { think } from "../core/planner/scheduler-job.js";
+import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
 import type {
   DiskRecord,
   FenceAgentSpec,
@@ -23,10 +25,8 @@ import type {
   NodeSettings,
   OperationSpec,
   WatchdogAct,
-} from "../core/node/io.js";
-import type { Heartbeat, PeerMessage } from "../core/node/messages.js";
-import type { ClusterState, Request, Response } from "../core/node/requests.js";
-import { think } from "../core/node/thinking.js";
+} from "../core/protocol/host-io.js";
+import type { Heartbeat, PeerMessage } from "../core/protocol/peer-messages.js";
 import { heartbeatCodec, peerMessageCodec } from "../wire/codec.js";
 import { runClient } from "./client.js";
 import { Disk } from "./disk.js";

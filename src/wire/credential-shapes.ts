@@ -1,6 +1,6 @@
 /** Wire shapes of cluster keys and join tokens (proto/cluster.proto). */
 import type { ClusterKeys, Credentials, JoinTokenInfo, JoinTokenRecord } from "../core/cib/credentials.js";
-import type { CredentialChange } from "../core/node/requests.js";
+import type { CredentialChange } from "../core/protocol/client-api.js";
 import { count, flag, list, number, optional, record, text, union } from "./shape.js";
 
 const publicFields = { id: text, author: text, expires: number, maxUses: count, usedBy: list(text) };

@@ -2,7 +2,7 @@
  * The frames around what is said: those of a connection between two daemons (proto/peer.proto) and those between a
  * command and its daemon (proto/ipc.proto).
  */
-import type { ClusterState, Request, Response } from "../core/node/requests.js";
+import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
 import { clusterState, request, response } from "./request-shapes.js";
 import { bytes, count, name, optional, text, union } from "./shape.js";
 
@@ -39,10 +39,10 @@ export type PeerFrame =
   | { readonly kind: "received"; readonly number: number; readonly padding?: Uint8Array }
   | { readonly kind: "goodbye"; readonly reason: string };
 
-/** Beside the sockets: where a client shows who it is (daemon/ipc/client-names.ts), in the first that it may write to. */
+/** Beside the sockets: where a client shows who it is (daemon/ipc/peer-credentials.ts), in the first that it may write to. */
 export const PROOFS_DIRECTORIES = ["clients", "readers"] as const;
 
-/** Beside the sockets, too: what the daemon of this node has decided on (daemon/decision-files.ts). */
+/** Beside the sockets, too: what the daemon of this node has decided on (daemon/scheduler-input-archive.ts). */
 export const DECISIONS_DIRECTORY = "decisions";
 
 export type ClientFrame =

@@ -50,8 +50,8 @@ import type {
 } from "../core/cib/status.js";
 import type { Member, View, ViewId } from "../core/membership/view.js";
 import type { Role } from "../core/model/role.js";
-import type { FenceAgentResult, FenceAgentSpec, OperationSpec } from "../core/node/io.js";
-import type { RefusalCode } from "../core/node/requests.js";
+import type { RefusalCode } from "../core/protocol/client-api.js";
+import type { FenceAgentResult, FenceAgentSpec, OperationSpec } from "../core/protocol/host-io.js";
 import { credentials } from "./credential-shapes.js";
 import {
   choice,

@@ -2,7 +2,7 @@
 
 import type { RevisionVersion } from "../core/cib/revision.js";
 import type { ViewId } from "../core/membership/view.js";
-import type { NodeFault } from "../core/node/faults.js";
+import type { NodeFault } from "../core/node/peers/faults.js";
 import type {
   DeafLinks,
   EndingReport,
@@ -16,7 +16,7 @@ import type {
   Stall,
   StatusChange,
   Watch,
-} from "../core/node/messages.js";
+} from "../core/protocol/peer-messages.js";
 import { journalEntry, journalNote, journalSpan } from "./journal-shapes.js";
 import {
   clusterStatus,

@@ -1,5 +1,5 @@
 /** What commands ask and what they are answered, as it travels: the second half of proto/cluster.proto. */
-import type { FaultReport } from "../core/node/faults.js";
+import type { FaultReport } from "../core/node/peers/faults.js";
 import type {
   Attempt,
   ClusterState,
@@ -12,7 +12,7 @@ import type {
   Response,
   StallReport,
   WitnessStatus,
-} from "../core/node/requests.js";
+} from "../core/protocol/client-api.js";
 import { credentialChange, joinTokenInfo } from "./credential-shapes.js";
 import { journalEntry } from "./journal-shapes.js";
 import {

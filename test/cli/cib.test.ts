@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { diffConfigurations } from "../../src/core/cib/difference.js";
-import type { Request } from "../../src/core/node/requests.js";
+import type { Request } from "../../src/core/protocol/client-api.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { playOn } from "./support/transcript.js";
 import { BEFORE, STATE } from "./support/web-cluster.js";

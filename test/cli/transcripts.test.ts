@@ -7,7 +7,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import type { Request, Response } from "../../src/core/node/requests.js";
+import type { Request, Response } from "../../src/core/protocol/client-api.js";
 import { readCib } from "../../src/formats/cib-xml/cib-reader.js";
 import { clusterState } from "../unit/tui/cluster-states.js";
 import { type CannedDaemon, cannedDaemon, done } from "./support/canned-daemon.js";

@@ -9,8 +9,8 @@ import { restoreIds } from "../../src/core/cib/restored-ids.js";
 import { compareNames } from "../../src/core/model/names.js";
 import { printCib } from "../../src/formats/cib-xml/cib-printer.js";
 import { readCib } from "../../src/formats/cib-xml/cib-reader.js";
-import { printClusterYaml, readClusterYaml } from "../../src/formats/cluster-yaml.js";
-import { printCrmText, readCrmText } from "../../src/formats/crm-text.js";
+import { printClusterYaml, readClusterYaml } from "../../src/formats/cluster-yaml/parser.js";
+import { printCrmText, readCrmText } from "../../src/formats/crm/parser.js";
 import { configurationOf, readAll } from "../unit/formats/cib-xml/cib-comparison.js";
 
 const SUITE = path.join(process.env.SCHEDULER_SUITE ?? path.resolve("..", "shared", "scheduler-suite"), "xml");

@@ -10,12 +10,12 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { readMonOptions } from "../../src/cli/mon-options.js";
-import { statusOutput } from "../../src/cli/status-output.js";
+import { readMonOptions } from "../../src/cli/crm-mon/options.js";
 import { nodeIdsOf } from "../../src/core/cib/layout.js";
-import type { ClusterState } from "../../src/core/node/requests.js";
+import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { tableInput } from "../../src/core/scheduler/table-input.js";
 import { printQuestion } from "../../src/formats/cib-xml/print-status.js";
+import { statusOutput } from "../../src/status/render.js";
 import {
   API,
   CONFIGURATION,

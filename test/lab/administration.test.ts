@@ -7,11 +7,11 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { activeNode, Cluster } from "../../lab/cluster.js";
+import type { CommandResult } from "../../lab/command.js";
+import { monotonicMs } from "../../lab/monotonic.js";
+import { agentToolLine, PROJECT, programLine } from "../../lab/project.js";
 import { groupId, userIds } from "../../src/daemon/accounts.js";
-import { activeNode, Cluster } from "../../src/lab/cluster.js";
-import type { CommandResult } from "../../src/lab/command.js";
-import { monotonicMs } from "../../src/lab/monotonic.js";
-import { agentToolLine, PROJECT, programLine } from "../../src/lab/project.js";
 import { missing } from "../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 

@@ -4,8 +4,8 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { stringify } from "yaml";
+import { activeNode, Cluster, isMember } from "../../lab/cluster.js";
 import { readCib } from "../../src/formats/cib-xml/cib-reader.js";
-import { activeNode, Cluster, isMember } from "../../src/lab/cluster.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const AGENT = `#!/bin/sh

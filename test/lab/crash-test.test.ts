@@ -4,11 +4,11 @@ import { once } from "node:events";
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { Cluster, isMember } from "../../src/lab/cluster.js";
-import type { LabNode } from "../../src/lab/node.js";
-import { giveOwnFiles } from "../../src/lab/own-files.js";
-import { programLine } from "../../src/lab/project.js";
-import { fencedTimes, siteConfiguration } from "../../src/lab/site.js";
+import { Cluster, isMember } from "../../lab/cluster.js";
+import type { LabNode } from "../../lab/node.js";
+import { giveOwnFiles } from "../../lab/own-files.js";
+import { programLine } from "../../lab/project.js";
+import { fencedTimes, siteConfiguration } from "../../lab/site.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 

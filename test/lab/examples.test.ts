@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { run } from "../../src/lab/command.js";
-import { obstacleTo, SETUPS } from "../../src/lab/examples/setups.js";
+import { run } from "../../lab/command.js";
+import { obstacleTo, SETUPS } from "../../lab/examples/setups.js";
 
-const PROGRAM = fileURLToPath(new URL("../../src/lab/examples/main.js", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("../../lab/examples/main.js", import.meta.url));
 const LONGEST_MS = 180_000;
 
 for (const setup of SETUPS) {

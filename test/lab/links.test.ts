@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { stringify } from "yaml";
-import type { ClusterState } from "../../src/core/node/requests.js";
-import { activeNode, Cluster, isMember } from "../../src/lab/cluster.js";
-import type { Lab } from "../../src/lab/lab.js";
-import { monotonicMs } from "../../src/lab/monotonic.js";
-import type { LabNode } from "../../src/lab/node.js";
-import { fencedTimes } from "../../src/lab/site.js";
+import { activeNode, Cluster, isMember } from "../../lab/cluster.js";
+import type { Lab } from "../../lab/lab.js";
+import { monotonicMs } from "../../lab/monotonic.js";
+import type { LabNode } from "../../lab/node.js";
+import { fencedTimes } from "../../lab/site.js";
+import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { insideLab } from "../../src/lab/isolation.js";
-import type { Machine } from "../../src/lab/machine.js";
-import { giveOwnRoot } from "../../src/lab/own-root.js";
+import { insideLab } from "../../lab/isolation.js";
+import type { Machine } from "../../lab/machine.js";
+import { giveOwnRoot } from "../../lab/own-root.js";
 import { makePackage, packageObstacle } from "./support/debian-package.js";
 import { makeFreshDebian } from "./support/fresh-debian.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";

@@ -5,9 +5,9 @@ import { readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { run } from "../../src/lab/command.js";
-import { type Outlet, PowerSwitch } from "../../src/lab/power-switch.js";
-import { PROJECT } from "../../src/lab/project.js";
+import { run } from "../../lab/command.js";
+import { type Outlet, PowerSwitch } from "../../lab/power-switch.js";
+import { PROJECT } from "../../lab/project.js";
 import { eventually } from "./support/eventually.js";
 
 class Lamp implements Outlet {

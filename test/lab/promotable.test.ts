@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { stringify } from "yaml";
+import { Cluster, isMember } from "../../lab/cluster.js";
 import { instanceViews } from "../../src/core/scheduler/current.js";
-import { Cluster, isMember } from "../../src/lab/cluster.js";
-import type { StatusPicture } from "../../src/tui/status-picture.js";
+import type { StatusPicture } from "../../src/status/model.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const OURS = "ocf:quorate:Stateful";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ordersFor } from "../../src/lab/bench/orders.js";
-import { killAndWait, pickVictim } from "../../src/lab/bench/restart.js";
-import { ViewWatch } from "../../src/lab/bench/view-watch.js";
-import { activeNode, Cluster } from "../../src/lab/cluster.js";
-import { monotonicMs } from "../../src/lab/monotonic.js";
-import { fencedTimes, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../src/lab/site.js";
+import { ordersFor } from "../../lab/bench/orders.js";
+import { killAndWait, pickVictim } from "../../lab/bench/restart.js";
+import { ViewWatch } from "../../lab/bench/view-watch.js";
+import { activeNode, Cluster } from "../../lab/cluster.js";
+import { monotonicMs } from "../../lab/monotonic.js";
+import { fencedTimes, SITE_ADDRESS, SITE_PORT, siteConfiguration } from "../../lab/site.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const COMES_UP_MS = 60_000;

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { type CommandResult, run } from "../../src/lab/command.js";
-import { labObstacle } from "../../src/lab/isolation.js";
+import { type CommandResult, run } from "../../lab/command.js";
+import { labObstacle } from "../../lab/isolation.js";
 
-const SHELL = fileURLToPath(new URL("../../src/lab/shell/main.js", import.meta.url));
+const SHELL = fileURLToPath(new URL("../../lab/shell/main.js", import.meta.url));
 const directory = realpathSync(mkdtempSync(join(tmpdir(), "quorate-shell-")));
 after(() => rmSync(directory, { recursive: true }));
 

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
-import type { ClusterState } from "../../src/core/node/requests.js";
-import { activeNode, Cluster, isMember } from "../../src/lab/cluster.js";
-import { monotonicMs } from "../../src/lab/monotonic.js";
-import { fencedTimes, siteConfiguration } from "../../src/lab/site.js";
-import { LabWitness } from "../../src/lab/witness.js";
+import { activeNode, Cluster, isMember } from "../../lab/cluster.js";
+import { monotonicMs } from "../../lab/monotonic.js";
+import { fencedTimes, siteConfiguration } from "../../lab/site.js";
+import { LabWitness } from "../../lab/witness.js";
+import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 

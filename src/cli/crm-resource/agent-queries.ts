@@ -3,9 +3,9 @@ import { installedAgents, ocfProviders } from "../../agents/agent-files.js";
 import { readMetadataText } from "../../agents/metadata-run.js";
 import { parseAgent, type Values } from "../../core/cib/configuration.js";
 import { element, textElement } from "../../formats/cib-xml/xml-element.js";
-import type { Answer } from "../answer.js";
-import { CommandError, noSuchObject, notSupported, usageError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
+import { CommandError, noSuchObject, notSupported, usageError } from "../common/command-error.js";
+import type { Answer } from "../common/command-result.js";
+import { ExitCode } from "../common/exit-codes.js";
 import { namesAnswer } from "./queries.js";
 
 const STANDARDS = ["ocf", "lsb", "service", "systemd", "stonith"];

@@ -1,6 +1,6 @@
 /** `crm_resource -D -t TYPE`: what is to be deleted is named with its kind, so that a slip of the finger deletes nothing. */
 import { allResources, type Resource } from "../../core/cib/configuration.js";
-import { usageError } from "../command-error.js";
+import { usageError } from "../common/command-error.js";
 import { deleteObjects } from "../crm/configure/removal.js";
 import { knownResource } from "../crm/object-names.js";
 import type { Asked } from "./tasks.js";

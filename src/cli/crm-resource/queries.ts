@@ -1,20 +1,20 @@
 /** What `crm_resource` can be asked of resources: each answer is that of the same question to `crm resource`. */
 import { allResources } from "../../core/cib/configuration.js";
 import { obscureSecrets } from "../../core/cib/secrets.js";
-import type { ClusterState } from "../../core/node/requests.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
 import { type InstanceView, instanceViews } from "../../core/scheduler/current.js";
 import { printResource } from "../../formats/cib-xml/print-resources.js";
 import { element, textElement } from "../../formats/cib-xml/xml-element.js";
 import { printXml } from "../../formats/cib-xml/xml-printer.js";
-import { DEFAULT_DISPLAY } from "../../tui/display-options.js";
-import { plainText } from "../../tui/lines.js";
-import { findResource, resourceLines, resourceTree } from "../../tui/resource-lines.js";
-import { takePicture } from "../../tui/status-picture.js";
-import type { Answer } from "../answer.js";
-import { notSupported } from "../command-error.js";
+import { DEFAULT_DISPLAY } from "../../status/display-options.js";
+import { takePicture } from "../../status/model.js";
+import { plainText } from "../../status/text/lines.js";
+import { findResource, resourceLines, resourceTree } from "../../status/text/resource-lines.js";
+import { resourcesXml } from "../../status/xml/resource-xml.js";
+import { notSupported } from "../common/command-error.js";
+import type { Answer } from "../common/command-result.js";
 import { knownResource } from "../crm/object-names.js";
 import { locationLines } from "../crm/resource.js";
-import { resourcesXml } from "../status-xml/resource-xml.js";
 
 export function listAnswer(state: ClusterState): Answer {
   const picture = takePicture(state, Date.now());

@@ -1,13 +1,14 @@
 /** What `crm_resource` does for each thing that it can be asked. */
-import type { Given } from "../agent-tools/options.js";
-import type { Answer } from "../answer.js";
-import { usageError } from "../command-error.js";
+
+import { usageError } from "../common/command-error.js";
+import type { Answer } from "../common/command-result.js";
+import { ExitCode } from "../common/exit-codes.js";
 import { failedOperation } from "../crm/fail-counts.js";
 import { knownNode, knownResource } from "../crm/object-names.js";
 import { forgetting, RESOURCE } from "../crm/resource.js";
 import type { ValueKind } from "../crm/resource-values.js";
-import { ExitCode } from "../exit-code.js";
-import type { Session } from "../session.js";
+import type { Session } from "../operations/session.js";
+import type { Given } from "../tools/options.js";
 import type { TaskName } from "./options.js";
 import * as queries from "./queries.js";
 
@@ -86,7 +87,7 @@ export const TASKS: Readonly<Record<TaskName, Task>> = {
     asked.command("clear", [asked.resource, asked.text("node")], { expired: asked.given.has("expired") }),
   restart: (asked) => asked.command("restart", [asked.resource]),
   wait: async ({ session }) => {
-    await (await import("../settle.js")).waitUntilSettled(session);
+    await (await import("../operations/wait-idle.js")).waitUntilSettled(session);
     return ExitCode.ok;
   },
   fail: async ({ session, given, resource }) => {

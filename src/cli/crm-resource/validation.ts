@@ -1,10 +1,10 @@
 /** `crm_resource --validate`: whether an agent could run on this node as a resource is configured, or with parameters that are typed. */
 import { type AgentName, formatAgent } from "../../core/cib/configuration.js";
 import { plainOptions } from "../../core/cib/plain-values.js";
-import type { ClusterState } from "../../core/node/requests.js";
-import { notSupported, usageError } from "../command-error.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { notSupported, usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 import { primitiveOf } from "../crm/by-hand.js";
-import { ExitCode } from "../exit-code.js";
 import type { Asked } from "./tasks.js";
 
 export async function validate(asked: Asked): Promise<number> {

@@ -6,7 +6,7 @@ import { type Membership, type OperationResult, StatusEditor } from "../../core/
 import type { ScheduleInput, TicketState } from "../../core/scheduler/input.js";
 import { resolve } from "../../core/scheduler/resolve/resolve.js";
 import type { OperationSettings } from "../../core/scheduler/resolve/settings.js";
-import { noSuchObject, usageError } from "../command-error.js";
+import { noSuchObject, usageError } from "../common/command-error.js";
 import type { Modifications, Outcome } from "./options.js";
 
 export interface Modified {

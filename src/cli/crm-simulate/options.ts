@@ -4,7 +4,7 @@
  * takes to be computed.
  */
 import { nearestName } from "../../core/model/nearest-name.js";
-import { usageError } from "../command-error.js";
+import { usageError } from "../common/command-error.js";
 
 export interface SimulateOptions {
   readonly show: "help" | "version" | undefined;

@@ -2,8 +2,8 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { runScheduler } from "../../core/scheduler/pipeline.js";
-import { asCommandError, CommandError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
+import { asCommandError, CommandError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 import { readSource } from "./source.js";
 
 /** What cannot be read is named, and the others are processed all the same. */

@@ -3,8 +3,8 @@ import { writeFileSync } from "node:fs";
 import type { Configuration } from "../../core/cib/configuration.js";
 import type { ScheduleInput } from "../../core/scheduler/input.js";
 import type { SchedulerRun } from "../../core/scheduler/pipeline.js";
-import { CommandError, usageError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
+import { CommandError, usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 import type { SimulateOptions, Source } from "./options.js";
 import type { SimulatedSource } from "./source.js";
 

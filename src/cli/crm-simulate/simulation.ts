@@ -5,7 +5,7 @@ import { outageLines } from "../../core/scheduler/explain/outages.js";
 import { transitionSummary } from "../../core/scheduler/explain/summary.js";
 import type { Action } from "../../core/scheduler/graph.js";
 import { runScheduler, type SchedulerRun } from "../../core/scheduler/pipeline.js";
-import { ExitCode } from "../exit-code.js";
+import { ExitCode } from "../common/exit-codes.js";
 import { modify, resolveOutcome } from "./modifications.js";
 import type { Outcome, SimulateOptions } from "./options.js";
 import { bullet, executionLines, placementSection, statusLines } from "./report.js";

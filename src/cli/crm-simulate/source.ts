@@ -3,9 +3,9 @@ import { isAscii } from "node:buffer";
 import { readFileSync } from "node:fs";
 import type { ScheduleInput } from "../../core/scheduler/input.js";
 import type { CibDocument } from "../../formats/cib-xml/cib-reader.js";
-import { formatProblem, type Problem } from "../../formats/problem.js";
-import { CommandError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
+import { formatProblem, type Problem } from "../../formats/common/problem.js";
+import { CommandError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 import type { Source } from "./options.js";
 
 export interface SimulatedSource {

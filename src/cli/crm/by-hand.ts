@@ -5,12 +5,12 @@
 import { allResources, formatAgent, type Primitive } from "../../core/cib/configuration.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { ocfWord } from "../../core/model/ocf.js";
-import type { ClusterState } from "../../core/node/requests.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/cib-xml/xml-element.js";
-import type { Answer } from "../answer.js";
-import { CommandError, usageError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
-import type { Session } from "../session.js";
+import { CommandError, usageError } from "../common/command-error.js";
+import type { Answer } from "../common/command-result.js";
+import { ExitCode } from "../common/exit-codes.js";
+import type { Session } from "../operations/session.js";
 import { knownResource } from "./object-names.js";
 import { placesOf } from "./placement-words.js";
 

@@ -1,12 +1,12 @@
-/** `crm cib`: shadow configurations (cli/shadow.ts), to try changes out before they are made. `crm -c NAME ...` works on one. */
+/** `crm cib`: shadow configurations (cli/operations/shadow-cib.ts), to try changes out before they are made. `crm -c NAME ...` works on one. */
 import { isDeepStrictEqual } from "node:util";
 import { EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
 import { formatVersion } from "../../core/cib/revision.js";
-import { confirmation } from "../../core/node/requests.js";
-import { CommandError, usageError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
-import type { Session } from "../session.js";
-import { Shadow, shadowNames } from "../shadow.js";
+import { confirmation } from "../../core/protocol/client-api.js";
+import { CommandError, usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+import type { Session } from "../operations/session.js";
+import { Shadow, shadowNames } from "../operations/shadow-cib.js";
 import type { Call, Commands } from "./command.js";
 import { readConfiguration } from "./configuration-reader.js";
 import { readText } from "./configuration-text.js";

@@ -2,18 +2,18 @@
  * `crm [OPTIONS] LEVEL COMMAND ARGUMENTS`: which command is meant, and with what.
  *
  * Options that every command has may stand before the level or behind the command. Levels and commands may be shortened
- * (see word-match.ts). Nothing here reaches a cluster: whatever is typed wrongly is refused before anything is asked.
+ * (see abbreviations.ts). Nothing here reaches a cluster: whatever is typed wrongly is refused before anything is asked.
  */
 
 import { Command as Parser } from "commander";
 import { parseBoolean } from "../../core/model/boolean.js";
-import { refuseUnsupportedEnvironment } from "../cib-environment.js";
-import { notSupported, usageError } from "../command-error.js";
-import { DISPLAYS, givePreferences, preference } from "../preferences.js";
-import type { CommonOptions } from "../session.js";
-import { matchWord } from "../word-match.js";
+import { refuseUnsupportedEnvironment } from "../common/cib-environment.js";
+import { notSupported, usageError } from "../common/command-error.js";
+import type { CommonOptions } from "../operations/session.js";
+import { matchWord } from "./abbreviations.js";
 import type { Command, CommandOption } from "./command.js";
-import { LEVELS, SHELL_WORDS, spellings, TOP_COMMANDS, type Words } from "./contract-words.js";
+import { LEVELS, SHELL_WORDS, spellings, TOP_COMMANDS, type Words } from "./command-table.js";
+import { DISPLAYS, givePreferences, preference } from "./preferences.js";
 
 /** What was typed of the options that every command has. */
 export interface GivenOptions extends Omit<CommonOptions, "colour"> {

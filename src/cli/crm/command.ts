@@ -1,5 +1,5 @@
 /** One command of a level: what it takes, in words for its help, and what it does. */
-import type { Session } from "../session.js";
+import type { Session } from "../operations/session.js";
 
 export interface Command {
   /** As commander reads them: `<node>` is needed, `[rsc...]` may be left out or repeated; empty: nothing. */

@@ -5,11 +5,11 @@ import type { Configuration } from "../../core/cib/configuration.js";
 import { nodeIdsOf } from "../../core/cib/layout.js";
 import type { Path } from "../../core/cib/path.js";
 import type { Issue } from "../../core/cib/validation.js";
-import type { ClusterState } from "../../core/node/requests.js";
-import type { ConfigurationContext, ConfigurationResult } from "../../formats/configuration-result.js";
-import { formatProblem, type Problem, problemText, sortedProblems } from "../../formats/problem.js";
-import { CommandError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import type { ConfigurationContext, ConfigurationResult } from "../../formats/common/configuration-result.js";
+import { formatProblem, type Problem, problemText, sortedProblems } from "../../formats/common/problem.js";
+import { CommandError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 import { mergeConfiguration } from "./configuration-merge.js";
 import { type TextForm, textForm } from "./configuration-text.js";
 
@@ -71,7 +71,7 @@ async function parse(
 ): Promise<ConfigurationResult> {
   switch (form) {
     case "yaml": {
-      const { parseClusterYaml } = await import("../../formats/cluster-yaml.js");
+      const { parseClusterYaml } = await import("../../formats/cluster-yaml/parser.js");
       return parseClusterYaml(text, file, context);
     }
     case "xml": {
@@ -79,7 +79,7 @@ async function parse(
       return parseCibXml(text, file, context);
     }
     case "crm": {
-      const { parseCrmText } = await import("../../formats/crm-text.js");
+      const { parseCrmText } = await import("../../formats/crm/parser.js");
       return parseCrmText(text, file, context);
     }
   }
@@ -105,6 +105,6 @@ export function changedResources(configuration: Configuration, base: Configurati
 export async function agentIssues(configuration: Configuration, whole = configuration): Promise<readonly Issue[]> {
   if (configuration.resources.length === 0) return [];
   const { checkAgainstAgents, lookUpAgents } = await import("../../agents/agent-checks.js");
-  const { agentKnowledge } = await import("../agent-knowledge.js");
+  const { agentKnowledge } = await import("../../agents/metadata-cache.js");
   return checkAgainstAgents(configuration, await lookUpAgents(configuration, agentKnowledge), whole);
 }

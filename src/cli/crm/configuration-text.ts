@@ -3,8 +3,8 @@
  * as `******` and taken from the configuration in force when they come back so.
  */
 import { readFile, stat } from "node:fs/promises";
-import { CommandError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
+import { CommandError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 
 const LARGEST_BYTES = 128 * 1024 * 1024;
 

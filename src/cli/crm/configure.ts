@@ -1,9 +1,9 @@
 /**
- * `crm configure`: shows the configuration and changes it. Every command reads and changes the draft (cli/draft.ts): one shot it is
+ * `crm configure`: shows the configuration and changes it. Every command reads and changes the draft (cli/operations/pending-changes.ts): one shot it is
  * committed when the command returns, in the shell by `commit`.
  */
-import { usageError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
+import { usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 import type { Call, Command, Commands } from "./command.js";
 import { agentIssues } from "./configuration-reader.js";
 import { issuesIn, issueText } from "./configure/change.js";

@@ -1,14 +1,14 @@
 /** `crm corosync`: what operators ask corosync for, answered by Quorate's own daemon. */
 
 import { nearestName } from "../../core/model/nearest-name.js";
-import type { ClusterState } from "../../core/node/requests.js";
-import { corosyncChange, corosyncText, corosyncValues } from "../../formats/corosync-paths.js";
-import { ringStatusLines } from "../../tui/link-lines.js";
-import { quorumToolLines } from "../../tui/quorum-lines.js";
-import { qdeviceLines } from "../../tui/witness-lines.js";
-import { noSuchObject, notSupported, usageError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
-import { matchWord } from "../word-match.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { corosyncChange, corosyncText, corosyncValues } from "../../formats/corosync/paths.js";
+import { ringStatusLines } from "../../status/text/link-lines.js";
+import { quorumToolLines } from "../../status/text/quorum-lines.js";
+import { qdeviceLines } from "../../status/text/witness-lines.js";
+import { noSuchObject, notSupported, usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+import { matchWord } from "./abbreviations.js";
 import type { Commands } from "./command.js";
 import { changeLayout } from "./layout-requests.js";
 

@@ -3,12 +3,12 @@
  *
  * The command runs the scheduler on the local node's copy of the cluster state. It does not contact the DC.
  */
-import type { ClusterState } from "../../core/node/requests.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
 import type { Paragraph } from "../../core/scheduler/explain/explain.js";
 import type { SchedulerRun } from "../../core/scheduler/pipeline.js";
 import { textElement } from "../../formats/cib-xml/xml-element.js";
-import type { Answer } from "../answer.js";
-import { ExitCode } from "../exit-code.js";
+import type { Answer } from "../common/command-result.js";
+import { ExitCode } from "../common/exit-codes.js";
 import type { Call, Command } from "./command.js";
 import { knownHistory, knownNode } from "./object-names.js";
 
@@ -56,7 +56,7 @@ export async function whyAnswer(state: ClusterState, id?: string, name?: string)
 export async function currentRun(state: ClusterState): Promise<SchedulerRun> {
   const [{ runScheduler }, { schedulerInput }] = await Promise.all([
     import("../../core/scheduler/pipeline.js"),
-    import("../scheduler-input.js"),
+    import("../../client/scheduler-input.js"),
   ]);
   return runScheduler(schedulerInput(state, Date.now()));
 }

@@ -8,10 +8,10 @@ import { allResources, primitivesOf } from "../../core/cib/configuration.js";
 import { countedFailures, failureAttributes } from "../../core/cib/failure-attributes.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { formatScore, parseScore } from "../../core/model/score.js";
-import type { ClusterState, Request } from "../../core/node/requests.js";
-import { failCountAttributes } from "../../core/transition/forgetting.js";
-import { usageError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
+import type { ClusterState, Request } from "../../core/protocol/client-api.js";
+import { failCountAttributes } from "../../core/transition/clear-history.js";
+import { usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 import type { Call } from "./command.js";
 import { knownHistory, knownNode } from "./object-names.js";
 

@@ -4,12 +4,12 @@ import { fencingPlan, lastProof } from "../../core/fencing/facts.js";
 import { countsOnWatchdogs } from "../../core/fencing/watchdog.js";
 import { formatDuration, parseDuration } from "../../core/model/duration.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
-import type { ClusterState } from "../../core/node/requests.js";
-import { formatDate } from "../../tui/date.js";
-import { CommandError, usageError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
-import type { Session } from "../session.js";
-import { firstOf, shoot } from "../shot.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { formatDate } from "../../status/text/date.js";
+import { CommandError, usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+import { firstOf, shoot } from "../operations/fence.js";
+import type { Session } from "../operations/session.js";
 import type { Call, Commands } from "./command.js";
 import { knownNode } from "./object-names.js";
 

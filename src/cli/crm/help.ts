@@ -2,7 +2,7 @@
 import { inColumns } from "./columns.js";
 import { commandName } from "./command.js";
 import { commandHelp, findHelpTopic, globalHelp } from "./command-line.js";
-import { LEVELS, SHELL_WORDS, TOP_COMMANDS } from "./contract-words.js";
+import { LEVELS, SHELL_WORDS, TOP_COMMANDS } from "./command-table.js";
 import { EXAMPLES } from "./examples.js";
 import { LEVELS_HERE, loadLevel } from "./levels.js";
 import { refusal } from "./refusals.js";

@@ -3,7 +3,7 @@
  * long ago, `now`. Local time.
  */
 import { parseDuration } from "../../core/model/duration.js";
-import { usageError } from "../command-error.js";
+import { usageError } from "../common/command-error.js";
 
 /** Milliseconds since 1970. Throws CommandError. */
 export function parseTime(text: string, now: number): number {

@@ -6,11 +6,11 @@
  */
 import type { JournalEvent } from "../../core/journal/event.js";
 import { compilePattern, type Pattern } from "../../core/model/pattern.js";
-import { formatDate } from "../../tui/date.js";
-import { usageError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
+import { formatDate } from "../../status/text/date.js";
+import { usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 import type { Call, CommandOption, Commands } from "./command.js";
-import { concernsNode, concernsResource, isNotable } from "./history/concerns.js";
+import { concernsNode, concernsResource, isNotable } from "./history/filters.js";
 import { readJournal, show } from "./history/journal.js";
 import { iso, json, wantsJson } from "./history/telling.js";
 import { latest, transition, transitionNames, transitions } from "./history/transitions.js";
@@ -50,7 +50,7 @@ export const HISTORY: Commands = {
   graph: {
     arguments: "[transition]",
     summary: "what a transition was to do, and in which order, for Graphviz: `| dot -Tsvg >FILE` draws it",
-    run: async (call) => (await import("./history/decided-again.js")).showGraph(call.words[0] ?? "-1", call),
+    run: async (call) => (await import("./history/replay.js")).showGraph(call.words[0] ?? "-1", call),
   },
   peinputs: {
     arguments: "[words...]",

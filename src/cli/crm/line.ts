@@ -3,11 +3,10 @@
  *
  * Changes of the configuration are committed with their line; at the level `configure` of the shell they wait for `commit`.
  */
-import { asCommandError, errorLines } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
-import { preference } from "../preferences.js";
-import type { Session } from "../session.js";
-import type { Terminal } from "../terminal.js";
+import { asCommandError, errorLines } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+import type { Terminal } from "../common/terminal.js";
+import type { Session } from "../operations/session.js";
 import { commandName } from "./command.js";
 import {
   bothSides,
@@ -19,6 +18,7 @@ import {
   type Target,
 } from "./command-line.js";
 import { loadCommand } from "./levels.js";
+import { preference } from "./preferences.js";
 import { shownLine } from "./typed-line.js";
 
 export interface Place {
@@ -95,7 +95,8 @@ async function runCommand(
 }
 
 export async function waitIfAsked(session: Session): Promise<void> {
-  if (session.options.wait && session.hasChanged) await (await import("../settle.js")).waitUntilSettled(session);
+  if (session.options.wait && session.hasChanged)
+    await (await import("../operations/wait-idle.js")).waitUntilSettled(session);
 }
 
 /** What is refused is not kept: there is no level at which it could be mended. */

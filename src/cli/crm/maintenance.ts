@@ -1,8 +1,8 @@
 /** `crm maintenance`: the cluster, or one resource, is left as it is while somebody works on it. */
 import { nearestName } from "../../core/model/nearest-name.js";
-import { usageError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
-import type { Session } from "../session.js";
+import { usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+import type { Session } from "../operations/session.js";
 import type { Call, Command, Commands } from "./command.js";
 
 export const MAINTENANCE: Commands = {
@@ -34,7 +34,7 @@ async function action({ words, session }: Call): Promise<number> {
 
 /** On the other nodes, one after the other. */
 async function actionElsewhere(resource: string, operation: string, session: Session): Promise<number> {
-  const { linesOf, meantNodes, onEach, quoted, runOn } = await import("../cluster/elsewhere.js");
+  const { linesOf, meantNodes, onEach, quoted, runOn } = await import("./cluster/ssh.js");
   const force = session.options.force ? "--force " : "";
   const { others } = await meantNodes(session, []);
   return onEach(session, others, async (other) => {

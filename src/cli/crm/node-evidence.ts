@@ -1,12 +1,12 @@
 /** What a cluster knows of a node that is said to be off: shown before anybody confirms it. */
 import type { NodeName } from "../../core/model/names.js";
-import type { ClusterState } from "../../core/node/requests.js";
-import { DEFAULT_DISPLAY, withFencingLevel } from "../../tui/display-options.js";
-import { fencingLines } from "../../tui/fencing-lines.js";
-import { plainText } from "../../tui/lines.js";
-import { nodeLines } from "../../tui/node-lines.js";
-import { resourcesOnNode } from "../../tui/resource-lines.js";
-import { takePicture } from "../../tui/status-picture.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { DEFAULT_DISPLAY, withFencingLevel } from "../../status/display-options.js";
+import { takePicture } from "../../status/model.js";
+import { fencingLines } from "../../status/text/fencing-lines.js";
+import { plainText } from "../../status/text/lines.js";
+import { nodeLines } from "../../status/text/node-lines.js";
+import { resourcesOnNode } from "../../status/text/resource-lines.js";
 
 export function nodeEvidence(node: NodeName, state: ClusterState, now: number): string[] {
   const picture = takePicture(state, now);

@@ -1,7 +1,7 @@
 /** A stopped node is taken out of the cluster, after asking: `crm node delete`, `crm cluster remove`. */
 
-import { waitForRotation } from "../cluster/rotate-key.js";
-import { ExitCode } from "../exit-code.js";
+import { ExitCode } from "../common/exit-codes.js";
+import { waitForRotation } from "./cluster/rotate-key.js";
 import type { Call } from "./command.js";
 import { changeLayout } from "./layout-requests.js";
 import { knownNode } from "./object-names.js";

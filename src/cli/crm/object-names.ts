@@ -3,8 +3,8 @@ import { allResources, type Configuration } from "../../core/cib/configuration.j
 import { type FenceDevice, fenceDevices } from "../../core/fencing/device.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
 import { nearestName } from "../../core/model/nearest-name.js";
-import type { ClusterState } from "../../core/node/requests.js";
-import { type CommandError, noSuchObject } from "../command-error.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { type CommandError, noSuchObject } from "../common/command-error.js";
 
 export function knownNode(state: ClusterState, name: string): NodeName {
   if (Object.hasOwn(state.layout.nodes, name)) return name;

@@ -1,8 +1,8 @@
 /** `crm options`: what this operator prefers. What is set is kept at once, for the next runs, too. */
-import { usageError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
-import { forgetPreferences, keepGiven, keepPreference, PREFERENCES, preference } from "../preferences.js";
+import { usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 import type { Command, Commands } from "./command.js";
+import { forgetPreferences, keepGiven, keepPreference, PREFERENCES, preference } from "./preferences.js";
 
 export const OPTIONS: Commands = {
   show: {

@@ -1,10 +1,10 @@
 /** `RSC [NODE] [LIFETIME] [force]`, as `move` and `ban` take it: the words behind RSC may stand in any order. */
 import type { NodeName } from "../../core/model/names.js";
-import type { ClusterState } from "../../core/node/requests.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
 import { instanceViews } from "../../core/scheduler/current.js";
-import { findResource } from "../../tui/resource-lines.js";
-import { takePicture } from "../../tui/status-picture.js";
-import { usageError } from "../command-error.js";
+import { takePicture } from "../../status/model.js";
+import { findResource } from "../../status/text/resource-lines.js";
+import { usageError } from "../common/command-error.js";
 import { endOfLifetime, isLifetime } from "./lifetime.js";
 import { knownNode, knownResource } from "./object-names.js";
 

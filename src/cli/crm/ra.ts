@@ -2,9 +2,9 @@
 import type { AgentMetadata, AgentParameter } from "../../agents/metadata.js";
 import { type AgentClass, type AgentName, formatAgent, parseAgent, type Values } from "../../core/cib/configuration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
-import { CommandError, noSuchObject, usageError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
-import type { Session } from "../session.js";
+import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+import type { Session } from "../operations/session.js";
 import { inColumns } from "./columns.js";
 import type { Call, Commands } from "./command.js";
 

@@ -2,8 +2,8 @@
  * What operators know from other tools and Quorate does not do: each with what serves instead. Looked at only for a command that is not
  * there, so whatever comes later needs no change here.
  */
-import { CommandError, notSupported } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
+import { CommandError, notSupported } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 import { commandName } from "./command.js";
 
 const EXAMPLES = "take a file of examples/ and load it: crm configure load update FILE";

@@ -11,11 +11,11 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, write
 import { arch, hostname, release } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { type Projection, PUBLIC, project, projectJournal } from "../../core/access/projection.js";
-import { asCommandError, CommandError, notSupported, usageError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
-import { packageVersion } from "../package-version.js";
-import { JOURNAL_FILE } from "../report-journal.js";
-import { Session } from "../session.js";
+import { asCommandError, CommandError, notSupported, usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+import { packageVersion } from "../common/installation.js";
+import { JOURNAL_FILE } from "../operations/saved-journal.js";
+import { Session } from "../operations/session.js";
 import type { Call } from "./command.js";
 import { parseTime } from "./history-time.js";
 import { runLine } from "./line.js";

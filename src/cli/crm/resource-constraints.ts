@@ -4,15 +4,16 @@
  * Constraints are read from the scheduler's model, so rules are evaluated and sets, tags and patterns are expanded.
  * Members of a group or clone are reported under their top-level resource.
  */
+
+import { schedulerInput } from "../../client/scheduler-input.js";
 import { formatScore } from "../../core/model/score.js";
-import type { ClusterState } from "../../core/node/requests.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
 import { compile } from "../../core/scheduler/compile/compile.js";
 import type { Model } from "../../core/scheduler/compile/model.js";
 import { observe } from "../../core/scheduler/observe/observe.js";
 import { resolve } from "../../core/scheduler/resolve/resolve.js";
 import { element } from "../../formats/cib-xml/xml-element.js";
-import type { Answer } from "../answer.js";
-import { schedulerInput } from "../scheduler-input.js";
+import type { Answer } from "../common/command-result.js";
 import { knownResource } from "./object-names.js";
 
 /** The attributes of a constraint's XML element. */

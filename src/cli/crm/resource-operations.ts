@@ -2,15 +2,16 @@
  * What nodes did with resources: `crm resource operations`, and `crm_resource -O` and `-o`. Active operations are those since a resource was
  * started where it runs: its start, and the monitors that go on.
  */
+
+import { schedulerInput } from "../../client/scheduler-input.js";
 import { formatAgent } from "../../core/cib/configuration.js";
-import type { ClusterState } from "../../core/node/requests.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
 import { type OperationHistory, Status } from "../../core/scheduler/input.js";
 import type { ObservedInstance, ObservedNode } from "../../core/scheduler/observe/observation.js";
 import { element, type XmlElement } from "../../formats/cib-xml/xml-element.js";
-import { formatDate } from "../../tui/date.js";
-import { takePicture } from "../../tui/status-picture.js";
-import type { Answer } from "../answer.js";
-import { schedulerInput } from "../scheduler-input.js";
+import { takePicture } from "../../status/model.js";
+import { formatDate } from "../../status/text/date.js";
+import type { Answer } from "../common/command-result.js";
 import { knownNode, knownResource } from "./object-names.js";
 
 export interface OperationQuery {

@@ -7,15 +7,15 @@
  */
 import { type AttributeSet, allResources, type Values } from "../../core/cib/configuration.js";
 import { isSecretName, OBSCURED } from "../../core/cib/secrets.js";
-import type { ClusterState, Request } from "../../core/node/requests.js";
-import { confirmation } from "../../core/node/requests.js";
+import type { ClusterState, Request } from "../../core/protocol/client-api.js";
+import { confirmation } from "../../core/protocol/client-api.js";
 import { idOf } from "../../formats/cib-xml/cib-names.js";
 import { element, textElement } from "../../formats/cib-xml/xml-element.js";
-import { takePicture } from "../../tui/status-picture.js";
-import type { Answer } from "../answer.js";
-import { noSuchObject, usageError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
-import type { Session } from "../session.js";
+import { takePicture } from "../../status/model.js";
+import { noSuchObject, usageError } from "../common/command-error.js";
+import type { Answer } from "../common/command-result.js";
+import { ExitCode } from "../common/exit-codes.js";
+import type { Session } from "../operations/session.js";
 import type { Call } from "./command.js";
 import { knownResource } from "./object-names.js";
 

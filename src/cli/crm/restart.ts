@@ -2,11 +2,11 @@
 import { allResources, primitivesOf } from "../../core/cib/configuration.js";
 import type { OperationRecord } from "../../core/cib/status.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
-import type { ClusterState } from "../../core/node/requests.js";
-import { CommandError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
-import type { Session } from "../session.js";
-import { followStates, underWay } from "../settle.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { CommandError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+import type { Session } from "../operations/session.js";
+import { followStates, underWay } from "../operations/wait-idle.js";
 import { placesOf } from "./placement-words.js";
 
 export async function restartResource(id: string, before: ClusterState, session: Session): Promise<void> {

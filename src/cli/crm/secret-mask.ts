@@ -3,7 +3,7 @@
  * (XML). What our own commands print has them masked already; a log may not.
  */
 import { OBSCURED } from "../../core/cib/secrets.js";
-import { usageError } from "../command-error.js";
+import { usageError } from "../common/command-error.js";
 
 /** `names`: of more secrets than passwords; `*` or `.*` stands for any letters. */
 export function secretMask(names: readonly string[]): (text: string) => string {

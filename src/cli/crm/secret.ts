@@ -5,9 +5,9 @@
 import { SECRET_CHANGES, secretNames, secretOf } from "../../core/cib/secret-values.js";
 import { OBSCURED } from "../../core/cib/secrets.js";
 import { nearestName } from "../../core/model/nearest-name.js";
-import type { ClusterState } from "../../core/node/requests.js";
-import { CommandError, noSuchObject, usageError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 import type { Call } from "./command.js";
 import { readText } from "./configuration-text.js";
 import { knownResource } from "./object-names.js";

@@ -7,10 +7,10 @@ import {
   SUMMARY,
   withoutSections,
   withSections,
-} from "../../tui/display-options.js";
-import { notSupported, usageError } from "../command-error.js";
-import type { StatusForm } from "../status-output.js";
-import { matchWord } from "../word-match.js";
+} from "../../status/display-options.js";
+import type { StatusForm } from "../../status/render.js";
+import { notSupported, usageError } from "../common/command-error.js";
+import { matchWord } from "./abbreviations.js";
 import type { Call, CommandOption, Commands } from "./command.js";
 import { EXPLAIN, WHY } from "./explanation.js";
 import { SITES } from "./refusals.js";
@@ -76,7 +76,7 @@ function readWord(word: string): Change | StatusForm {
 async function status({ words, session }: Call): Promise<number> {
   const request = { ...readStatusWords(words), colour: session.options.colour };
   // The daemon answers while the display is loaded.
-  const [state, { statusOutput }] = await Promise.all([session.state(), import("../status-output.js")]);
+  const [state, { statusOutput }] = await Promise.all([session.state(), import("../../status/render.js")]);
   const output = statusOutput(state, Date.now(), request);
   session.print(output.lines);
   return output.exitCode;

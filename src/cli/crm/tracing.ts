@@ -9,9 +9,9 @@ import { plainOptions } from "../../core/cib/plain-values.js";
 import { ALL_RUNS, TRACE, TRACE_DIRECTORY, TRACEABLE, tracedRun, tracedRuns } from "../../core/cib/tracing.js";
 import { formatDuration, type Millis, parseDuration } from "../../core/model/duration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
-import type { ClusterState } from "../../core/node/requests.js";
-import { CommandError, noSuchObject, usageError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 import type { Call, Commands } from "./command.js";
 import { knownResource } from "./object-names.js";
 

@@ -4,8 +4,8 @@
  */
 
 import type { Run } from "../../core/scheduler/explain/context.js";
-import { usageError } from "../command-error.js";
-import { ExitCode } from "../exit-code.js";
+import { usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 import type { Call } from "./command.js";
 import { agentIssues } from "./configuration-reader.js";
 import { issuesIn, issueText } from "./configure/change.js";
@@ -44,7 +44,7 @@ export async function simulate({ options, session }: Call): Promise<number> {
   const [{ modify }, { runScheduler }, { schedulerInput }] = await Promise.all([
     import("../crm-simulate/modifications.js"),
     import("../../core/scheduler/pipeline.js"),
-    import("../scheduler-input.js"),
+    import("../../client/scheduler-input.js"),
   ]);
   const { input, lines } = modify(schedulerInput(state, Date.now()), nodes);
   session.print([...lines, ...(await nextLines(runScheduler(input)))]);

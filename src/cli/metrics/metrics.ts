@@ -7,12 +7,12 @@
 import { Gauge, Registry } from "prom-client";
 import { lastProof } from "../../core/fencing/facts.js";
 import { type InstanceView, instanceViews } from "../../core/scheduler/current.js";
-import { backendsOn } from "../../tui/backend-lines.js";
-import { DEFAULT_DISPLAY } from "../../tui/display-options.js";
-import { failureBans, historyOn } from "../../tui/history.js";
-import { quorumFigures } from "../../tui/quorum-lines.js";
-import { simpleStatus } from "../../tui/simple-status.js";
-import type { StatusPicture } from "../../tui/status-picture.js";
+import { DEFAULT_DISPLAY } from "../../status/display-options.js";
+import { failureBans, historyOn } from "../../status/history.js";
+import type { StatusPicture } from "../../status/model.js";
+import { backendsOn } from "../../status/text/backend-lines.js";
+import { quorumFigures } from "../../status/text/quorum-lines.js";
+import { simpleStatus } from "../../status/text/simple-status.js";
 
 type Sample = readonly [labels: Readonly<Record<string, string | number>>, value: number | boolean];
 

@@ -5,7 +5,7 @@
 import { type Option, Command as Parser } from "commander";
 import type { FencingAction } from "../../core/cib/status.js";
 import type { Millis } from "../../core/model/duration.js";
-import { notSupported, usageError } from "../command-error.js";
+import { notSupported, usageError } from "../common/command-error.js";
 
 export type AdminTask =
   | { readonly kind: "version" }

@@ -1,11 +1,11 @@
 /** Fence devices and levels, registered by hand: they are a part of the configuration here, so that every node knows them, and keeps them. */
 import type { Configuration, FencingLevel } from "../../core/cib/configuration.js";
 import { targetName } from "../../core/cib/configuration.js";
-import { noSuchObject } from "../command-error.js";
+import { noSuchObject } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 import { runLine } from "../crm/line.js";
 import { knownDevice, knownNode } from "../crm/object-names.js";
-import { ExitCode } from "../exit-code.js";
-import type { Session } from "../session.js";
+import type { Session } from "../operations/session.js";
 import type { AdminTask } from "./options.js";
 
 /** As `crm configure primitive` does it, with all that it checks. */

@@ -2,7 +2,7 @@
  * What is left of a configuration after a way through the CIB, as it was before: there everything has an id, which nobody has written, and
  * whoever gives back what he was shown would seem to have changed it.
  */
-import { sameData } from "../model/same-data.js";
+import { sameData } from "../model/deep-equal.js";
 
 /** `through`: all of `written` after the same way. `left`: a part of that. */
 export function asWritten<T>(left: T, through: T, written: T): T {

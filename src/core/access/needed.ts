@@ -2,7 +2,7 @@
 
 import { mapValues } from "../model/records.js";
 import { INFINITY } from "../model/score.js";
-import type { Edit, Request } from "../node/requests.js";
+import type { Edit, Request } from "../protocol/client-api.js";
 import type { CibElement } from "./cib-element.js";
 import { subjectOf } from "./permission.js";
 import { PRIVILEGED_ATTRIBUTES } from "./privileged.js";

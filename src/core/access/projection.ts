@@ -13,7 +13,7 @@ import type { ClusterStatus, FencingRecord, NodeStatus, OperationRecord } from "
 import type { JournalEntry } from "../journal/entry.js";
 import type { JournalEvent } from "../journal/event.js";
 import { mapValues, pick } from "../model/records.js";
-import type { ClusterState, Response } from "../node/requests.js";
+import type { ClusterState, Response } from "../protocol/client-api.js";
 import { publicAttributes, publicConfiguration } from "./public-configuration.js";
 
 /** How the parts that can contain parameter values are shown to a class of readers. */

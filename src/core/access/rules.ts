@@ -7,7 +7,7 @@
  */
 import type { Configuration } from "../cib/configuration.js";
 import { clusterProperty } from "../cib/option-tables.js";
-import { sameData } from "../model/same-data.js";
+import { sameData } from "../model/deep-equal.js";
 import { type CibElement, keyedChildren } from "./cib-element.js";
 import { type Permission, type PermissionKind, readPermission } from "./permission.js";
 import { selects, type XPath } from "./xpath.js";

@@ -4,7 +4,7 @@ import { SECRET_MARK, secretOf } from "../cib/secret-values.js";
 import { OBSCURED, withParams } from "../cib/secrets.js";
 import type { JournalEvent } from "../journal/event.js";
 import { memoize } from "../model/records.js";
-import type { Response } from "../node/requests.js";
+import type { Response } from "../protocol/client-api.js";
 
 /** Shorter values occur in ordinary text, which masking would garble while giving the value away. */
 const MIN_LENGTH = 4;

@@ -4,7 +4,6 @@
  */
 import type { ResourceId } from "../model/names.js";
 import { INFINITY } from "../model/score.js";
-import { type Arrow, findCircle } from "./circle.js";
 import {
   allResources,
   type ColocationSetConstraint,
@@ -13,6 +12,7 @@ import {
   type OrderSetConstraint,
 } from "./configuration.js";
 import type { Known } from "./constraint-checks.js";
+import { type Arrow, findCircle } from "./cycle.js";
 import type { Issues } from "./issue.js";
 import { firstInOrder, followedIn, followersIn, lastInOrder, neighbours } from "./resource-set.js";
 

@@ -18,7 +18,7 @@ export interface Credentials {
   readonly excluded: readonly string[];
 }
 
-/** At most one of `next` and `previous` is present. See core/node/key-rotation.ts. */
+/** At most one of `next` and `previous` is present. See core/node/config/key-rotation.ts. */
 export interface ClusterKeys {
   readonly current: ClusterKey;
   readonly next?: ClusterKey;

@@ -8,7 +8,7 @@
 import { assertNever } from "../model/invariant.js";
 import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
 import { nearestName } from "../model/nearest-name.js";
-import type { Edit, RefusalCode } from "../node/requests.js";
+import type { Edit, RefusalCode } from "../protocol/client-api.js";
 import { areAgents, isAgentsSet, withAgentValues } from "./agent-values.js";
 import {
   allResources,

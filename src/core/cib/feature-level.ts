@@ -2,7 +2,7 @@
  * Feature levels: what a build of Quorate can store in a revision.
  *
  * Level 1 is the format of the first release. A later release that adds a field or an option appends an entry to
- * `FEATURES`, with the next level. core/node/compatibility.ts uses the levels during a rolling upgrade.
+ * `FEATURES`, with the next level. core/node/peers/compatibility.ts uses the levels during a rolling upgrade.
  */
 export const BASE_FEATURE_LEVEL = 1;
 

@@ -69,7 +69,7 @@ export interface NodeStatus {
   readonly wasQuorate?: boolean;
   /** The ids of the latest requests that changed this node's attributes, oldest first. */
   readonly requestIds?: readonly string[];
-  /** Of a lost one that is not given up yet (core/node/restart-grace.ts). */
+  /** Of a lost one that is not given up yet (core/node/fencer/restart-grace.ts). */
   readonly awaited?: Awaited;
   /** That daemon has a watchdog that resets its machine so long after it was fed last (core/fencing/watchdog.ts). 0: nobody counts on it. */
   readonly watchdogMs?: Millis;

@@ -1,13 +1,12 @@
 /**
  * One command at one device: which member runs it, for how long, and that a device that is busy is waited for.
  *
- * What comes of it, and what is next, shooting.ts says.
+ * What comes of it, and what is next, attempt.ts says.
  */
 import type { FencingAction } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Now } from "../model/step.js";
 import { actionLimit, deviceRun, type FenceDevice } from "./device.js";
-import { fail, pendingRecord } from "./ending.js";
 import {
   type Attempt,
   type Command,
@@ -17,7 +16,8 @@ import {
   trace,
   withAttempt,
 } from "./fencer-state.js";
-import { portOf } from "./reach.js";
+import { fail, pendingRecord } from "./outcome.js";
+import { portOf } from "./targets.js";
 
 /** For an answer to arrive, after the agent's own timeout. */
 const ANSWER_MS = 10_000;

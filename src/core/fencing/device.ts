@@ -9,7 +9,7 @@ import { clusterProperty, FENCE_DEVICE_PARAMS, RESOURCE_META } from "../cib/opti
 import { plainOptions } from "../cib/plain-values.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
-import type { FenceAgentSpec, OperationSpec } from "../node/io.js";
+import type { FenceAgentSpec, OperationSpec } from "../protocol/host-io.js";
 
 export interface FenceDevice {
   readonly id: ResourceId;

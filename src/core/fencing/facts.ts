@@ -3,7 +3,7 @@ import type { Configuration } from "../cib/configuration.js";
 import type { ClusterStatus, FencingRecord } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { fenceDevices } from "./device.js";
-import { reachOf } from "./reach.js";
+import { reachOf } from "./targets.js";
 import { topologyOf } from "./topology.js";
 import { WATCHDOG } from "./watchdog.js";
 

@@ -4,10 +4,10 @@ import type { ClusterStatus, FencingAction, FencingRecord } from "../cib/status.
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Step } from "../model/step.js";
-import type { FenceAgentResult, FenceAgentSpec } from "../node/io.js";
-import type { TraceEvent } from "../node/trace.js";
+import type { TraceEvent } from "../model/trace.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../protocol/host-io.js";
 import type { Delay } from "./race.js";
-import type { DeviceAnswers } from "./reach.js";
+import type { DeviceAnswers } from "./targets.js";
 import type { Level, Shot } from "./topology.js";
 
 export interface FenceRequest {
@@ -82,7 +82,7 @@ export interface FencerState {
   /** How often in a row a node was shot, each time soon after it had come back, and when it was last (monotonic). */
   readonly hits: Readonly<Record<NodeName, { readonly count: number; readonly at: number }>>;
   readonly nextId: number;
-  /** For `pcmk_delay_max` (core/model/chance.ts). */
+  /** For `pcmk_delay_max` (core/model/prng.ts). */
   readonly chance: number;
 }
 

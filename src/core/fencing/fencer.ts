@@ -8,12 +8,12 @@
  * When the DC changes, the next one begins anew, though a shot of the last one may still be under way.
  * Why it is the DC's and not each node's: one place decides, so a second request for a node joins the first.
  * The same way a node is given back what fencing took away (`on`, unfencing); a shot goes before that.
- * Rules: Pacemaker Explained, "Fencing" and "Unfencing". How one attempt goes: shooting.ts, ending.ts.
+ * Rules: Pacemaker Explained, "Fencing" and "Unfencing". How one attempt goes: attempt.ts, outcome.ts.
  */
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import type { Now } from "../model/step.js";
-import { pauseAfterHit, pendingRecord, spare, troubleKey } from "./ending.js";
+import { admitQueued, delayOver, proceed, takeEnd } from "./attempt.js";
 import {
   type Attempt,
   type FenceRequest,
@@ -27,7 +27,7 @@ import {
   trace,
   withAttempt,
 } from "./fencer-state.js";
-import { admitQueued, delayOver, proceed, takeEnd } from "./shooting.js";
+import { pauseAfterHit, pendingRecord, spare, troubleKey } from "./outcome.js";
 import { endCounts } from "./watchdog-count.js";
 
 export function stepFencer(state: FencerState, input: FencerInput, world: FencerWorld, now: Now): FencerStep {

@@ -9,7 +9,6 @@
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import type { Now } from "../model/step.js";
-import { fail, pendingRecord, succeed } from "./ending.js";
 import {
   type Attempt,
   type FencerState,
@@ -19,6 +18,7 @@ import {
   trace,
   withAttempt,
 } from "./fencer-state.js";
+import { fail, pendingRecord, succeed } from "./outcome.js";
 import { countsOnWatchdogs, watchdogTimeout, whyNotRelied } from "./watchdog.js";
 
 /** Undefined where nobody can count on a watchdog of that node. */

@@ -6,7 +6,7 @@
 import type { Values } from "../cib/configuration.js";
 import type { Layout } from "../cib/layout.js";
 import type { NodeName } from "../model/names.js";
-import type { LayoutEdit, RefusalCode } from "../node/requests.js";
+import type { LayoutEdit, RefusalCode } from "../protocol/client-api.js";
 
 export interface Guest {
   readonly node: NodeName;

@@ -10,7 +10,7 @@ import type { FencingRecord, OperationOutcome } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
-import type { RefusalCode } from "../node/requests.js";
+import type { RefusalCode } from "../protocol/client-api.js";
 import type { SummaryLine } from "../scheduler/graph.js";
 
 export type JournalEvent =
@@ -122,7 +122,7 @@ export interface OrderedAction {
 
 /** What was asked, without values: some are secrets, and what a configuration became is in its revisions. */
 export interface AskedCommand {
-  /** The kind of the request (core/node/requests.ts). */
+  /** The kind of the request (core/protocol/client-api.ts). */
   readonly request: string;
   readonly resource?: ResourceId;
   readonly node?: NodeName;

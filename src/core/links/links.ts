@@ -21,9 +21,9 @@ import type { Member } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { Now } from "../model/step.js";
-import type { DeafLinks, Heartbeat } from "../node/messages.js";
-import type { LinkStatus } from "../node/requests.js";
-import type { TraceEvent } from "../node/trace.js";
+import type { TraceEvent } from "../model/trace.js";
+import type { LinkStatus } from "../protocol/client-api.js";
+import type { DeafLinks, Heartbeat } from "../protocol/peer-messages.js";
 
 /** Rounds without a heartbeat after which a link is silent, if the peer is heard on another one: 0.4 to 0.6 of a token. */
 const SILENT = 3;

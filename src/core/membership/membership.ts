@@ -15,18 +15,9 @@
 
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
-import type { Heartbeat } from "../node/messages.js";
-import {
-  considerProposal,
-  countPromise,
-  dropStaleAttempt,
-  epochPersisted,
-  installProposed,
-  prepare,
-  refused,
-} from "./agreement.js";
+import type { Heartbeat } from "../protocol/peer-messages.js";
 import { admissionTime, countStrays, watchSteadiness } from "./damper.js";
-import { followRoster, hear, listen, overdueNow } from "./hearing.js";
+import { followRoster, hear, listen, overdueNow } from "./failure-detector.js";
 import { incarnationPersisted, isOutdated, mindIncarnation } from "./own-incarnation.js";
 import {
   beatInterval,
@@ -48,6 +39,15 @@ import {
   then,
 } from "./state.js";
 import { type Member, memberNames, type View } from "./view.js";
+import {
+  considerProposal,
+  countPromise,
+  dropStaleAttempt,
+  epochPersisted,
+  installProposed,
+  prepare,
+  refused,
+} from "./view-change.js";
 
 export type { MembershipEffect, MembershipInput, MembershipSettings, MembershipState } from "./state.js";
 

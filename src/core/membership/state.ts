@@ -1,8 +1,8 @@
 /** What membership remembers, hears and asks for. Plain data, and the few words that its parts share. */
 import { compareNames, type NodeName, sortedKeys } from "../model/names.js";
 import type { Step } from "../model/step.js";
-import type { Heartbeat, Overdue, PeerMessage } from "../node/messages.js";
-import type { TraceEvent } from "../node/trace.js";
+import type { TraceEvent } from "../model/trace.js";
+import type { Heartbeat, Overdue, PeerMessage } from "../protocol/peer-messages.js";
 import type { Falls } from "./damper.js";
 import type { NodeSet } from "./node-set.js";
 import type { Member, View, ViewId } from "./view.js";

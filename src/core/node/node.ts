@@ -1,7 +1,7 @@
 /**
  * One cluster node: membership, quorum, state, DC duties, execution and fencing, composed.
  *
- * In: what happened (io.ts), and the time.   Out: what to do about it.
+ * In: what happened (protocol/host-io.ts), and the time.   Out: what to do about it.
  * Pure: a host, daemon or simulator, keeps the world; the same state and input give the same step everywhere.
  * A node that was not run for longer than half a token learns that first of all, before it judges anybody's silence.
  */
@@ -24,22 +24,38 @@ import {
   stepMembership,
 } from "../membership/membership.js";
 import type { View } from "../membership/view.js";
-import { seedOf } from "../model/chance.js";
+import { sameData } from "../model/deep-equal.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
-import { sameData } from "../model/same-data.js";
+import { seedOf } from "../model/prng.js";
 import type { Now, Step } from "../model/step.js";
-import { describeWalk } from "../transition/walker.js";
+import type { Answer } from "../planner/scheduler-job.js";
+import type { ClusterState } from "../protocol/client-api.js";
+import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../protocol/host-io.js";
+import { WRITE_IN_DOUBT } from "../protocol/host-io.js";
+import type { PeerMessage } from "../protocol/peer-messages.js";
+import { describeWalk } from "../transition/transition.js";
 import { NOT_ASKING } from "../witness/asking.js";
-import { gaveBackMemory, giveBackMemory } from "./amnesia.js";
-import { answer } from "./answers.js";
-import { inherit, leave, leaveAnew } from "./bequests.js";
-import { ranByHand, runByHand } from "./by-hand.js";
-import { moveJudged, takeQueued, takeRequest } from "./commands.js";
-import { checkRequiredLevel, rejectRequest, rejectRevision } from "./compatibility.js";
-import { listJoinTokens, maintainCredentials } from "./credential-changes.js";
-import { dampeningDeadline, dampeningTime } from "./dampening.js";
-import { becomeDc, gather, synchronised, takeReport, takeRevision, takeTable } from "./dc.js";
+import { adopt, adoptRemembered, takenBack } from "./config/commit.js";
+import { listJoinTokens, maintainCredentials } from "./config/credentials.js";
+import { followKeys, keyGenerated, rotationStatus, witnessKeyUpdated } from "./config/key-rotation.js";
+import {
+  completed,
+  isRemoved,
+  layoutDeadline,
+  prepared,
+  rowsFor,
+  takeTold,
+  tellOutsider,
+  tendLayout,
+  toldPersisted,
+} from "./config/reconfiguration.js";
+import { answer } from "./context/reply.js";
+import type { Continuation, DcState, NodeState } from "./context/state.js";
+import { EMPTY_STATUS, layoutToFollow, newestRevision, Turn } from "./context/step-context.js";
+import { want } from "./controller/abort.js";
+import { takeEarlyResults, takeResult } from "./controller/action-results.js";
+import { dampeningDeadline, dampeningTime } from "./controller/attribute-dampening.js";
 import {
   decisionDeadline,
   decisionTime,
@@ -48,18 +64,32 @@ import {
   proceed,
   takeDecision,
   takeSchedulerFailure,
-} from "./decision.js";
-import { askDevice, deviceAnswered } from "./device-questions.js";
-import { coverEpoch, epochsWritten, reserveMore } from "./epochs.js";
-import { exchange, exchangeDeadline, exchanged, exchangeTime, fetched } from "./exchange.js";
-import { executionDeadline, lookAtOnce, operationFinished, runDue } from "./execution.js";
-import { withoutExpiredLeases } from "./faults.js";
-import { driveFencer, orderFence } from "./fencing.js";
-import { recallFencing } from "./fencing-history.js";
-import { tendForgettable } from "./forgettable.js";
-import { noticeHealing } from "./healing.js";
-import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "./io.js";
-import { WRITE_IN_DOUBT } from "./io.js";
+} from "./controller/transition.js";
+import { NO_LEASES, tendLeases } from "./executor/address-leases.js";
+import { addressGone, repairFinished } from "./executor/address-repair.js";
+import { ranByHand, runByHand } from "./executor/forced-operations.js";
+import { inherit, leave, leaveAnew } from "./executor/handover-data.js";
+import { executionDeadline, lookAtOnce, operationFinished, runDue } from "./executor/operations.js";
+import { askDevice, deviceAnswered } from "./fencer/device-queries.js";
+import { driveFencer, orderFence } from "./fencer/dispatch.js";
+import { beginToEnd, endIfEmptied, isFencedHere, tellFenced } from "./fencer/fence-reaction.js";
+import { recallFencing } from "./fencer/history.js";
+import { leaseEndDeadline, tendLeaseEnd } from "./fencer/lease-expiry.js";
+import {
+  connectionClosed,
+  forgetEndings,
+  graceDeadline,
+  hasEndings,
+  hearAfterEnding,
+  NO_ENDINGS,
+  tendGrace,
+} from "./fencer/restart-grace.js";
+import { disarm, NO_WATCHDOG, released, takeGuarded, tendWatchdog, watchdogOpened } from "./fencer/watchdog.js";
+import { becomeDc, gather, synchronised, takeReport, takeRevision, takeTable } from "./join/dc.js";
+import { fenceAgentFinished, obey, recoveryPersisted, reportToDc, revisionPersisted } from "./join/member.js";
+import { newcomersDeadline } from "./join/new-node-wait.js";
+import { closeJournal, noteRefusal } from "./journal/dc-events.js";
+import { noteChanges } from "./journal/local-events.js";
 import {
   damageNotes,
   fetchJournal,
@@ -73,58 +103,41 @@ import {
   takeJournalMessage,
   writeJournal,
   writeJournalIfDue,
-} from "./journal.js";
-import { closeJournal, noteRefusal } from "./journal-events.js";
-import { noteChanges } from "./journal-notes.js";
-import { followKeys, keyGenerated, rotationStatus, witnessKeyUpdated } from "./key-rotation.js";
+} from "./journal/replication.js";
+import { checkRequiredLevel, rejectRequest, rejectRevision } from "./peers/compatibility.js";
+import { coverEpoch, epochsWritten, reserveMore } from "./peers/epoch-reservation.js";
+import { withoutExpiredLeases } from "./peers/faults.js";
+import { followLinks, hearOnLink, noteCarrier } from "./peers/links.js";
+import { hearStall, journalStall, measureStall, NO_STALLS, stallReports } from "./peers/pause-detection.js";
+import { hearMachine, machineReports } from "./peers/peer-info.js";
 import {
-  completed,
-  isRemoved,
-  layoutDeadline,
-  prepared,
-  rowsFor,
-  takeTold,
-  tellOutsider,
-  tendLayout,
-  toldPersisted,
-} from "./layout-changes.js";
-import { leaseEndDeadline, tendLeaseEnd } from "./lease-end.js";
-import { NO_LEASES, tendLeases } from "./leases.js";
-import { followLinks, hearOnLink, noteCarrier } from "./links.js";
-import { hearMachine, machineReports } from "./machines.js";
-import { fenceAgentFinished, obey, recoveryPersisted, reportToDc, revisionPersisted } from "./member.js";
-import type { PeerMessage } from "./messages.js";
-import { newcomersDeadline } from "./newcomers.js";
-import { beginToEnd, endIfEmptied, isFencedHere, tellFenced } from "./own-fencing.js";
-import { checkProgress, faultReports, INITIAL_PROGRESS, isCheckDue, observePeer, trackAgentRuns } from "./progress.js";
-import { addressGone, repairFinished } from "./repair.js";
-import { acknowledged, changeStatus, overdueWrites, replicationDeadline } from "./replication.js";
-import { guardRequest } from "./request-guard.js";
-import type { ClusterState } from "./requests.js";
+  checkProgress,
+  faultReports,
+  INITIAL_PROGRESS,
+  isCheckDue,
+  observePeer,
+  trackAgentRuns,
+} from "./peers/progress.js";
+import { noticeHealing } from "./peers/reconnect.js";
+import { isPermittedSender } from "./peers/senders.js";
+import { hearWatch, NO_VOUCHERS } from "./quorum/membership-lease.js";
+import { isQuorate, judgeAnew, quorumWord } from "./quorum/quorum-status.js";
+import { tendForgettable } from "./quorum/uncommitted-members.js";
 import {
-  connectionClosed,
-  forgetEndings,
-  graceDeadline,
-  hasEndings,
-  hearAfterEnding,
-  NO_ENDINGS,
-  tendGrace,
-} from "./restart-grace.js";
-import { takeEarlyResults, takeResult } from "./results.js";
-import { adopt, adoptRemembered, takenBack } from "./revision-writing.js";
-import { knownFromDisk, knowUnwritten, takeWritten } from "./revisions.js";
-import { isPermittedSender } from "./senders.js";
-import { hearStall, journalStall, measureStall, NO_STALLS, stallReports } from "./stall.js";
-import type { Continuation, DcState, NodeState } from "./state.js";
-import type { Answer } from "./thinking.js";
-import { EMPTY_STATUS, layoutToFollow, newestRevision, Turn } from "./turn.js";
-import { want } from "./under-way.js";
-import { isQuorate, judgeAnew, quorumWord } from "./verdict.js";
-import { hearWatch, NO_VOUCHERS } from "./vouching.js";
-import { disarm, NO_WATCHDOG, released, takeGuarded, tendWatchdog, watchdogOpened } from "./watchdog.js";
-import { followWitness, sameWitnessStatus, takeOutcome, witnessDeadline, witnessStatus } from "./witness.js";
+  followWitness,
+  sameWitnessStatus,
+  takeOutcome,
+  witnessDeadline,
+  witnessStatus,
+} from "./quorum/witness-client.js";
+import { acknowledged, changeStatus, overdueWrites, replicationDeadline } from "./replication/broadcast.js";
+import { exchange, exchangeDeadline, exchanged, exchangeTime, fetched } from "./replication/history-sync.js";
+import { knownFromDisk, knowUnwritten, takeWritten } from "./replication/revision-store.js";
+import { gaveBackMemory, giveBackMemory } from "./replication/state-recovery.js";
+import { moveJudged, takeQueued, takeRequest } from "./requests/dispatch.js";
+import { guardRequest } from "./requests/guard.js";
 
-export type { NodeState } from "./state.js";
+export type { NodeState } from "./context/state.js";
 
 export function createNode(settings: NodeSettings, disk: DiskState, now: Now): Step<NodeState, NodeEffect> {
   const { self, incarnation, tokenMs } = settings;

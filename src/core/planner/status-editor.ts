@@ -16,8 +16,8 @@ import {
   type ScheduleInput,
   Status,
 } from "../scheduler/input.js";
+import { failureAttributesOf } from "../transition/clear-history.js";
 import { countFailure } from "../transition/fail-counts.js";
-import { failureAttributesOf } from "../transition/forgetting.js";
 
 /** A completed operation of a resource agent. */
 export interface OperationResult extends Pick<OperationHistory, "digest" | "migrateSource" | "migrateTarget"> {

@@ -8,7 +8,7 @@
 import type { Layout, LayoutNode, QuorumOptions, TieBreaker } from "../cib/layout.js";
 import { assertNever } from "../model/invariant.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
-import type { LayoutEdit, RefusalCode } from "../node/requests.js";
+import type { LayoutEdit, RefusalCode } from "../protocol/client-api.js";
 import { layoutComplaints } from "./layout-checks.js";
 import { editedQuorumValues, readQuorumOptions } from "./options.js";
 import { votersOf } from "./quorum.js";

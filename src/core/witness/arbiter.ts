@@ -11,7 +11,7 @@
  * count its lease; so a lease that has yielded is kept here until it has run out, and a third view must share a member with
  * that one, too. All leases that run at one time thus share members pairwise.
  *
- * Of two candidates the better one wins (parts.ts). Both ends of a torn cable notice it within a part of a token, so the
+ * Of two candidates the better one wins (partition-choice.ts). Both ends of a torn cable notice it within a part of a token, so the
  * first one waits for that long, but only for nodes that the arbiter sees and that could form a better part: after a power
  * cut nobody is waited for. The better part wins also against a smaller one that has the votes: that is not renewed.
  *
@@ -29,7 +29,7 @@ import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { Step } from "../model/step.js";
-import { isBetter, isEligible, type Yardstick } from "./parts.js";
+import { isBetter, isEligible, type Yardstick } from "./partition-choice.js";
 import { held, type WitnessAnswer, type WitnessQuestion } from "./question.js";
 
 export interface ArbiterState {

@@ -15,7 +15,7 @@ import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import type { Step } from "../model/step.js";
-import type { TraceEvent } from "../node/trace.js";
+import type { TraceEvent } from "../model/trace.js";
 import type { WitnessAnswer, WitnessQuestion } from "./question.js";
 
 export interface AskingState {

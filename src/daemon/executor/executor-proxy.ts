@@ -7,7 +7,7 @@
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import type { FenceAgentResult, FenceAgentSpec, OperationResult, OperationRun } from "../../core/node/io.js";
+import type { FenceAgentResult, FenceAgentSpec, OperationResult, OperationRun } from "../../core/protocol/host-io.js";
 import type { Logger } from "../log.js";
 import { RestartingWorker } from "../workers/restarting-worker.js";
 import type { WorkerProcess } from "../workers/worker-process.js";

@@ -14,7 +14,7 @@
  * After an operation that leaves a resource running its agent may have named what to watch: processes, addresses (watch-file.ts);
  * before anything that could end it the watch is lifted, so that a wanted end is no alarm. An agent that has named addresses can
  * `announce` them, and is asked to when their interface is up again, or the network has healed.
- * What an agent leaves to whoever runs the resource next is told before the end of its operation (bequest-files.ts).
+ * What an agent leaves to whoever runs the resource next is told before the end of its operation (handover-files.ts).
  */
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -31,21 +31,21 @@ import type {
   OperationResult,
   OperationRun,
   OperationSpec,
-} from "../../core/node/io.js";
+} from "../../core/protocol/host-io.js";
 import { AddressWatch, type WatchedAddress } from "./address-watch.js";
 import { followEarlierAgents } from "./agent-launcher.js";
 import { type AgentEnd, terminateRunningAgents } from "./agent-process.js";
 import { AgentSbin } from "./agent-sbin.js";
-import { AgentTurns } from "./agent-turns.js";
-import { BequestFiles } from "./bequest-files.js";
 import { exitReason } from "./exit-reason.js";
 import { fenceAgentEnd, runFenceAgent } from "./fence-agent.js";
+import { BequestFiles } from "./handover-files.js";
 import { initScriptEnd } from "./init-script.js";
 import { type AgentDirectories, ocfEnvironment, watchFile } from "./ocf-environment.js";
 import { outcome } from "./outcome.js";
 import { ProcessWatch } from "./process-watch.js";
 import { RunTraces } from "./run-traces.js";
 import { SystemdExecutor } from "./systemd-unit.js";
+import { AgentTurns } from "./throttle.js";
 import type { ToolProcess } from "./tool-process.js";
 import { readWatchFile } from "./watch-file.js";
 

@@ -7,7 +7,7 @@
  */
 import { initScriptPath, SEARCH_PATH } from "../../agents/agent-files.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import type { OperationSpec } from "../../core/node/io.js";
+import type { OperationSpec } from "../../core/protocol/host-io.js";
 import type { AgentEnd, AgentRun } from "./agent-process.js";
 
 const ENVIRONMENT = { PATH: SEARCH_PATH, LC_ALL: "C" };

@@ -4,14 +4,14 @@
  */
 import { join } from "node:path";
 import { agentEnvironment } from "../../agents/agent-environment.js";
-import type { OperationSpec } from "../../core/node/io.js";
+import type { OperationSpec } from "../../core/protocol/host-io.js";
 
 export interface AgentDirectories {
   /** HA_RSCTMP: agents' own files, gone after a restart of the machine. */
   readonly temporary: string;
   /** One file a resource, in which its agent names the pid to watch. */
   readonly watch: string;
-  /** One file a resource: what its agent leaves to whoever runs it next (bequest-files.ts). */
+  /** One file a resource: what its agent leaves to whoever runs it next (handover-files.ts). */
   readonly bequests: string;
   /** HA_SBIN_DIR: see agent-sbin.ts. */
   readonly sbin: string;

@@ -1,6 +1,6 @@
 /** How an agent's run ended, in the words of the core. */
 import { OcfRc } from "../../core/model/ocf.js";
-import type { OperationResult } from "../../core/node/io.js";
+import type { OperationResult } from "../../core/protocol/host-io.js";
 import type { AgentEnd } from "./agent-process.js";
 
 export function outcome(end: AgentEnd): Pick<OperationResult, "kind" | "rc"> {

@@ -13,7 +13,7 @@ import { join } from "node:path";
 import { isSecretName, OBSCURED } from "../../core/cib/secrets.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { ocfWord } from "../../core/model/ocf.js";
-import type { OperationRun } from "../../core/node/io.js";
+import type { OperationRun } from "../../core/protocol/host-io.js";
 import { type AgentEnd, type AgentRun, runAgent } from "./agent-process.js";
 
 /** Of each operation of each resource. */

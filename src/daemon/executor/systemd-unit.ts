@@ -13,7 +13,7 @@ import { BusFailure } from "../../agents/systemd/systemd-bus.js";
 import { systemdRuns, unitName } from "../../agents/systemd/unit-name.js";
 import { isDone, isSteady, type JobOutcome, SystemdUnits, type UnitState } from "../../agents/systemd/units.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import type { OperationSpec } from "../../core/node/io.js";
+import type { OperationSpec } from "../../core/protocol/host-io.js";
 import { processStartTime } from "../process-start-time.js";
 import type { AgentEnd } from "./agent-process.js";
 import { addDropIn, removeDropIn } from "./unit-drop-in.js";

@@ -18,21 +18,21 @@ import { unjudgedValues } from "../../core/access/unjudged.js";
 import { visibleStatus } from "../../core/access/visible-status.js";
 import { allResources, type Configuration, EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
 import { applyEdit } from "../../core/cib/edits.js";
-import { withoutErrors } from "../../core/cib/leave-out.js";
 import { formatPath } from "../../core/cib/path.js";
-import { reconcile } from "../../core/cib/reconciliation.js";
+import { withoutErrors } from "../../core/cib/prune-invalid.js";
 import { compareVersions } from "../../core/cib/revision.js";
 import { SECRET_MARK, secretOf, secretsFor } from "../../core/cib/secret-values.js";
 import { OBSCURED, withParams } from "../../core/cib/secrets.js";
+import { reconcile } from "../../core/cib/three-way-merge.js";
 import { PERMITTED_LIMITS, truncate } from "../../core/journal/truncation.js";
+import { sameData } from "../../core/model/deep-equal.js";
 import { memoize } from "../../core/model/records.js";
-import { sameData } from "../../core/model/same-data.js";
-import type { ClusterState, Edit, RefusalCode, Request, Response } from "../../core/node/requests.js";
-import { confirmation } from "../../core/node/requests.js";
+import type { ClusterState, Edit, RefusalCode, Request, Response } from "../../core/protocol/client-api.js";
+import { confirmation } from "../../core/protocol/client-api.js";
 import { configurationElement } from "../../formats/cib-xml/cib-printer.js";
 import { configurationOf } from "../../formats/cib-xml/cib-reader.js";
 import { childOf, element, type XmlElement } from "../../formats/cib-xml/xml-element.js";
-import type { Caller } from "./client-names.js";
+import type { Caller } from "./peer-credentials.js";
 
 /** `message`: the answer says it when it is done. */
 export type Judgement =

@@ -7,11 +7,11 @@
  * waits, a query is being answered, or the client has not read the previous response.
  */
 import type { Duplex } from "node:stream";
-import type { ClusterState, Request, Response } from "../../core/node/requests.js";
+import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
 import { clientFrameCodec, serverFrameCodec } from "../../wire/codec.js";
 import { type ClientFrame, type ServerFrame, versionRefusal } from "../../wire/frames.js";
 import { FrameReader, FrameTooLarge, frame } from "../../wire/framing.js";
-import type { Caller } from "./client-names.js";
+import type { Caller } from "./peer-credentials.js";
 import { limitsFor } from "./quota.js";
 
 const HELLO_TIMEOUT_MS = 5000;

@@ -4,7 +4,7 @@
  * That worker handles untrusted input and holds no state of its own, so it is restarted if it dies or hangs. To its
  * clients this looks like a restart of the daemon.
  */
-import type { Request, Response } from "../../core/node/requests.js";
+import type { Request, Response } from "../../core/protocol/client-api.js";
 import type { Logger } from "../log.js";
 import { DeltaEncoder } from "../workers/delta.js";
 import { WorkerProcess } from "../workers/worker-process.js";

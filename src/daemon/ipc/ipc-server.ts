@@ -6,7 +6,7 @@
  *
  * The daemon runs this server on a worker process (ipc-worker.ts). All work for a client is charged to its user (quota.ts).
  *
- * The author of a request is who the client has shown to be (client-names.ts). What somebody may not do and wanted to is in the journal:
+ * The author of a request is who the client has shown to be (peer-credentials.ts). What somebody may not do and wanted to is in the journal:
  * whoever can only look, or is bound by an access control list (access-control.ts).
  */
 
@@ -15,13 +15,13 @@ import { join } from "node:path";
 import { PUBLIC, project } from "../../core/access/projection.js";
 import { RefusalBudget } from "../../core/access/refusal-budget.js";
 import type { Revision } from "../../core/cib/revision.js";
-import type { ClusterState, Request, Response } from "../../core/node/requests.js";
+import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
 import { HistoryFrameEncoder } from "../../wire/history-frame.js";
 import { AccessControl } from "./access-control.js";
-import { type Caller, ClientNames } from "./client-names.js";
 import { FairQueue, Lane } from "./fair-queue.js";
 import { IpcClient, LOOKING } from "./ipc-client.js";
 import { ADMINISTRATORS, listenAt, READERS } from "./ipc-sockets.js";
+import { type Caller, ClientNames } from "./peer-credentials.js";
 import { limitsFor, Quota, quotaKey } from "./quota.js";
 
 const SETTLE_MS = 50;

@@ -2,8 +2,8 @@
 import { existsSync } from "node:fs";
 import type { Revision } from "../../core/cib/revision.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
-import { newestEntries } from "../../core/node/journal.js";
-import type { ClusterState, Request, Response } from "../../core/node/requests.js";
+import { newestEntries } from "../../core/node/journal/replication.js";
+import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
 import { claimDirectory } from "../own-directory.js";
 import { type Delta, DeltaDecoder } from "../workers/delta.js";
 import { connectToMain } from "../workers/worker-process.js";

@@ -1,7 +1,7 @@
 /** Limits on what one user's connections may consume together. SECURITY.md lists them. */
 import { MAX_FRAME_BYTES } from "../../wire/framing.js";
-import type { Caller } from "./client-names.js";
 import type { Lane, Owner } from "./fair-queue.js";
+import type { Caller } from "./peer-credentials.js";
 
 const MIB = 1024 * 1024;
 

@@ -6,7 +6,7 @@
  */
 import type { Revision } from "../../core/cib/revision.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
-import type { ClusterState } from "../../core/node/requests.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
 import { type Delta, DeltaDecoder, DeltaEncoder } from "../workers/delta.js";
 
 /** Immutable data. Items that have not changed must keep their identity from one call to the next. */

@@ -3,7 +3,7 @@
  * the same object to whoever compares.
  */
 import type { NodeName } from "../../core/model/names.js";
-import type { Heartbeat } from "../../core/node/messages.js";
+import type { Heartbeat } from "../../core/protocol/peer-messages.js";
 import { type Decoded, heartbeatCodec } from "../../wire/codec.js";
 
 export class HeartbeatReader {

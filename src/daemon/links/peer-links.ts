@@ -13,8 +13,8 @@
 
 import { connect, type TLSSocket } from "node:tls";
 import { compareNames, type NodeName } from "../../core/model/names.js";
-import type { ConnectionSample } from "../../core/node/io.js";
-import type { PeerMessage } from "../../core/node/messages.js";
+import type { ConnectionSample } from "../../core/protocol/host-io.js";
+import type { PeerMessage } from "../../core/protocol/peer-messages.js";
 import { peerMessageCodec } from "../../wire/codec.js";
 import { type PeerHello, PROTOCOL, versionRefusal } from "../../wire/frames.js";
 import { GUEST, type PskIdentity } from "../../wire/psk.js";

@@ -9,7 +9,7 @@
 import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { dirname } from "node:path";
-import { WRITE_IN_DOUBT } from "../../core/node/io.js";
+import { WRITE_IN_DOUBT } from "../../core/protocol/host-io.js";
 import { syncDirectory } from "./durable-file.js";
 
 export class AppendedFile {

@@ -1,8 +1,8 @@
 /** The main process's side of the store. Encoding, checksums, compaction and disk I/O happen in store-worker.ts. */
 import type { Revision } from "../../core/cib/revision.js";
 import { errorSummary } from "../../core/model/invariant.js";
-import { type DiskRecord, type DiskState, WRITE_IN_DOUBT } from "../../core/node/io.js";
-import type { Answer, Question } from "../../core/node/thinking.js";
+import type { Answer, Question } from "../../core/planner/scheduler-job.js";
+import { type DiskRecord, type DiskState, WRITE_IN_DOUBT } from "../../core/protocol/host-io.js";
 import type { Logger } from "../log.js";
 import { DeltaEncoder } from "../workers/delta.js";
 import { RestartingWorker } from "../workers/restarting-worker.js";

@@ -1,9 +1,9 @@
 /** The worker that owns the state directory (see store-proxy.ts). It also hosts the scheduler thread, whose inputs it saves. */
 import type { Revision } from "../../core/cib/revision.js";
-import type { DiskRecord, DiskState } from "../../core/node/io.js";
-import type { Answer, Question } from "../../core/node/thinking.js";
-import { DecisionFiles } from "../decision-files.js";
-import { Thinker } from "../thinker.js";
+import type { Answer, Question } from "../../core/planner/scheduler-job.js";
+import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
+import { DecisionFiles } from "../scheduler-input-archive.js";
+import { Thinker } from "../scheduler-worker.js";
 import { type Delta, DeltaDecoder } from "../workers/delta.js";
 import { connectToMain } from "../workers/worker-process.js";
 import type { Owner } from "./state-refused.js";

@@ -13,17 +13,17 @@
  * and harms neither what is on disk nor those after it. The daemon runs the store on a worker process (store-worker.ts).
  *
  * What is damaged or gone is found at the start (checksums, the other files, the newest revision as the epoch's file has
- * it). A node to which that happened must not lend its vote to others as if it knew what it promised (core/node/amnesia.ts),
+ * it). A node to which that happened must not lend its vote to others as if it knew what it promised (core/node/replication/state-recovery.ts),
  * also not after another crash: so `memory` is on disk before anything is repaired, and good again only when the core
  * says that the node was given everything. The newest epoch in the history stands in for a damaged one.
- * What no checksum can tell is a directory that was put back from a backup, whole: see core/node/amnesia.ts.
+ * What no checksum can tell is a directory that was put back from a backup, whole: see core/node/replication/state-recovery.ts.
  */
 
 import { randomInt } from "node:crypto";
 import { join } from "node:path";
 import { compareVersions, formatVersion, type RevisionVersion } from "../../core/cib/revision.js";
 import { assertNever } from "../../core/model/invariant.js";
-import type { DiskRecord, DiskState, Memory } from "../../core/node/io.js";
+import type { DiskRecord, DiskState, Memory } from "../../core/protocol/host-io.js";
 import type { WorkerLogger } from "../log.js";
 import { claimDirectory } from "../own-directory.js";
 import { type FoundHistory, HistoryFile } from "./history-file.js";

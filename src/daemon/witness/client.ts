@@ -7,7 +7,7 @@
  */
 import { connect } from "node:tls";
 import type { WitnessOptions } from "../../core/cib/layout.js";
-import type { AskOutcome, WitnessKeyUpdate } from "../../core/node/io.js";
+import type { AskOutcome, WitnessKeyUpdate } from "../../core/protocol/host-io.js";
 import type { WitnessQuestion } from "../../core/witness/question.js";
 import { PROTOCOL, versionRefusal } from "../../wire/frames.js";
 import type { WitnessFrame } from "../../wire/witness-shapes.js";

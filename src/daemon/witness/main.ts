@@ -1,6 +1,6 @@
 /** `quorate-witness --config FILE [--check]`: one more vote for clusters with an even number of nodes. */
-import { formatProblem } from "../../formats/problem.js";
-import { parseWitnessYaml, type WitnessConfig } from "../../formats/witness-yaml.js";
+import { formatProblem } from "../../formats/common/problem.js";
+import { parseWitnessYaml, type WitnessConfig } from "../../formats/node-config/witness-yaml.js";
 import { readClusterKey } from "../cluster-key.js";
 import { type Log, openLog } from "../log.js";
 import { goFirst } from "../priority.js";

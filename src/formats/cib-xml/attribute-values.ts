@@ -5,7 +5,7 @@ import { type Millis, parseDuration } from "../../core/model/duration.js";
 import type { Role } from "../../core/model/role.js";
 import { parseRole } from "../../core/model/role.js";
 import { parseScore, type Score } from "../../core/model/score.js";
-import { quoted } from "../problem.js";
+import { quoted } from "../common/problem.js";
 import type { CibProblems } from "./cib-problems.js";
 import type { XmlElement } from "./xml-element.js";
 

@@ -5,7 +5,7 @@
  */
 import { subjectOf, xpathOf } from "../../core/access/permission.js";
 import type { AclRole, AclTarget, Configuration } from "../../core/cib/configuration.js";
-import { defined } from "../defined.js";
+import { defined } from "../common/defined.js";
 import type { AttributeReader } from "./attribute-values.js";
 import { idOf } from "./cib-names.js";
 import type { CibProblems } from "./cib-problems.js";

@@ -5,7 +5,7 @@
  * alert of ours has one set of each.
  */
 import { ALERT_SUBJECTS, type Alert, type AlertRecipient, type Values } from "../../core/cib/configuration.js";
-import { defined } from "../defined.js";
+import { defined } from "../common/defined.js";
 import type { AttributeReader } from "./attribute-values.js";
 import { idOf } from "./cib-names.js";
 import type { CibProblems } from "./cib-problems.js";

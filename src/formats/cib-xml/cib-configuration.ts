@@ -1,6 +1,6 @@
 /** The configuration section of a CIB. */
 import type { Configuration, FencingLevel, NodeConfig, Tag } from "../../core/cib/configuration.js";
-import { defined } from "../defined.js";
+import { defined } from "../common/defined.js";
 import { type AttributeReader, optionalInteger } from "./attribute-values.js";
 import { AccessReader } from "./cib-access.js";
 import { AlertReader } from "./cib-alerts.js";

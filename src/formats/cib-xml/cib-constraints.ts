@@ -12,8 +12,8 @@ import type {
   ResourceSet,
   TicketConstraint,
 } from "../../core/cib/configuration.js";
-import { defined } from "../defined.js";
-import { endingPin } from "../ending-pin.js";
+import { defined } from "../common/defined.js";
+import { endingPin } from "../common/ending-pin.js";
 import type { AttributeReader } from "./attribute-values.js";
 import type { CibProblems } from "./cib-problems.js";
 import type { SetReader } from "./cib-sets.js";

@@ -3,7 +3,7 @@
  * (core/cib/path.ts). Parts that are not noted are shown at the part above them.
  */
 import type { Path } from "../../core/cib/path.js";
-import type { Places } from "../places.js";
+import type { Places } from "../common/places.js";
 import { nameOf } from "./cib-configuration.js";
 import type { CibProblems } from "./cib-problems.js";
 import { childOf, childrenOf, type XmlElement } from "./xml-element.js";

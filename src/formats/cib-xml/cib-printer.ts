@@ -7,7 +7,7 @@
 import type { Configuration, FencingLevel, NodeConfig, Tag } from "../../core/cib/configuration.js";
 import type { RevisionVersion } from "../../core/cib/revision.js";
 import type { NodeName } from "../../core/model/names.js";
-import { defined } from "../defined.js";
+import { defined } from "../common/defined.js";
 import { printAccess } from "./cib-access.js";
 import { printAlert } from "./cib-alerts.js";
 import { idOf } from "./cib-names.js";

@@ -2,7 +2,7 @@
  * What is wrong with a CIB while it is read: mistakes, for which it is refused, and what is only strange, which is
  * reported and passed over as Pacemaker does. Each stands at its element, or at the attribute that it is about.
  */
-import { type Position, type Problem, problemList, sortedProblems } from "../problem.js";
+import { type Position, type Problem, problemList, sortedProblems } from "../common/problem.js";
 import { LineTable, type XmlElement } from "./xml-element.js";
 
 export class CibProblems {

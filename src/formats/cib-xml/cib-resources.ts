@@ -9,8 +9,8 @@ import type {
   Resource,
   Template,
 } from "../../core/cib/configuration.js";
-import { defined } from "../defined.js";
-import { quoted } from "../problem.js";
+import { defined } from "../common/defined.js";
+import { quoted } from "../common/problem.js";
 import type { AttributeReader } from "./attribute-values.js";
 import type { CibProblems } from "./cib-problems.js";
 import type { SetReader } from "./cib-sets.js";

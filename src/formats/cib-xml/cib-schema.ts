@@ -3,7 +3,7 @@
  * anything is read. What only looks strange, such as a constraint about a resource that there is not, is a warning:
  * Pacemaker passes over it.
  */
-import { quoted } from "../problem.js";
+import { quoted } from "../common/problem.js";
 import type { CibProblems } from "./cib-problems.js";
 import type { XmlElement } from "./xml-element.js";
 

@@ -12,8 +12,8 @@ import type {
   Rule,
   Values,
 } from "../../core/cib/configuration.js";
-import { defined } from "../defined.js";
-import { quoted } from "../problem.js";
+import { defined } from "../common/defined.js";
+import { quoted } from "../common/problem.js";
 import type { AttributeReader } from "./attribute-values.js";
 import type { CibProblems } from "./cib-problems.js";
 import { childOf, type XmlElement } from "./xml-element.js";

@@ -7,7 +7,7 @@ import { parseBoolean } from "../../core/model/boolean.js";
 import { append } from "../../core/model/collections.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { NodeStateInput, OperationHistory, ResourceHistory, TicketState } from "../../core/scheduler/input.js";
-import { defined } from "../defined.js";
+import { defined } from "../common/defined.js";
 import { optionalInteger } from "./attribute-values.js";
 import { childOf, childrenOf, type XmlElement } from "./xml-element.js";
 import type { ElementConsumer } from "./xml-reader.js";

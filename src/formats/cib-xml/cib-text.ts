@@ -1,7 +1,7 @@
 /** A CIB as one of the forms in which a configuration is given to a cluster: what `crm configure load` and `import` take. */
-import { type ConfigurationContext, type ConfigurationResult, judged } from "../configuration-result.js";
-import { Places } from "../places.js";
-import { problemList, type Report, sortedProblems } from "../problem.js";
+import { type ConfigurationContext, type ConfigurationResult, judged } from "../common/configuration-result.js";
+import { Places } from "../common/places.js";
+import { problemList, type Report, sortedProblems } from "../common/problem.js";
 import { readCib } from "./cib-reader.js";
 
 export function parseCibXml(text: string, file: string, context: ConfigurationContext): ConfigurationResult {

@@ -2,7 +2,7 @@
 import type { Clone, Group, OperationConfig, Primitive, Resource, Template } from "../../core/cib/configuration.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/operation-attributes.js";
 import { formatDuration } from "../../core/model/duration.js";
-import { defined } from "../defined.js";
+import { defined } from "../common/defined.js";
 import { idOf } from "./cib-names.js";
 import { printSets } from "./print-sets.js";
 import { element, type XmlElement } from "./xml-element.js";

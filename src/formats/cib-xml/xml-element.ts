@@ -1,6 +1,6 @@
 /** An element of an XML document. A CIB says everything in attributes: text is read from none, and printed only in what tools answer. */
 import type { Values } from "../../core/cib/configuration.js";
-import type { Position } from "../problem.js";
+import type { Position } from "../common/problem.js";
 
 export interface XmlElement {
   readonly tag: string;

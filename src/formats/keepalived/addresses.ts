@@ -1,6 +1,6 @@
 /** The addresses and routes of an instance as resources: addresses that share interface and prefix length are one. */
 import type { Primitive } from "../../core/cib/configuration.js";
-import { defined } from "../defined.js";
+import { defined } from "../common/defined.js";
 import type { Draft, Member } from "./draft.js";
 import { monitor } from "./programs.js";
 import type { Address, Instance } from "./settings.js";

@@ -9,8 +9,8 @@ import {
   type Values,
 } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
-import type { Remark } from "../remark.js";
-import { Sources } from "../sources.js";
+import type { Remark } from "../common/remark.js";
+import { Sources } from "../common/sources.js";
 import type { Statement } from "./statements.js";
 
 /** Of what moves together. */

@@ -3,8 +3,8 @@
  * it, or it is lost, and something else serves instead. What is in no list is a slip of the hand.
  */
 import { nearestName } from "../../core/model/nearest-name.js";
-import { defined } from "../defined.js";
-import type { Remark } from "../remark.js";
+import { defined } from "../common/defined.js";
+import type { Remark } from "../common/remark.js";
 import type { Statement } from "./statements.js";
 
 type Fate = { readonly kind: "used" } | { readonly kind: "lost" | "needless"; readonly message: string };

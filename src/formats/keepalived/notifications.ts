@@ -5,7 +5,7 @@
  */
 import type { Values } from "../../core/cib/configuration.js";
 import type { ResourceId } from "../../core/model/names.js";
-import { defined } from "../defined.js";
+import { defined } from "../common/defined.js";
 import type { Draft } from "./draft.js";
 import type { Program, ReadScript } from "./programs.js";
 import { startsProgram, stops } from "./script-text.js";

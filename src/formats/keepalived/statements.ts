@@ -11,8 +11,8 @@
  * the rest is read on. What the keywords mean is for others (keywords.ts, settings.ts).
  */
 import type { NodeName } from "../../core/model/names.js";
-import { quoted } from "../problem.js";
-import type { Place } from "../remark.js";
+import { quoted } from "../common/problem.js";
+import type { Place } from "../common/remark.js";
 
 export interface Statement {
   readonly keyword: string;

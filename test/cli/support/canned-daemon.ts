@@ -6,7 +6,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { ClusterState, Request, Response } from "../../../src/core/node/requests.js";
+import type { ClusterState, Request, Response } from "../../../src/core/protocol/client-api.js";
 import { clientFrameCodec, serverFrameCodec } from "../../../src/wire/codec.js";
 import type { ClientFrame } from "../../../src/wire/frames.js";
 import { FrameReader, frame } from "../../../src/wire/framing.js";

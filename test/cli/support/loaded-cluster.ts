@@ -1,7 +1,7 @@
 /** Three load balancers with something of everything that tools are asked about: parameters, capacities, constraints, failures. */
 import type { Configuration, Constraint } from "../../../src/core/cib/configuration.js";
 import { INFINITY } from "../../../src/core/model/score.js";
-import type { Request, Response } from "../../../src/core/node/requests.js";
+import type { Request, Response } from "../../../src/core/protocol/client-api.js";
 import {
   API,
   CONFIGURATION,

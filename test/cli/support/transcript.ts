@@ -3,7 +3,7 @@
  * error after `!`, what was asked of the cluster after `>`, and the exit code if it is not 0. In a command words with blanks stand in `'...'`.
  */
 import assert from "node:assert/strict";
-import type { Request } from "../../../src/core/node/requests.js";
+import type { Request } from "../../../src/core/protocol/client-api.js";
 import type { CannedDaemon } from "./canned-daemon.js";
 import { runTool } from "./run-tool.js";
 

@@ -1,5 +1,5 @@
 /** What the lines that were typed prove of the contract: each word of it must stand in one that was answered as it should. */
-import { ExitCode } from "../../../src/cli/exit-code.js";
+import { ExitCode } from "../../../src/cli/common/exit-codes.js";
 import type { Promised } from "./contract.js";
 import { wordsOf } from "./typed-lines.js";
 import type { Answered } from "./typing.js";

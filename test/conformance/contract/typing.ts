@@ -1,6 +1,6 @@
 /** Types the lines of a story to a cluster that is simulated, and compares what they say with what the contract has them say. */
 import { cp } from "node:fs/promises";
-import { ExitCode } from "../../../src/cli/exit-code.js";
+import { ExitCode } from "../../../src/cli/common/exit-codes.js";
 import type { ToolResult } from "../../cli/support/run-tool.js";
 import { SimulatedCluster } from "../../cli/support/simulated-cluster.js";
 import { Typist } from "../../cli/support/typist.js";

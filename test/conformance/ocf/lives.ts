@@ -1,5 +1,5 @@
 /** `--life`: every story that this machine has the programs for is played to its end, and what came of each is told. */
-import type { Lab } from "../../../src/lab/lab.js";
+import type { Lab } from "../../../lab/lab.js";
 import { Play } from "../../lab/agents/life-cycle/play.js";
 import { STORIES } from "../../lab/agents/life-cycle/stories.js";
 import type { Story } from "../../lab/agents/life-cycle/story.js";

@@ -12,7 +12,7 @@ import type { AgentMetadata } from "../../../src/agents/metadata.js";
 import { type AgentKnowledge, readAgentMetadata } from "../../../src/agents/metadata-run.js";
 import { type AgentName, formatAgent } from "../../../src/core/cib/configuration.js";
 import { OcfRc, ocfWord } from "../../../src/core/model/ocf.js";
-import type { OperationResult } from "../../../src/core/node/io.js";
+import type { OperationResult } from "../../../src/core/protocol/host-io.js";
 import { Executor } from "../../../src/daemon/executor/executor.js";
 import { PARAMETERS } from "./parameters.js";
 

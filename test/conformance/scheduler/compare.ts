@@ -4,7 +4,7 @@ import { timeOf } from "../../../src/cli/crm-simulate/time.js";
 import type { ScheduleInput } from "../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
 import { readCib, schedulingOf } from "../../../src/formats/cib-xml/cib-reader.js";
-import { formatProblem } from "../../../src/formats/problem.js";
+import { formatProblem } from "../../../src/formats/common/problem.js";
 import { type Case, inputOf, readExpected } from "../suite.js";
 import { ORDERING_EXCEPTIONS } from "./differences.js";
 import { compareOrderings } from "./orderings.js";

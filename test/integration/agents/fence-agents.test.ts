@@ -5,7 +5,7 @@ import { checkAgainstAgents } from "../../../src/agents/agent-checks.js";
 import { installedAgents } from "../../../src/agents/agent-files.js";
 import { type AgentKnowledge, readAgentMetadata } from "../../../src/agents/metadata-run.js";
 import { formatAgent } from "../../../src/core/cib/configuration.js";
-import { parseCrmText } from "../../../src/formats/crm-text.js";
+import { parseCrmText } from "../../../src/formats/crm/parser.js";
 
 const AGENTS = installedAgents().filter((agent) => agent.class === "stonith" && agent.type !== "fence_lab");
 const skip = AGENTS.length > 10 ? false : "the package fence-agents is not installed";

@@ -5,10 +5,10 @@ import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { type Mail, receiveMail } from "../../../lab/mail-server.js";
 import { alertVariables } from "../../../src/core/alerts/alert-runs.js";
 import type { Values } from "../../../src/core/cib/configuration.js";
 import { runAgent } from "../../../src/daemon/executor/agent-process.js";
-import { type Mail, receiveMail } from "../../../src/lab/mail-server.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 
 const AGENT = join(fileURLToPath(new URL("../../../../", import.meta.url)), "alert-agents", "mail");

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { test } from "node:test";
-import { statusXml } from "../../../src/cli/status-xml/status-xml.js";
-import type { ClusterState } from "../../../src/core/node/requests.js";
-import { FULL_DISPLAY } from "../../../src/tui/display-options.js";
-import { takePicture } from "../../../src/tui/status-picture.js";
+import type { ClusterState } from "../../../src/core/protocol/client-api.js";
+import { FULL_DISPLAY } from "../../../src/status/display-options.js";
+import { takePicture } from "../../../src/status/model.js";
+import { statusXml } from "../../../src/status/xml/status-xml.js";
 import {
   API,
   CONFIGURATION,

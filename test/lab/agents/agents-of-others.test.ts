@@ -1,9 +1,9 @@
 /** Agents of Debian's packages, seen by our parser and run by our executor: all can be read, and what they answer is told as it is. */
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
+import { keepFilesPrivate } from "../../../lab/private-files.js";
 import { readAgentMetadata } from "../../../src/agents/metadata-run.js";
 import { formatAgent } from "../../../src/core/cib/configuration.js";
-import { keepFilesPrivate } from "../../../src/lab/private-files.js";
 import { agentsOfOthers, answerInWords, examine, privateExecutor } from "../../conformance/ocf/survey.js";
 import { inLab } from "../support/in-lab.js";
 import { onlyOneUser } from "./server-fixtures.js";

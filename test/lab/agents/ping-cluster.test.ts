@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { stringify } from "yaml";
-import { activeNode, Cluster } from "../../../src/lab/cluster.js";
-import type { StatusPicture } from "../../../src/tui/status-picture.js";
+import { activeNode, Cluster } from "../../../lab/cluster.js";
+import type { StatusPicture } from "../../../src/status/model.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 

@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { stringify } from "yaml";
-import type { ClusterState } from "../../../src/core/node/requests.js";
-import { activeNode, Cluster } from "../../../src/lab/cluster.js";
+import { activeNode, Cluster } from "../../../lab/cluster.js";
+import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 
-const WEB_SERVER = fileURLToPath(new URL("../../../src/lab/programs/web-server.js", import.meta.url));
+const WEB_SERVER = fileURLToPath(new URL("../../../lab/programs/web-server.js", import.meta.url));
 const CONFIGURATION = `global
   stats socket /run/proxy/stats.sock mode 600
 defaults

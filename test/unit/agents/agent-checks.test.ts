@@ -7,8 +7,8 @@ import { checkAgainstAgents, lookUpAgents } from "../../../src/agents/agent-chec
 import { agentPath, installedAgents, isInstalled } from "../../../src/agents/agent-files.js";
 import { readAgentMetadata } from "../../../src/agents/metadata-run.js";
 import { type AgentName, EMPTY_CONFIGURATION, formatAgent, parseAgent } from "../../../src/core/cib/configuration.js";
-import { parseCrmText } from "../../../src/formats/crm-text.js";
-import { formatProblem } from "../../../src/formats/problem.js";
+import { formatProblem } from "../../../src/formats/common/problem.js";
+import { parseCrmText } from "../../../src/formats/crm/parser.js";
 import { holdTimeout } from "../../hold-timeout.js";
 import { eventually, lineWritten } from "../../lab/support/eventually.js";
 import { alive } from "../resource-agents/agent-under-test.js";

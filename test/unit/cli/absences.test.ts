@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Absences } from "../../../src/cli/cluster/absences.js";
+import { Absences } from "../../../src/cli/crm/cluster/downtime.js";
 
 test("the longest absence of each service counts, and who is still away is missing", () => {
   const absences = new Absences(["vip", "proxy", "web"], new Set(["vip", "proxy", "web"]), 1000);

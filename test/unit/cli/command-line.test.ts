@@ -1,7 +1,7 @@
 /** What was typed, and which command that is. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { CommandError } from "../../../src/cli/command-error.js";
+import { CommandError } from "../../../src/cli/common/command-error.js";
 import {
   effectiveOptions,
   findHelpTopic,
@@ -9,7 +9,7 @@ import {
   parseCommandLine,
   parseGlobalLine,
 } from "../../../src/cli/crm/command-line.js";
-import { LEVELS } from "../../../src/cli/crm/contract-words.js";
+import { LEVELS } from "../../../src/cli/crm/command-table.js";
 import { NODE } from "../../../src/cli/crm/node.js";
 
 function typed(line: string, at?: string): string {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { findTarget, parseCommandLine } from "../../../src/cli/crm/command-line.js";
-import { LEVELS } from "../../../src/cli/crm/contract-words.js";
+import { LEVELS } from "../../../src/cli/crm/command-table.js";
 import { EXAMPLES } from "../../../src/cli/crm/examples.js";
 import { helpLines } from "../../../src/cli/crm/help.js";
 import { LEVELS_HERE, loadCommand } from "../../../src/cli/crm/levels.js";

@@ -11,8 +11,8 @@ import {
   readMove,
 } from "../../../src/cli/crm/resource.js";
 import { Progress } from "../../../src/cli/crm/restart.js";
-import { findResource } from "../../../src/tui/resource-lines.js";
-import { takePicture } from "../../../src/tui/status-picture.js";
+import { takePicture } from "../../../src/status/model.js";
+import { findResource } from "../../../src/status/text/resource-lines.js";
 import {
   CONFIGURATION,
   clusterState,

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readStatusWords } from "../../../src/cli/crm/status.js";
-import { readMonOptions } from "../../../src/cli/mon-options.js";
-import type { DisplayOptions } from "../../../src/tui/display-options.js";
+import { readMonOptions } from "../../../src/cli/crm-mon/options.js";
+import type { DisplayOptions } from "../../../src/status/display-options.js";
 
 /** Comparable, in a readable order. */
 function plain(options: DisplayOptions): object {

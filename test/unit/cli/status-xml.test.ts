@@ -1,11 +1,11 @@
 /** The status as XML: what agents look for in it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { statusXml } from "../../../src/cli/status-xml/status-xml.js";
 import { childOf, childrenOf, type XmlElement } from "../../../src/formats/cib-xml/xml-element.js";
 import { readXml } from "../../../src/formats/cib-xml/xml-reader.js";
-import { FULL_DISPLAY } from "../../../src/tui/display-options.js";
-import { takePicture } from "../../../src/tui/status-picture.js";
+import { FULL_DISPLAY } from "../../../src/status/display-options.js";
+import { takePicture } from "../../../src/status/model.js";
+import { statusXml } from "../../../src/status/xml/status-xml.js";
 import { clusterState, member, NOW } from "../tui/cluster-states.js";
 
 function read(...changes: Parameters<typeof clusterState>): XmlElement {

@@ -7,7 +7,7 @@ import { userInfo } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { ClusterClient, NotConnected } from "../../../src/client/cluster-client.js";
-import type { Request } from "../../../src/core/node/requests.js";
+import type { Request } from "../../../src/core/protocol/client-api.js";
 import { IpcServer } from "../../../src/daemon/ipc/ipc-server.js";
 import { clientFrameCodec, serverFrameCodec } from "../../../src/wire/codec.js";
 import { type ClientFrame, PROTOCOL } from "../../../src/wire/frames.js";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../src/core/cib/layout.js";
-import type { DiskRecord } from "../../../src/core/node/io.js";
-import { think } from "../../../src/core/node/thinking.js";
+import { think } from "../../../src/core/planner/scheduler-job.js";
+import type { DiskRecord } from "../../../src/core/protocol/host-io.js";
 import { Loop, type World } from "../../../src/daemon/loop.js";
 import { eventually } from "../../lab/support/eventually.js";
 import { Inbox } from "./inbox.js";

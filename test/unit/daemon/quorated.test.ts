@@ -10,7 +10,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { ClusterClient } from "../../../src/client/cluster-client.js";
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
-import type { ClusterState } from "../../../src/core/node/requests.js";
+import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { processStartTime } from "../../../src/daemon/process-start-time.js";
 import { freePort } from "./loopback.js";
 import { temporaryDirectory } from "./temporary-directory.js";

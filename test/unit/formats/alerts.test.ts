@@ -4,10 +4,10 @@ import { test } from "node:test";
 import { diffConfigurations } from "../../../src/core/cib/difference.js";
 import { printCib } from "../../../src/formats/cib-xml/cib-printer.js";
 import { readCib } from "../../../src/formats/cib-xml/cib-reader.js";
-import { parseClusterYaml, printClusterYaml } from "../../../src/formats/cluster-yaml.js";
-import type { ConfigurationResult } from "../../../src/formats/configuration-result.js";
-import { parseCrmText, printCrmText } from "../../../src/formats/crm-text.js";
-import { formatProblem } from "../../../src/formats/problem.js";
+import { parseClusterYaml, printClusterYaml } from "../../../src/formats/cluster-yaml/parser.js";
+import type { ConfigurationResult } from "../../../src/formats/common/configuration-result.js";
+import { formatProblem } from "../../../src/formats/common/problem.js";
+import { parseCrmText, printCrmText } from "../../../src/formats/crm/parser.js";
 
 const CONTEXT = { nodeIds: {} };
 

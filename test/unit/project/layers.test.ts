@@ -21,9 +21,9 @@ const ALLOWED: Readonly<Record<string, { folders: readonly string[]; packages: r
   client: { folders: ["core", "wire"], packages: [] },
   daemon: { folders: ["core", "formats", "agents", "wire"], packages: ["pino"] },
   sim: { folders: ["core", "formats", "wire"], packages: [] },
-  cli: { folders: ["core", "formats", "agents", "client", "tui"], packages: ["commander", "prom-client"] },
-  tui: { folders: ["core", "client"], packages: ["blessed"] },
-  lab: { folders: ["core", "formats", "client", "sim", "tui", "wire"], packages: ["http-proxy-3", "yaml"] },
+  cli: { folders: ["core", "formats", "agents", "client", "status", "tui"], packages: ["commander", "prom-client"] },
+  status: { folders: ["core", "formats", "client", "cli"], packages: [] },
+  tui: { folders: ["core", "client", "status"], packages: ["blessed"] },
 };
 
 interface Import {

@@ -3,7 +3,7 @@
  */
 import { DEFAULT_QUORUM } from "../../../src/core/cib/layout.js";
 import type { Now } from "../../../src/core/model/step.js";
-import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../../src/core/node/io.js";
+import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../../src/core/protocol/host-io.js";
 import type { NodeCore } from "../../../src/sim/host.js";
 import { World, type WorldOptions } from "../../../src/sim/world.js";
 

@@ -18,7 +18,7 @@ import {
   type OperationRecord,
   operationKey,
 } from "../../../src/core/cib/status.js";
-import type { ClusterState } from "../../../src/core/node/requests.js";
+import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 
 /** Dates are printed in local time. */
 process.env.TZ = "UTC";

@@ -25,8 +25,6 @@ import type {
 } from "../../../src/core/cib/status.js";
 import type { JournalEntry, JournalNote } from "../../../src/core/journal/entry.js";
 import type { JournalEvent } from "../../../src/core/journal/event.js";
-import type { FenceAgentResult, FenceAgentSpec, OperationSpec } from "../../../src/core/node/io.js";
-import type { Heartbeat, StatusChange } from "../../../src/core/node/messages.js";
 import type {
   ClusterState,
   CredentialChange,
@@ -34,7 +32,9 @@ import type {
   LayoutEdit,
   Request,
   Response,
-} from "../../../src/core/node/requests.js";
+} from "../../../src/core/protocol/client-api.js";
+import type { FenceAgentResult, FenceAgentSpec, OperationSpec } from "../../../src/core/protocol/host-io.js";
+import type { Heartbeat, StatusChange } from "../../../src/core/protocol/peer-messages.js";
 import type { ClientFrame, PeerFrame, ServerFrame } from "../../../src/wire/frames.js";
 import type { JoinFrame } from "../../../src/wire/join-shapes.js";
 import type { SentMessage } from "../../../src/wire/peer-shapes.js";

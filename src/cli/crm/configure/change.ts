@@ -6,10 +6,10 @@ import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { formatPath } from "../../../core/cib/path.js";
 import { type Issue, validateConfiguration } from "../../../core/cib/validation.js";
-import type { ClusterState } from "../../../core/node/requests.js";
-import { problemText } from "../../../formats/problem.js";
-import { CommandError } from "../../command-error.js";
-import { ExitCode } from "../../exit-code.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { problemText } from "../../../formats/common/problem.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
 import type { Call } from "../command.js";
 import { agentIssues, changedResources } from "../configuration-reader.js";
 

@@ -2,8 +2,8 @@
 import { allResources, type Configuration, type Group, type Primitive } from "../../../core/cib/configuration.js";
 import { withEachResource } from "../../../core/cib/each-resource.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
-import type { ClusterState } from "../../../core/node/requests.js";
-import { noSuchObject, usageError } from "../../command-error.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { noSuchObject, usageError } from "../../common/command-error.js";
 import type { Call } from "../command.js";
 import { knownResource } from "../object-names.js";
 import { changeDraft } from "./change.js";

@@ -1,9 +1,9 @@
 /** `crm configure history`: the revisions that this node knows, which are the same on all; the one in force comes first. */
 import { isEmpty, type Orphan, orphansOf } from "../../../core/cib/history.js";
 import { formatVersion, type Revision } from "../../../core/cib/revision.js";
-import { formatDate } from "../../../tui/date.js";
-import { usageError } from "../../command-error.js";
-import { ExitCode } from "../../exit-code.js";
+import { formatDate } from "../../../status/text/date.js";
+import { usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
 import { formatTable } from "../columns.js";
 import type { Call } from "../command.js";
 

@@ -8,13 +8,13 @@ import { lookup } from "node:dns/promises";
 import { hostname } from "node:os";
 import type { Layout } from "../../../core/cib/layout.js";
 import { isNodeName } from "../../../core/quorum/layout-checks.js";
+import { formatProblem, type Problem } from "../../../formats/common/problem.js";
+import { type Remark, remarkLines } from "../../../formats/common/remark.js";
 import type { MachineFile } from "../../../formats/keepalived/translation.js";
-import { formatProblem, type Problem } from "../../../formats/problem.js";
-import { type Remark, remarkLines } from "../../../formats/remark.js";
-import { CommandError, usageError } from "../../command-error.js";
-import { ExitCode } from "../../exit-code.js";
-import { ALERT_AGENTS } from "../../project-files.js";
-import type { Session } from "../../session.js";
+import { CommandError, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { ALERT_AGENTS } from "../../common/installation.js";
+import type { Session } from "../../operations/session.js";
 import type { Call } from "../command.js";
 import { readConfiguration } from "../configuration-reader.js";
 import { readText, textForm } from "../configuration-text.js";
@@ -50,7 +50,7 @@ async function readNamed(word: string): Promise<NamedFile> {
 async function importMachines(call: Call, files: readonly NamedFile[]): Promise<number> {
   const { session } = call;
   const { importKeepalived } = await import("../../../formats/keepalived/translation.js");
-  const { printWithSources } = await import("../../../formats/cluster-yaml.js");
+  const { printWithSources } = await import("../../../formats/cluster-yaml/parser.js");
   const { configuration, layout, sources, problems, remarks } = importKeepalived(machineFiles(files), {
     include: includedFiles,
     readScript: scriptText,
@@ -66,8 +66,10 @@ async function importMachines(call: Call, files: readonly NamedFile[]): Promise<
 
 /** The nodes are no part of the configuration, but of what a cluster begins with. */
 async function layoutComment(layout: Layout): Promise<readonly string[]> {
-  const { printQuorateYaml } = await import("../../../formats/quorate-yaml-printer.js");
-  const { STANDARD_PORT: port, STANDARD_TOKEN_MS: tokenMs } = await import("../../../formats/quorate-config.js");
+  const { printQuorateYaml } = await import("../../../formats/node-config/quorate-yaml-printer.js");
+  const { STANDARD_PORT: port, STANDARD_TOKEN_MS: tokenMs } = await import(
+    "../../../formats/node-config/quorate-config.js"
+  );
   const text = printQuorateYaml({ cluster: "web", tokenMs, port, linkMode: "passive", layout });
   const lines = text.split("\n").filter((line) => line !== "" && !line.startsWith("#"));
   return [
@@ -95,7 +97,7 @@ const KNOWN =
 async function importLayout(call: Call, files: readonly NamedFile[]): Promise<number> {
   const { session } = call;
   const { file, text } = only(files);
-  const { importCorosync } = await import("../../../formats/corosync-conf.js");
+  const { importCorosync } = await import("../../../formats/corosync/corosync-conf.js");
   const addresses = await addressesOf(
     [...text.matchAll(/^\s*(?:ring\d+_addr|host)\s*:\s*(\S+)/gm)].map(([, name = ""]) => name),
   );
@@ -103,7 +105,7 @@ async function importLayout(call: Call, files: readonly NamedFile[]): Promise<nu
   refuse(session, imported.problems);
   say(session, imported.remarks);
   if (call.options.apply) {
-    const { writeFirstFiles } = await import("../../cluster/node-files.js");
+    const { writeFirstFiles } = await import("../cluster/node-files.js");
     await writeFirstFiles(imported.text);
     session.print([KNOWN]);
     return ExitCode.ok;
@@ -133,7 +135,7 @@ async function importConfiguration(call: Call, files: readonly NamedFile[]): Pro
   if (call.options.apply) return takeText(call, text, reading);
   const { configuration, warnings, place } = await readConfiguration(text, await session.draft.state(), reading);
   for (const warning of warnings) session.warn(warning);
-  const { printWithSources } = await import("../../../formats/cluster-yaml.js");
+  const { printWithSources } = await import("../../../formats/cluster-yaml/parser.js");
   const name = file.replace(/^.*\//, "");
   const printed = printWithSources(configuration, (path) =>
     path.length > 1 ? { at: `${name}:${place(path).line}` } : undefined,

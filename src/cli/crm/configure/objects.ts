@@ -5,10 +5,10 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
-import type { ClusterState } from "../../../core/node/requests.js";
-import { problemText } from "../../../formats/problem.js";
-import { CommandError, notSupported } from "../../command-error.js";
-import { ExitCode } from "../../exit-code.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { problemText } from "../../../formats/common/problem.js";
+import { CommandError, notSupported } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
 import type { Call, Command } from "../command.js";
 import { mergeConfiguration } from "../configuration-merge.js";
 import { readConfiguration } from "../configuration-reader.js";

@@ -10,8 +10,8 @@ import { CLUSTER_PROPERTIES, canonicalProperty, effectiveProperty } from "../../
 import { plainProperties, plainValues } from "../../../core/cib/plain-values.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
-import { CommandError, usageError } from "../../command-error.js";
-import { ExitCode } from "../../exit-code.js";
+import { CommandError, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
 import type { Call } from "../command.js";
 import { changeDraft } from "./change.js";
 import { addStatement } from "./objects.js";

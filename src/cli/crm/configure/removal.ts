@@ -2,9 +2,9 @@
 import { allResources, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { sectionIds, withoutObjects } from "../../../core/cib/removal.js";
 import { renamed } from "../../../core/cib/renaming.js";
-import type { ClusterState } from "../../../core/node/requests.js";
-import { CommandError, usageError } from "../../command-error.js";
-import { ExitCode } from "../../exit-code.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { CommandError, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
 import type { Call } from "../command.js";
 import { objectIds, unknownObject } from "../object-names.js";
 import { placesOf } from "../placement-words.js";

@@ -1,8 +1,8 @@
 /** `diff`, `rollback`: between revisions of the configuration, by the versions that `history` lists. */
 import { findRevision, isEmpty } from "../../../core/cib/history.js";
 import { formatVersion, type Revision } from "../../../core/cib/revision.js";
-import { noSuchObject, usageError } from "../../command-error.js";
-import { ExitCode } from "../../exit-code.js";
+import { noSuchObject, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
 import type { Call } from "../command.js";
 import { changeDraft } from "./change.js";
 import { changeLines } from "./change-lines.js";

@@ -7,9 +7,9 @@
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { nodeIdsOf } from "../../../core/cib/layout.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
-import type { ClusterState } from "../../../core/node/requests.js";
-import { crmStatements, type PrintedStatement } from "../../../formats/crm-text-printer.js";
-import { noSuchObject, usageError } from "../../command-error.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { crmStatements, type PrintedStatement } from "../../../formats/crm/printer.js";
+import { noSuchObject, usageError } from "../../common/command-error.js";
 import { objectIds, unknownObject } from "../object-names.js";
 
 /** Undefined: everything. `before`: what the draft began with. */

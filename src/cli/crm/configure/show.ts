@@ -9,10 +9,10 @@ import {
 import { nodeIdsOf } from "../../../core/cib/layout.js";
 import { isSecretName, obscureSecrets } from "../../../core/cib/secrets.js";
 import { compilePattern, type Pattern } from "../../../core/model/pattern.js";
-import type { ClusterState } from "../../../core/node/requests.js";
-import { CommandError, usageError } from "../../command-error.js";
-import { ExitCode } from "../../exit-code.js";
-import type { Session } from "../../session.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { CommandError, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Session } from "../../operations/session.js";
 import type { Call } from "../command.js";
 import { select } from "./selection.js";
 
@@ -57,11 +57,11 @@ async function printed(
 ): Promise<string> {
   const nodeIds = nodeIdsOf(layout);
   if (form === undefined) {
-    const { printCrmText } = await import("../../../formats/crm-text-printer.js");
+    const { printCrmText } = await import("../../../formats/crm/printer.js");
     return printCrmText(configuration, nodeIds, { secrets: true, ...(ids ? { ids } : {}) });
   }
   const chosen = ids ? onlyObjects(configuration, ids) : configuration;
-  if (form === "yaml") return (await import("../../../formats/cluster-yaml-printer.js")).printClusterYaml(chosen);
+  if (form === "yaml") return (await import("../../../formats/cluster-yaml/printer.js")).printClusterYaml(chosen);
   const { printCib } = await import("../../../formats/cib-xml/cib-printer.js");
   return printCib(chosen, { nodeIds: ids ? {} : nodeIds });
 }

@@ -1,8 +1,8 @@
 /** `load` and what else takes over configuration as a text in a file: YAML, crm lines or a Pacemaker CIB. */
 import type { Configuration } from "../../../core/cib/configuration.js";
-import type { ClusterState } from "../../../core/node/requests.js";
-import { notSupported, usageError } from "../../command-error.js";
-import { ExitCode } from "../../exit-code.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { notSupported, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
 import type { Call } from "../command.js";
 import { LOAD_METHODS, type LoadMethod, type ReadOptions, readConfiguration } from "../configuration-reader.js";
 import { readText } from "../configuration-text.js";

@@ -3,20 +3,21 @@
  *
  * The scheduler of the daemons answers, on the cluster as it is now.
  */
+
+import { schedulerInput } from "../../../client/scheduler-input.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { formatVersion } from "../../../core/cib/revision.js";
-import type { ClusterState } from "../../../core/node/requests.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { outageLines } from "../../../core/scheduler/explain/outages.js";
 import { transitionSummary } from "../../../core/scheduler/explain/summary.js";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
-import { CommandError, usageError } from "../../command-error.js";
+import { CommandError, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
 import { readSimulateOptions } from "../../crm-simulate/options.js";
 import { simulation } from "../../crm-simulate/simulation.js";
 import { readSource } from "../../crm-simulate/source.js";
-import { ExitCode } from "../../exit-code.js";
-import { schedulerInput } from "../../scheduler-input.js";
-import type { Session } from "../../session.js";
+import type { Session } from "../../operations/session.js";
 import type { Call } from "../command.js";
 import { readConfiguration } from "../configuration-reader.js";
 import { readText } from "../configuration-text.js";

@@ -6,9 +6,9 @@ import { findRevision, isEmpty } from "../../../core/cib/history.js";
 import { nodeIdsOf } from "../../../core/cib/layout.js";
 import { compareVersions, formatVersion, type Revision } from "../../../core/cib/revision.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
-import { noSuchObject, usageError } from "../../command-error.js";
-import { ExitCode } from "../../exit-code.js";
-import type { Session } from "../../session.js";
+import { noSuchObject, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Session } from "../../operations/session.js";
 import type { Call } from "../command.js";
 import { changeLines } from "../configure/change-lines.js";
 import { readJournal, show } from "./journal.js";
@@ -48,10 +48,10 @@ export async function showConfiguration(call: Call): Promise<number> {
     words: [which = "", status],
     session,
   } = call;
-  if (status === "status") return (await import("./decided-again.js")).showStatus(which, call);
+  if (status === "status") return (await import("./replay.js")).showStatus(which, call);
   if (status !== undefined) throw usageError(`too much: '${status}' behind ${which}`);
   const { revision } = await momentOf(which, session);
-  const { printCrmText } = await import("../../../formats/crm-text-printer.js");
+  const { printCrmText } = await import("../../../formats/crm/printer.js");
   const { layout } = await session.liveState();
   session.info(`revision ${formatVersion(revision.version)} by ${revision.author}: ${revision.comment}`);
   session.print(printCrmText(revision.configuration, nodeIdsOf(layout)).trimEnd().split("\n"));
@@ -73,7 +73,7 @@ export async function diff(call: Call): Promise<number> {
 }
 
 async function asPage(title: string, lines: readonly string[]): Promise<readonly string[]> {
-  const { escaped } = await import("../../status-html.js");
+  const { escaped } = await import("../../../status/html.js");
   return [
     "<!DOCTYPE html>",
     `<meta charset="utf-8"><title>${escaped(title)}</title>`,
@@ -94,7 +94,7 @@ async function showDoneBetween(a: Moment, b: Moment, { session, options }: Call)
 
 /** `[N] [NAME]`: to try out what would have been, with `crm cib`. */
 export async function saveAsShadow(which: string, { words, session }: Call): Promise<number> {
-  const { Shadow, shadowNames } = await import("../../shadow.js");
+  const { Shadow, shadowNames } = await import("../../operations/shadow-cib.js");
   const { revision } = await momentOf(which, session);
   const name = words[0] ?? `revision-${formatVersion(revision.version)}`;
   if ((await shadowNames()).includes(name) && !session.options.force)

@@ -4,10 +4,10 @@
  */
 import { type EntryId, entryKey, type JournalEntry } from "../../../core/journal/entry.js";
 import type { Pattern } from "../../../core/model/pattern.js";
-import { formatDate } from "../../../tui/date.js";
-import type { FindEntry } from "../../../tui/journal-words.js";
-import { ExitCode } from "../../exit-code.js";
-import type { Session } from "../../session.js";
+import { formatDate } from "../../../status/text/date.js";
+import type { FindEntry } from "../../../status/text/journal-words.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Session } from "../../operations/session.js";
 import type { Call } from "../command.js";
 import { parseTime } from "../history-time.js";
 import { entryJson, entryLines, json, print, wantsJson } from "./telling.js";

@@ -5,10 +5,10 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CommandError, noSuchObject, usageError } from "../../command-error.js";
-import { ExitCode } from "../../exit-code.js";
-import { JOURNAL_FILE, keptJournal, keptJournals } from "../../report-journal.js";
-import type { Session } from "../../session.js";
+import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { JOURNAL_FILE, keptJournal, keptJournals } from "../../operations/saved-journal.js";
+import type { Session } from "../../operations/session.js";
 import type { Call } from "../command.js";
 
 type Act = (name: string, session: Session) => void | Promise<void>;

@@ -1,9 +1,9 @@
 /** Entries of the journal as they are shown: a line each, with what stands behind it, or JSON. */
 import { formatEntryId, type JournalEntry } from "../../../core/journal/entry.js";
-import { type FindEntry, tell } from "../../../tui/journal-words.js";
-import { colouredText, type Line, line, plainText, styled } from "../../../tui/lines.js";
-import { usageError } from "../../command-error.js";
-import type { Session } from "../../session.js";
+import { type FindEntry, tell } from "../../../status/text/journal-words.js";
+import { colouredText, type Line, line, plainText, styled } from "../../../status/text/lines.js";
+import { usageError } from "../../common/command-error.js";
+import type { Session } from "../../operations/session.js";
 import type { Call } from "../command.js";
 
 export function entryLines(entries: readonly JournalEntry[], find: FindEntry, detailed: boolean): Line[] {

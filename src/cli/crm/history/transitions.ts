@@ -1,10 +1,10 @@
 /** `transitions`, `transition`, `latest`, `peinputs`: what the cluster decided, why, and what became of it. */
 import { type EntryId, entryKey, type JournalEntry } from "../../../core/journal/entry.js";
 import { formatViewId } from "../../../core/membership/view.js";
-import { spanText, summaryText, transitionName } from "../../../tui/journal-words.js";
-import { type Line, line } from "../../../tui/lines.js";
-import { noSuchObject, usageError } from "../../command-error.js";
-import { ExitCode } from "../../exit-code.js";
+import { spanText, summaryText, transitionName } from "../../../status/text/journal-words.js";
+import { type Line, line } from "../../../status/text/lines.js";
+import { noSuchObject, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
 import type { Call } from "../command.js";
 import { finder, inWindow, readJournal, sayIfEmpty, show } from "./journal.js";
 import { entryJson, entryLines, iso, json, print, stamp, wantsJson } from "./telling.js";
@@ -73,7 +73,7 @@ const PARTS: Readonly<Record<string, (which: string, call: Call) => Promise<numb
   log: logOf,
   tags: tagsOf,
   save: async (which, call) => (await import("./configurations.js")).saveAsShadow(which, call),
-  showdot: async (which, call) => (await import("./decided-again.js")).showGraph(which, call),
+  showdot: async (which, call) => (await import("./replay.js")).showGraph(which, call),
 };
 /** What they ask for is always shown, or never. */
 const ACCEPTED = /^(nograph|actions|v+)$/;
@@ -87,7 +87,7 @@ export async function transition(call: Call): Promise<number> {
   if (surplus[0] !== undefined && part !== "save") throw usageError(`too much: '${surplus[0]}' behind ${which}`);
   if (run) return run(which, { ...call, words: surplus });
   await showTransition(which, call);
-  return call.words.includes("scores") ? (await import("./decided-again.js")).showScores(which, call) : ExitCode.ok;
+  return call.words.includes("scores") ? (await import("./replay.js")).showScores(which, call) : ExitCode.ok;
 }
 
 /** The last transition, and those that were stopped for it: it goes on with what they had begun. */

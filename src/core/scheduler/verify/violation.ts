@@ -1,5 +1,5 @@
 /** What the verifier reports. */
-import { describeAction } from "../../transition/walker.js";
+import { describeAction } from "../../transition/transition.js";
 import type { Action } from "../graph.js";
 
 /** The safety properties that every transition must have. */

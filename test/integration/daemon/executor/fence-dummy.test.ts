@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import type { FenceAgentSpec, OperationSpec } from "../../../../src/core/node/io.js";
+import type { FenceAgentSpec, OperationSpec } from "../../../../src/core/protocol/host-io.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { runFenceAgent } from "../../../../src/daemon/executor/fence-agent.js";
 import { NO_NEWS, places } from "../../../unit/daemon/executor/executor-places.js";

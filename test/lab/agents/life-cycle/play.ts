@@ -8,12 +8,12 @@ import { appendFileSync, chmodSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { stringify } from "yaml";
+import { activeNode, Cluster, isMember } from "../../../../lab/cluster.js";
+import type { Lab } from "../../../../lab/lab.js";
+import type { Machine } from "../../../../lab/machine.js";
+import { monotonicMs } from "../../../../lab/monotonic.js";
 import { type ActiveView, instanceViews } from "../../../../src/core/scheduler/current.js";
-import { activeNode, Cluster, isMember } from "../../../../src/lab/cluster.js";
-import type { Lab } from "../../../../src/lab/lab.js";
-import type { Machine } from "../../../../src/lab/machine.js";
-import { monotonicMs } from "../../../../src/lab/monotonic.js";
-import type { StatusPicture } from "../../../../src/tui/status-picture.js";
+import type { StatusPicture } from "../../../../src/status/model.js";
 import type { Seen, Stage, Story } from "./story.js";
 
 const PATIENCE_MS = 90_000;

@@ -3,8 +3,8 @@
  * it is broken. `play.ts` plays many of them at once.
  */
 
-import type { Machine } from "../../../../src/lab/machine.js";
-import type { StatusPicture } from "../../../../src/tui/status-picture.js";
+import type { Machine } from "../../../../lab/machine.js";
+import type { StatusPicture } from "../../../../src/status/model.js";
 
 export interface Stage {
   /** Of all machines: their shared storage. */

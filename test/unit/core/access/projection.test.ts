@@ -7,8 +7,8 @@ import { RefusalBudget } from "../../../../src/core/access/refusal-budget.js";
 import { maskExitReason } from "../../../../src/core/access/secret-text.js";
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
 import { DENIED_LIMITS } from "../../../../src/core/journal/truncation.js";
-import { askedCommand } from "../../../../src/core/node/journal-events.js";
-import { takePicture } from "../../../../src/tui/status-picture.js";
+import { askedCommand } from "../../../../src/core/node/journal/dc-events.js";
+import { takePicture } from "../../../../src/status/model.js";
 import { CONFIGURATION, clusterState, member, NOW, primitive, record, TROUBLE } from "../../tui/cluster-states.js";
 
 const values = { anything: "LEAK" };

@@ -5,7 +5,7 @@ import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/ci
 import { applyEdit } from "../../../../src/core/cib/edits.js";
 import { plainProperties } from "../../../../src/core/cib/plain-values.js";
 import { validateConfiguration } from "../../../../src/core/cib/validation.js";
-import type { Edit } from "../../../../src/core/node/requests.js";
+import type { Edit } from "../../../../src/core/protocol/client-api.js";
 
 const BASE: Configuration = { ...EMPTY_CONFIGURATION, properties: { "stonith-enabled": "false" } };
 

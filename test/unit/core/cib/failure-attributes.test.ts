@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { countedFailures } from "../../../../src/core/cib/failure-attributes.js";
 import { INFINITY } from "../../../../src/core/model/score.js";
-import { failCountAttributes } from "../../../../src/core/transition/forgetting.js";
+import { failCountAttributes } from "../../../../src/core/transition/clear-history.js";
 
 const ATTRIBUTES = {
   "fail-count-vip#monitor_10000": "2",

@@ -14,7 +14,7 @@ import {
   type FencerWorld,
   newFencer,
 } from "../../../../src/core/fencing/fencer-state.js";
-import type { FenceAgentSpec } from "../../../../src/core/node/io.js";
+import type { FenceAgentSpec } from "../../../../src/core/protocol/host-io.js";
 
 export function device(id: string, params: Values = { pcmk_host_list: "a b c" }): Primitive {
   return { kind: "primitive", id, agent: { class: "stonith", type: "fence_x" }, params, meta: {}, operations: [] };

@@ -9,7 +9,7 @@ import {
   stepMembership,
 } from "../../../../src/core/membership/membership.js";
 import type { Member } from "../../../../src/core/membership/view.js";
-import type { Heartbeat } from "../../../../src/core/node/messages.js";
+import type { Heartbeat } from "../../../../src/core/protocol/peer-messages.js";
 
 const TOKEN = 1000;
 const OLD: Member = { node: "c", incarnation: 500 };

@@ -3,16 +3,16 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration, Primitive, Rule, Values } from "../../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
-import { becomeDc } from "../../../../src/core/node/dc.js";
-import type { NodeInput } from "../../../../src/core/node/io.js";
-import { guardRequest } from "../../../../src/core/node/request-guard.js";
-import type { Request } from "../../../../src/core/node/requests.js";
-import { Turn } from "../../../../src/core/node/turn.js";
+import { Turn } from "../../../../src/core/node/context/step-context.js";
+import { becomeDc } from "../../../../src/core/node/join/dc.js";
+import { guardRequest } from "../../../../src/core/node/requests/guard.js";
+import type { Request } from "../../../../src/core/protocol/client-api.js";
+import type { NodeInput } from "../../../../src/core/protocol/host-io.js";
 import { readConfiguration } from "../../../../src/sim/configuration-text.js";
 import { productionCore } from "../../../../src/sim/host.js";
 import { Story } from "../../../../src/sim/story.js";
-import { simpleStatus } from "../../../../src/tui/simple-status.js";
-import { takePicture } from "../../../../src/tui/status-picture.js";
+import { takePicture } from "../../../../src/status/model.js";
+import { simpleStatus } from "../../../../src/status/text/simple-status.js";
 
 const BASE = readConfiguration(
   ["primitive power stonith:fence_sim", "primitive web ocf:test:Dummy op monitor interval=10s"],

@@ -5,7 +5,7 @@ import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { type Keyring, resolveKeyring } from "../../../../src/core/cib/credentials.js";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
 import { type NodeState, stepNode } from "../../../../src/core/node/node.js";
-import type { CredentialChange, Request } from "../../../../src/core/node/requests.js";
+import type { CredentialChange, Request } from "../../../../src/core/protocol/client-api.js";
 import { commandRequest } from "../../../../src/sim/commands.js";
 import { type NodeCore, productionCore } from "../../../../src/sim/host.js";
 import { World } from "../../../../src/sim/world.js";

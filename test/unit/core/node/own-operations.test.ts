@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
 import { type OperationRecord, operationKey } from "../../../../src/core/cib/status.js";
-import { followChanges, ownOperations } from "../../../../src/core/node/execution.js";
+import { Turn } from "../../../../src/core/node/context/step-context.js";
+import { followChanges, ownOperations } from "../../../../src/core/node/executor/operations.js";
 import { createNode } from "../../../../src/core/node/node.js";
-import { Turn } from "../../../../src/core/node/turn.js";
 
 const NOW = { mono: 0, wall: 0 };
 const SETTINGS = {

@@ -2,11 +2,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
-import { execute, executionDeadline, operationFinished, runDue } from "../../../../src/core/node/execution.js";
-import type { OperationResult } from "../../../../src/core/node/io.js";
+import type { NodeState } from "../../../../src/core/node/context/state.js";
+import { Turn } from "../../../../src/core/node/context/step-context.js";
+import {
+  execute,
+  executionDeadline,
+  operationFinished,
+  runDue,
+} from "../../../../src/core/node/executor/operations.js";
 import { createNode } from "../../../../src/core/node/node.js";
-import type { NodeState } from "../../../../src/core/node/state.js";
-import { Turn } from "../../../../src/core/node/turn.js";
+import type { OperationResult } from "../../../../src/core/protocol/host-io.js";
 
 const SETTINGS = {
   cluster: "web",

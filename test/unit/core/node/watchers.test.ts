@@ -1,7 +1,7 @@
 /** What a watcher of the DC was told last is what there is: `crm --wait` returns when nothing is under way any more. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { NodeState } from "../../../../src/core/node/state.js";
+import type { NodeState } from "../../../../src/core/node/context/state.js";
 import { readConfiguration } from "../../../../src/sim/configuration-text.js";
 import { type NodeCore, productionCore } from "../../../../src/sim/host.js";
 import { playScenario } from "../../../../src/sim/scenario-run.js";

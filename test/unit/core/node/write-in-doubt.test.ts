@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
-import { WRITE_IN_DOUBT } from "../../../../src/core/node/io.js";
+import { WRITE_IN_DOUBT } from "../../../../src/core/protocol/host-io.js";
 import { productionCore } from "../../../../src/sim/host.js";
 import { World } from "../../../../src/sim/world.js";
 

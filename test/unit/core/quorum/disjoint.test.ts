@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { DEFAULT_QUORUM, type Layout, type TieBreaker } from "../../../../src/core/cib/layout.js";
-import type { LayoutEdit } from "../../../../src/core/node/requests.js";
+import type { LayoutEdit } from "../../../../src/core/protocol/client-api.js";
 import { adaptLayout } from "../../../../src/core/quorum/adaptation.js";
 import { layoutComplaints } from "../../../../src/core/quorum/layout-checks.js";
 import { editLayout } from "../../../../src/core/quorum/layout-edits.js";
@@ -133,7 +133,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ kind: fc.constant("tend" as const), node: fc.nat(NAMES.length - 1), stood: fc.boolean(), reached }),
 );
 
-/** Disks and who is with whom; what a DC does in one step of `core/node/layout-changes.ts`, without its messages. */
+/** Disks and who is with whom; what a DC does in one step of `core/node/config/reconfiguration.ts`, without its messages. */
 class Cluster {
   readonly disks = new Map<string, Disk>();
   sides = new Map<string, number>();

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { Layout } from "../../../../src/core/cib/layout.js";
-import type { LayoutEdit } from "../../../../src/core/node/requests.js";
+import type { LayoutEdit } from "../../../../src/core/protocol/client-api.js";
 import { layoutComplaints } from "../../../../src/core/quorum/layout-checks.js";
 import { editLayout } from "../../../../src/core/quorum/layout-edits.js";
 import { layoutOf } from "./layouts.js";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { applyGraph } from "../../../../src/core/planner/apply-graph.js";
 import type { ScheduleInput } from "../../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
-import { describeAction } from "../../../../src/core/transition/walker.js";
+import { describeAction } from "../../../../src/core/transition/transition.js";
 
 const MAX_TRANSITIONS = 6;
 

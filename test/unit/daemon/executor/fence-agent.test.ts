@@ -6,7 +6,7 @@ import { Socket } from "node:net";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { describe, it, type TestContext, test } from "node:test";
-import type { FenceAgentSpec } from "../../../../src/core/node/io.js";
+import type { FenceAgentSpec } from "../../../../src/core/protocol/host-io.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { runFenceAgent, runFenceProgram } from "../../../../src/daemon/executor/fence-agent.js";
 import { holdTimeout } from "../../../hold-timeout.js";
@@ -96,7 +96,7 @@ test("a device that is busy is asked again when it is started, pcmk_monitor_retr
   assert.match(String(reason), /busy with somebody else/);
 });
 
-/** What `fence_lab` talks to (src/lab/power-switch.ts): its first answers are errors. */
+/** What `fence_lab` talks to (lab/power-switch.ts): its first answers are errors. */
 function switchThatFails(context: TestContext, failures: number) {
   const directory = temporaryDirectory(context);
   const fifo = join(directory, "requests");

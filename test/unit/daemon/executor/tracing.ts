@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import type { AgentName } from "../../../../src/core/cib/configuration.js";
-import type { OperationRun } from "../../../../src/core/node/io.js";
+import type { OperationRun } from "../../../../src/core/protocol/host-io.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { eventually } from "../../../lab/support/eventually.js";
 import { Inbox } from "../inbox.js";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { allResources, type Configuration } from "../../../../src/core/cib/configuration.js";
-import type { ClusterState, Request } from "../../../../src/core/node/requests.js";
+import type { ClusterState, Request } from "../../../../src/core/protocol/client-api.js";
 import { AccessControl } from "../../../../src/daemon/ipc/access-control.js";
 import { CONFIGURATION, clusterState, HAPROXY, VIP, WEB } from "../../tui/cluster-states.js";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration, Primitive } from "../../../../src/core/cib/configuration.js";
 import { validateConfiguration } from "../../../../src/core/cib/validation.js";
-import type { Edit, Request } from "../../../../src/core/node/requests.js";
+import type { Edit, Request } from "../../../../src/core/protocol/client-api.js";
 import { AccessControl } from "../../../../src/daemon/ipc/access-control.js";
 import { CONFIGURATION, clusterState, member, primitive, record } from "../../tui/cluster-states.js";
 

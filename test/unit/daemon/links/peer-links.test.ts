@@ -7,7 +7,7 @@ import { connect, createServer, type Socket } from "node:net";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect as tlsConnect } from "node:tls";
-import type { PeerMessage } from "../../../../src/core/node/messages.js";
+import type { PeerMessage } from "../../../../src/core/protocol/peer-messages.js";
 import { type DeliverMessage, PeerLinks, type PeerLinksSettings } from "../../../../src/daemon/links/peer-links.js";
 import type { Places } from "../../../../src/daemon/links/places.js";
 import { clientOptions } from "../../../../src/daemon/links/tls-psk.js";

@@ -6,7 +6,7 @@ import { type TestContext, test } from "node:test";
 import fc from "fast-check";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { compareVersions, type Revision } from "../../../../src/core/cib/revision.js";
-import type { DiskState } from "../../../../src/core/node/io.js";
+import type { DiskState } from "../../../../src/core/protocol/host-io.js";
 import { StateRefused } from "../../../../src/daemon/store/state-refused.js";
 import { Store } from "../../../../src/daemon/store/store.js";
 import { logLines } from "../log-lines.js";

@@ -7,7 +7,7 @@ import { type TestContext, test } from "node:test";
 import { connect } from "node:tls";
 import fc from "fast-check";
 import type { WitnessOptions } from "../../../../src/core/cib/layout.js";
-import type { AskOutcome } from "../../../../src/core/node/io.js";
+import type { AskOutcome } from "../../../../src/core/protocol/host-io.js";
 import type { WitnessQuestion } from "../../../../src/core/witness/question.js";
 import { WitnessClient } from "../../../../src/daemon/witness/client.js";
 import { WitnessServer } from "../../../../src/daemon/witness/server.js";

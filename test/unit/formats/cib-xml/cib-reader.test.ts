@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readCib, schedulingOf } from "../../../../src/formats/cib-xml/cib-reader.js";
-import { formatProblem } from "../../../../src/formats/problem.js";
+import { formatProblem } from "../../../../src/formats/common/problem.js";
 
 function cib(configuration: string, options: { status?: string; attributes?: string } = {}): string {
   const { status = "", attributes = 'validate-with="pacemaker-3.9"' } = options;

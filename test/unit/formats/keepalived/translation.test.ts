@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { parseClusterYaml, printWithSources } from "../../../../src/formats/cluster-yaml.js";
+import { parseClusterYaml, printWithSources } from "../../../../src/formats/cluster-yaml/parser.js";
+import { formatProblem } from "../../../../src/formats/common/problem.js";
+import { remarkLines } from "../../../../src/formats/common/remark.js";
 import type { ImportedCluster } from "../../../../src/formats/keepalived/translation.js";
-import { formatProblem } from "../../../../src/formats/problem.js";
-import { remarkLines } from "../../../../src/formats/remark.js";
 import { mutated } from "../arbitrary-configuration.js";
 import { type Given, imported } from "./imported.js";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseOptions, UsageError } from "../../../../src/lab/bench/bench.js";
+import { parseOptions, UsageError } from "../../../../lab/bench/bench.js";
 
 const SETTINGS = {
   tokens: { about: "in ms", byDefault: [250, 500], least: 50, most: 60_000 },

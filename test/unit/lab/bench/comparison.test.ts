@@ -1,10 +1,10 @@
 /** What is said of two programs whose costs were measured: ratios, and what is not known. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Cost } from "../../../../src/lab/bench/scheduler/command-cost.js";
-import { beyondNode, type Row, timesAsMuch } from "../../../../src/lab/bench/scheduler/comparison.js";
-import { GROWTHS, power } from "../../../../src/lab/bench/scheduler/sizes.js";
-import { growthLines, rowLine } from "../../../../src/lab/bench/scheduler/table.js";
+import type { Cost } from "../../../../lab/bench/scheduler/command-cost.js";
+import { beyondNode, type Row, timesAsMuch } from "../../../../lab/bench/scheduler/comparison.js";
+import { GROWTHS, power } from "../../../../lab/bench/scheduler/sizes.js";
+import { growthLines, rowLine } from "../../../../lab/bench/scheduler/table.js";
 
 function well(ms: number, mib = 100): Cost {
   return { ms, mib, end: { kind: "well" } };

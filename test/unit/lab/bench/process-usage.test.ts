@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { test } from "node:test";
-import { familyCpuMs, memoryBytes, trafficOf, usageOf, wakeUps } from "../../../../src/lab/bench/process-usage.js";
+import { familyCpuMs, memoryBytes, trafficOf, usageOf, wakeUps } from "../../../../lab/bench/process-usage.js";
 
 test("memory is what the process itself sees, and processor time grows with work", () => {
   const before = usageOf(process.pid);

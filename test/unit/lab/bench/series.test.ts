@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { summarize, tableLines } from "../../../../src/lab/bench/series.js";
+import { summarize, tableLines } from "../../../../lab/bench/series.js";
 
 test("the median of an even number of values is between the middle two; nothing of nothing", () => {
   assert.deepEqual(summarize([5, 1, 9]), { median: 5, min: 1, max: 9 });

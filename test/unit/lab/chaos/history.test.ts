@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkHistory, type History, type Outcome, type Write } from "../../../../src/lab/chaos/history.js";
+import { checkHistory, type History, type Outcome, type Write } from "../../../../lab/chaos/history.js";
 
 function write(outcome: Outcome, value?: string, key = "k"): Write {
   return { key, outcome, node: "a", time: 0, message: "", ...(value && { value }) };

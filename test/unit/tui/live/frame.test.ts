@@ -1,10 +1,10 @@
 /** The live screen without a terminal: what keys, news and a lost connection make of it. `>word<`: selected. Whole frames: frames.test.ts. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_DISPLAY } from "../../../../src/tui/display-options.js";
-import type { Line } from "../../../../src/tui/lines.js";
-import { liveFrame } from "../../../../src/tui/live/frame.js";
-import { pressKey } from "../../../../src/tui/live/keys.js";
+import { DEFAULT_DISPLAY } from "../../../../src/status/display-options.js";
+import type { Line } from "../../../../src/status/text/lines.js";
+import { liveFrame } from "../../../../src/tui/frame.js";
+import { pressKey } from "../../../../src/tui/keys.js";
 import {
   answered,
   connectionLost,
@@ -14,7 +14,7 @@ import {
   resized,
   stateSeen,
   stillSo,
-} from "../../../../src/tui/live/model.js";
+} from "../../../../src/tui/model.js";
 import { CONFIGURATION, clusterState, NOW, TROUBLE } from "../cluster-states.js";
 
 function text(line: Line): string {

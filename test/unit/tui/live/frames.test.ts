@@ -6,17 +6,11 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import type { ClusterState } from "../../../../src/core/node/requests.js";
-import { DEFAULT_DISPLAY } from "../../../../src/tui/display-options.js";
-import { liveFrame } from "../../../../src/tui/live/frame.js";
-import { pressKey } from "../../../../src/tui/live/keys.js";
-import {
-  connectionLost,
-  journalSeen,
-  type LiveModel,
-  newLiveModel,
-  stateSeen,
-} from "../../../../src/tui/live/model.js";
+import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
+import { DEFAULT_DISPLAY } from "../../../../src/status/display-options.js";
+import { liveFrame } from "../../../../src/tui/frame.js";
+import { pressKey } from "../../../../src/tui/keys.js";
+import { connectionLost, journalSeen, type LiveModel, newLiveModel, stateSeen } from "../../../../src/tui/model.js";
 import {
   API,
   CONFIGURATION,

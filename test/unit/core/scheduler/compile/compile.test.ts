@@ -5,7 +5,7 @@ import { applyGraph } from "../../../../../src/core/planner/apply-graph.js";
 import type { ScheduleInput } from "../../../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
 import { tableInput } from "../../../../../src/core/scheduler/table-input.js";
-import { readCrmText } from "../../../../../src/formats/crm-text.js";
+import { readCrmText } from "../../../../../src/formats/crm/parser.js";
 import { cluster, input } from "../small-cluster.js";
 
 const EMPTY = tableInput(input(cluster(["n1", "n2"], {})));

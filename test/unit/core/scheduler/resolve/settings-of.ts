@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { ScheduleInput } from "../../../../../src/core/scheduler/input.js";
 import { resolve } from "../../../../../src/core/scheduler/resolve/resolve.js";
-import { parseCrmText } from "../../../../../src/formats/crm-text.js";
+import { parseCrmText } from "../../../../../src/formats/crm/parser.js";
 
 /** `p` is the first primitive. */
 export function settingsOf(text: string, input: Partial<ScheduleInput> = {}) {

@@ -5,7 +5,7 @@ import { StatusEditor } from "../../../../../src/core/planner/status-editor.js";
 import { type NodeStateInput, type ScheduleInput, Status } from "../../../../../src/core/scheduler/input.js";
 import { runScheduler, type SchedulerRun } from "../../../../../src/core/scheduler/pipeline.js";
 import { tableInput } from "../../../../../src/core/scheduler/table-input.js";
-import { parseCrmText } from "../../../../../src/formats/crm-text.js";
+import { parseCrmText } from "../../../../../src/formats/crm/parser.js";
 import { Random } from "../../../../../src/sim/random.js";
 import { cluster, input } from "../small-cluster.js";
 

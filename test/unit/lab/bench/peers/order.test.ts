@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readOrder, turnsLeft } from "../../../../../src/lab/bench/peers/order.js";
+import { readOrder, turnsLeft } from "../../../../../lab/bench/peers/order.js";
 
 test("a word stands for all that begins with it and a dash", () => {
   const { letters, contenders } = readOrder(["--only", "A,C", "--stacks", "keepalived,quorate-tuned"]);

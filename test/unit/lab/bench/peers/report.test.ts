@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Figures } from "../../../../../src/lab/bench/peers/outcome.js";
-import { type Played, reportLines, tablesOf } from "../../../../../src/lab/bench/peers/report.js";
-import { timelineSvg } from "../../../../../src/lab/bench/peers/timeline.js";
+import type { Figures } from "../../../../../lab/bench/peers/outcome.js";
+import { type Played, reportLines, tablesOf } from "../../../../../lab/bench/peers/report.js";
+import { timelineSvg } from "../../../../../lab/bench/peers/timeline.js";
 
 const played = (contender: string, run: number, figures: Figures): Played => ({
   scenario: "A",

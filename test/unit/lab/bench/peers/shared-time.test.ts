@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sharedSpans } from "../../../../../src/lab/bench/peers/shared-time.js";
+import { sharedSpans } from "../../../../../lab/bench/peers/shared-time.js";
 
 test("the time between looks counts while they follow each other, however long each takes", () => {
   const at = (...times: readonly number[]) => times.map((atMs) => ({ atMs }));

@@ -1,0 +1,71 @@
+/**
+ * Planned moves of an address between two proxies, under load: a stream of new connections with a request each, and connections that are held
+ * all the time. First the same load without any move, for what the machine itself makes of it.
+ */
+import { setTimeout as delay } from "node:timers/promises";
+import type { Millis } from "../../src/core/model/duration.js";
+import { activeNode, Cluster } from "../cluster.js";
+import { HeldConnections } from "../held-connections.js";
+import { startLoad } from "../load.js";
+import { monotonicMs } from "../monotonic.js";
+import { proxiedSite } from "../proxied-site.js";
+import { SITE_ADDRESS } from "../site.js";
+import { defineBench } from "./bench.js";
+
+const COMES_UP_MS: Millis = 60_000;
+const BETWEEN_MOVES_MS: Millis = 1500;
+const QUIET_MS: Millis = 5000;
+
+export const handover = defineBench(
+  "planned moves of an address under load: failed requests, broken connections, added latency",
+  {
+    moves: { about: "from one node to the other", byDefault: [10], least: 1, most: 1000 },
+    rate: { about: "new connections a second, with a request each", byDefault: [1000], least: 1, most: 20_000 },
+    held: { about: "connections that are held meanwhile", byDefault: [100], least: 1, most: 10_000 },
+  },
+  async (lab, { moves: [moves = 0], rate: [rate = 0], held: [count = 0] }, say) => {
+    const cluster = await Cluster.start(lab, { size: 2, twoNode: true });
+    const machine = await lab.startClient("client");
+    const names = cluster.nodes.map(({ name }) => name);
+    await cluster.load(proxiedSite(lab, names, SITE_ADDRESS));
+    let holder = activeNode(await cluster.waitUntilSettled(COMES_UP_MS), "vip");
+    const load = { machine, host: SITE_ADDRESS, port: 80, rate, kept: 0 };
+
+    const endQuiet = startLoad(load);
+    await delay(QUIET_MS);
+    const quiet = await endQuiet();
+    say(`without moves: slowest request ${Math.round(quiet.worstMs)} ms`);
+
+    const held = await HeldConnections.open(machine, count, 80, [SITE_ADDRESS]);
+    const endLoad = startLoad(load);
+    const took: Millis[] = [];
+    for (let move = 1; move <= moves; move++) {
+      await delay(BETWEEN_MOVES_MS);
+      const target = names.find((name) => name !== holder) ?? "";
+      const fromMs = monotonicMs();
+      await cluster.crm("resource", "move", "vip", target);
+      await cluster.waitFor(`it is on ${target}`, (picture) => activeNode(picture, "vip") === target, COMES_UP_MS);
+      took.push(monotonicMs() - fromMs);
+      holder = target;
+      say(`move ${move} of ${moves}, to ${target}: ${held.ends.length} of ${count} held connections broken`);
+    }
+    await delay(BETWEEN_MOVES_MS);
+    const result = await endLoad();
+    const slowestHeld = await held.close();
+
+    const { sent, failed, firstError, seconds } = result;
+    const problems = [
+      ...(failed > 0 ? [`${failed} of ${sent} requests failed: ${firstError}`] : []),
+      ...(held.ends.length > 0 ? [`${held.ends.length} of ${count} connections broke: ${held.ends[0]?.how}`] : []),
+    ];
+    const series = [
+      { what: `requests at ${Math.round(sent / seconds)}/s: failed`, unit: `of ${sent}`, values: [failed] },
+      { what: "held connections: broken", unit: `of ${count}`, values: [held.ends.length] },
+      { what: "slowest request without moves", unit: "ms", values: [quiet.worstMs] },
+      { what: "slowest request with moves", unit: "ms", values: [result.worstMs] },
+      { what: "slowest answer on a held connection", unit: "ms", values: [slowestHeld] },
+      { what: "a move, from the command to its end", unit: "ms", values: took },
+    ];
+    return { series, problems };
+  },
+);

@@ -1,0 +1,105 @@
+/**
+ * The worst heartbeat delay on three nodes while a large configuration is loaded and changed, and while a node catches up
+ * on the history. An anonymous client floods the DC's read-only socket throughout. See programs/loop-delay.ts for the probe.
+ */
+import { readFileSync } from "node:fs";
+import { text } from "node:stream/consumers";
+import { setTimeout as delay } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { HISTORY_LIMIT } from "../../src/core/cib/history.js";
+import { Cluster } from "../cluster.js";
+import { LabError } from "../command.js";
+import type { LabNode } from "../node.js";
+import { defineBench } from "./bench.js";
+import { dummyResources } from "./resources.js";
+import type { Series } from "./series.js";
+
+const PROBE = new URL("../programs/loop-delay.js", import.meta.url);
+const FLOOD = fileURLToPath(new URL("../programs/ipc-flood.js", import.meta.url));
+const GOAL_MS = 50;
+const TIMEOUT_MS = 180_000;
+/** Long enough for the probe's last report and for deferred writes. */
+const AFTERMATH_MS = 2000;
+
+export const heartbeat = defineBench(
+  `worst heartbeat delay with a large configuration, many revisions and a flooded socket (goal: ${GOAL_MS} ms)`,
+  {
+    resources: { about: "running Dummy resources", byDefault: [300], least: 1, most: 2000 },
+    revisions: { about: "configuration changes", byDefault: [500], least: 2, most: 5000 },
+    token: { about: "in ms", byDefault: [1000], least: 100, most: 60_000 },
+  },
+  async (lab, { resources: [resources = 0], revisions: [revisions = 0], token: [tokenMs] }, say) => {
+    process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ""} --import=${PROBE}`;
+    const cluster = await Cluster.start(lab, { size: 3, tokenMs });
+    const dc = cluster.node((await cluster.waitUntilSettled()).state.self);
+    const follower = cluster.nodes.find((node) => node !== dc) ?? dc;
+    const flood = dc.machine.spawn(
+      [process.execPath, FLOOD, "/run/quorate/quorated.ro.sock"],
+      ["pipe", "pipe", "inherit"],
+    );
+    const series: Series[] = [];
+    const measure = async (what: string, work: () => Promise<void>) => {
+      const since = Date.now();
+      await work();
+      await cluster.waitUntilSettled(TIMEOUT_MS);
+      await delay(AFTERMATH_MS);
+      const values = cluster.nodes.map((node) => worstDelay(node, since));
+      say(`${what}: ${values.join(", ")} ms in ${Math.round((Date.now() - since) / 1000)} s`);
+      series.push({ what: `${what}, worst per node`, unit: "ms", values });
+    };
+    const names = cluster.nodes.map(({ name }) => name);
+    const missed = Math.min(revisions, HISTORY_LIMIT);
+    await measure(`${resources} resources started`, () => cluster.load(dummyResources(lab, names, resources)));
+    await measure(`${revisions} revisions`, () => writeRevisions(dc, revisions));
+    await measure(`a node leaves and catches up on ${missed} more`, async () => {
+      await follower.stopDaemon(TIMEOUT_MS);
+      await writeRevisions(dc, missed);
+      follower.startDaemon();
+      await cluster.waitUntilSettled(TIMEOUT_MS);
+      await awaitSameHistory(dc, follower);
+    });
+    flood.stdin?.end();
+    const floodBytes = Number(flood.stdout && (await text(flood.stdout)));
+    const problems = [
+      ...series.filter(({ values }) => Math.max(...values) >= GOAL_MS).map(({ what }) => `${what}: over ${GOAL_MS} ms`),
+      ...cluster.unexpectedEnds.map(({ node, how }) => `the daemon of ${node} exited: ${how}`),
+      ...(floodBytes > 0 ? [] : ["the flooding client received nothing"]),
+    ];
+    return {
+      series: [...series, { what: "sent to the flooding client", unit: "MB", values: [floodBytes / 1e6] }],
+      problems,
+    };
+  },
+);
+
+async function writeRevisions(node: LabNode, count: number): Promise<void> {
+  const client = await node.connect();
+  for (let index = 0; index < count; index++) {
+    const edit = { kind: "node-attribute", node: node.name, set: { n: String(index) }, remove: [] } as const;
+    const response = await client.request({ kind: "edit", comment: "", edit });
+    if (response.kind === "refused") throw new LabError(`change ${index + 1} failed: ${response.message}`);
+  }
+  client.close();
+}
+
+async function awaitSameHistory(source: LabNode, target: LabNode): Promise<void> {
+  for (const deadline = Date.now() + TIMEOUT_MS; Date.now() < deadline; await delay(1000)) {
+    if ((await versionsOn(source)) === (await versionsOn(target))) return;
+  }
+  throw new LabError(`${target.name} did not catch up on the history`);
+}
+
+async function versionsOn(node: LabNode): Promise<string> {
+  const client = await node.connect();
+  const response = await client.request({ kind: "get-history" }).finally(() => client.close());
+  if (response.kind !== "history") throw new LabError(`cannot read the history of ${node.name}`);
+  return JSON.stringify(response.revisions.map(({ version }) => version));
+}
+
+/** `since` is wall-clock time. */
+function worstDelay({ logFile }: LabNode, since: number): number {
+  const reports = [...readFileSync(logFile, "utf8").matchAll(/loop-delay (\d+) ([\d.]+)/g)];
+  const delays = reports.filter(([, time]) => Number(time) >= since).map(([, , ms]) => Number(ms));
+  if (delays.length === 0) throw new LabError(`${logFile} has no reports from the probe`);
+  return Math.max(...delays);
+}

@@ -1,0 +1,103 @@
+/**
+ * Without any fence device: who has a leased address is lost again and again, and another node serves. No two may ever have it at once.
+ *
+ * It has no power, or its daemon is frozen while its kernel goes on, or its cable is pulled. Two nodes have a witness beside them.
+ */
+import { setTimeout as delay } from "node:timers/promises";
+import type { Millis } from "../../src/core/model/duration.js";
+import { activeNode, Cluster } from "../cluster.js";
+import type { Lab } from "../lab.js";
+import type { Machine } from "../machine.js";
+import { monotonicMs } from "../monotonic.js";
+import type { LabNode } from "../node.js";
+import type { Prober } from "../prober.js";
+import { leasedSite, SITE_ADDRESS, SITE_PORT } from "../site.js";
+import { LabWitness } from "../witness.js";
+import { defineBench } from "./bench.js";
+
+const COMES_UP_MS: Millis = 60_000;
+
+interface Trouble {
+  readonly what: string;
+  begin(lab: Lab, holder: LabNode): Promise<void>;
+  end(lab: Lab, holder: LabNode): Promise<void>;
+}
+
+const TROUBLES: readonly Trouble[] = [
+  {
+    what: "power cut",
+    begin: (_, { machine }) => machine.cutPower(),
+    end: (_, { machine }) => machine.powerOn(),
+  },
+  {
+    what: "daemon frozen",
+    begin: async (_, holder) => void holder.signalDaemon("SIGSTOP"),
+    end: async (_, holder) => void holder.signalDaemon("SIGCONT"),
+  },
+  {
+    what: "cable pulled",
+    begin: ({ network }, { machine }) => network.unplug(machine.port(0)),
+    end: ({ network }, { machine }) => network.plug(machine.port(0)),
+  },
+];
+
+export const lease = defineBench(
+  "a leased address whose holder is lost, without a fence device: time away, and never two holders",
+  {
+    nodes: { about: "2 with a witness, or 3", byDefault: [3], least: 2, most: 3 },
+    repetitions: { about: "of each way to lose it", byDefault: [10], least: 1, most: 1000 },
+    token: { about: "in ms", byDefault: [1000], least: 200, most: 60_000 },
+  },
+  async (lab, { nodes: [size = 3], repetitions: [repetitions = 0], token: [tokenMs = 1000] }, say) => {
+    const cluster = await start(lab, size, tokenMs);
+    const prober = lab.startProber({ machine: await lab.startClient("client"), host: SITE_ADDRESS, port: SITE_PORT });
+    await cluster.load(leasedSite());
+    await prober.firstGood(0, COMES_UP_MS);
+    const machines = cluster.nodes.map(({ machine }) => machine);
+    const watch = lab.watchAddress(SITE_ADDRESS, machines);
+    const series = TROUBLES.map(({ what }) => ({ what: `${what}, time away`, unit: "ms", values: [] as Millis[] }));
+    for (let turn = 1; turn <= repetitions; turn++) {
+      for (const [at, trouble] of TROUBLES.entries()) {
+        series[at]?.values.push(await play(lab, cluster, prober, trouble));
+      }
+      say(`${turn} of ${repetitions}: ${watch.sharings.length} looks found two holders`);
+      await forgetFalls(machines);
+      await prober.firstGood(monotonicMs(), COMES_UP_MS);
+    }
+    const problems = watch.sharings.map(({ holders }) => `${holders.join(" and ")} had the address at once`);
+    return { series, problems };
+  },
+);
+
+async function start(lab: Lab, size: number, tokenMs: Millis): Promise<Cluster> {
+  if (size > 2) return Cluster.start(lab, { size, tokenMs });
+  const witness = new LabWitness(lab.addMachine("witness", "web"));
+  const { address } = witness.machine;
+  const cluster = await Cluster.start(lab, { size, tokenMs, witness: { address, algorithm: "ffsplit" } });
+  const [first] = cluster.nodes;
+  if (first) await witness.start(first);
+  return cluster;
+}
+
+/** A node that keeps falling out is held back for longer each time (core/membership/damper.ts), by daemons that have seen it. */
+async function forgetFalls(machines: readonly Machine[]): Promise<void> {
+  await Promise.all(machines.map((machine) => machine.cutPower()));
+  await Promise.all(machines.map((machine) => machine.powerOn()));
+}
+
+async function play(lab: Lab, cluster: Cluster, prober: Prober, { begin, end }: Trouble): Promise<Millis> {
+  const holder = cluster.node(activeNode(await cluster.waitUntilSettled(COMES_UP_MS), "vip") ?? "");
+  // Leases are renewed, and heartbeats sent, at intervals: it is to hit them anywhere.
+  await delay(Math.random() * 1000);
+  const fromMs = monotonicMs();
+  await begin(lab, holder);
+  const isServedElsewhere = (node: string | undefined) => node !== undefined && node !== holder.name;
+  await cluster.waitFor(
+    `another node than ${holder.name} serves`,
+    (picture) => isServedElsewhere(activeNode(picture, "web")),
+    COMES_UP_MS,
+  );
+  const { awayMs } = await prober.measure({ fromMs, toMs: monotonicMs() });
+  await end(lab, holder);
+  return awayMs;
+}

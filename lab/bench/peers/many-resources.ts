@@ -1,0 +1,50 @@
+/**
+ * Many resources: from the acknowledged configuration to the last of them started, and from the power cut of a node that runs its share to the last one
+ * running elsewhere, so with all that it takes to notice that and to be sure.
+ *
+ * Each is a file while it runs, so nobody needs to be asked, and no stack's own idea of it counts.
+ */
+import { readdirSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
+import type { Millis } from "../../../src/core/model/duration.js";
+import { LabError } from "../../command.js";
+import type { Machine } from "../../machine.js";
+import { monotonicMs } from "../../monotonic.js";
+import type { Outcome } from "./outcome.js";
+import { isClusterManager } from "./stack.js";
+import type { Stage } from "./stage.js";
+
+const COUNT = 200;
+const BOUND_MS: Millis = 300_000;
+const POLL_MS: Millis = 20;
+
+export async function resourcesStartedAndRecovered(stage: Stage): Promise<Omit<Outcome, "scenario">> {
+  const { stack } = stage;
+  if (!isClusterManager(stack)) throw new LabError("this stack runs no resources");
+  await stack.addDummies(COUNT);
+  const started = await untilAllRun(stack.machines, monotonicMs());
+  await stage.rest();
+  const spared = [stage.active(), await stack.coordinator()];
+  const victim = stack.machines.find((machine) => !spared.includes(machine));
+  const cutMs = monotonicMs();
+  await victim?.cutPower();
+  const recovered = await untilAllRun(stack.machines, cutMs);
+  return { figures: { started, recovered } };
+}
+
+async function untilAllRun(machines: readonly Machine[], fromMs: Millis): Promise<Millis> {
+  for (; monotonicMs() < fromMs + BOUND_MS; await delay(POLL_MS)) {
+    if (new Set(machines.flatMap(dummiesOn)).size === COUNT) return monotonicMs() - fromMs;
+  }
+  throw new LabError(`not all of ${COUNT} resources run after ${BOUND_MS / 1000} s`);
+}
+
+/** Of one that has no power, or is losing it: none. */
+function dummiesOn(machine: Machine): readonly string[] {
+  if (!machine.alive) return [];
+  try {
+    return readdirSync(machine.pathInside("/run")).filter((file) => file.startsWith("dummy-"));
+  } catch {
+    return [];
+  }
+}

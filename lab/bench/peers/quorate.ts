@@ -1,0 +1,65 @@
+/** Quorate itself. Without a fence device the address is leased, and what does no harm twice waits for nothing. */
+import type { Millis } from "../../../src/core/model/duration.js";
+import { Cluster } from "../../cluster.js";
+import { LabError } from "../../command.js";
+import type { Machine } from "../../machine.js";
+import { dummyLines, type OwnWays, serviceLines, TUNED_TOKEN_MS } from "./service-lines.js";
+import { type ClusterManager, MACHINE_NAMES, type Manner, type StackSettings } from "./stack.js";
+
+const COMES_UP_MS = 120_000;
+
+const TOKENS_MS: Readonly<Partial<Record<Manner, Millis>>> = { tuned: TUNED_TOKEN_MS, quick: 200, limit: 60 };
+
+const OWN_WAYS: OwnWays = {
+  addressAgent: "ocf:quorate:vip",
+  unfencedAddress: "meta requires=lease",
+  hurriedAddress: "conflict_wait=0",
+  unfencedRest: "meta requires=quorum",
+};
+
+export class Quorate implements ClusterManager {
+  private cluster: Cluster | undefined;
+  private lines: readonly string[] = [];
+
+  constructor(private readonly settings: StackSettings) {}
+
+  get machines(): readonly Machine[] {
+    return this.running.nodes.map(({ machine }) => machine);
+  }
+
+  async start(): Promise<void> {
+    const { lab, manner } = this.settings;
+    const tokenMs = TOKENS_MS[manner];
+    const token = tokenMs === undefined ? {} : { tokenMs };
+    this.cluster = await Cluster.start(lab, { size: MACHINE_NAMES.length, ...token });
+    await this.cluster.waitUntilSettled(COMES_UP_MS);
+    await this.add(serviceLines(this.settings, OWN_WAYS));
+  }
+
+  async settle(): Promise<void> {
+    await this.running.waitUntilSettled(COMES_UP_MS);
+  }
+
+  async move(_from: Machine, to: Machine): Promise<void> {
+    await this.running.crm("resource", "move", "vip", to.name);
+  }
+
+  async coordinator(): Promise<Machine> {
+    const { state } = await this.running.waitUntilSettled(COMES_UP_MS);
+    return this.running.node(state.dc ?? "").machine;
+  }
+
+  private async add(lines: readonly string[]): Promise<void> {
+    this.lines = [...this.lines, ...lines];
+    await this.running.load(`${this.lines.join("\n")}\n`, "service.crm");
+  }
+
+  addDummies(count: number): Promise<void> {
+    return this.add(dummyLines(count, this.settings.manner, OWN_WAYS));
+  }
+
+  private get running(): Cluster {
+    if (!this.cluster) throw new LabError("the cluster was not started");
+    return this.cluster;
+  }
+}

@@ -1,0 +1,185 @@
+/**
+ * The lab around a stack: a client that never stops asking for the service over new connections, ten more that are held, and a watch over who has the address.
+ */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import type { Millis } from "../../../src/core/model/duration.js";
+import type { AddressWatch } from "../../address-watch.js";
+import { LabError } from "../../command.js";
+import { HeldConnections } from "../../held-connections.js";
+import type { Lab } from "../../lab.js";
+import type { Machine } from "../../machine.js";
+import { monotonicMs } from "../../monotonic.js";
+import { gapsIn, type Window } from "../../outage.js";
+import type { Prober } from "../../prober.js";
+import { SITE_ADDRESS } from "../../site.js";
+import type { WebServer } from "../../web-server.js";
+import type { Course, Figures } from "./outcome.js";
+import { sharedSpans } from "./shared-time.js";
+import type { Stack } from "./stack.js";
+
+const HELD = 10;
+/** A client asks over a connection again for as long as its outage was: its kernel waits twice as long each time. */
+const HELD_PATIENCE_MS: Millis = 10_000;
+/** No request has failed for so long: it is over. Longer than a request may take. */
+const CALM_MS: Millis = 3000;
+/** So long before the next thing is done to it: what hung before has failed by then, too. */
+const RESTED_MS: Millis = 1200;
+const BOUND_MS: Millis = 60_000;
+/** What is shorter is the time between two requests, and the noise of a busy machine. */
+const VISIBLE_MS: Millis = 50;
+const POLL_MS: Millis = 50;
+
+export interface Hurt {
+  readonly act: () => Promise<void>;
+  /** What ends it, at the earliest so long after it began. */
+  readonly undo?: { readonly afterMs: Millis; readonly act: () => Promise<void> };
+}
+
+export class Stage {
+  private constructor(
+    readonly stack: Stack,
+    readonly lab: Lab,
+    private readonly client: Machine,
+    private prober: Prober,
+    private readonly watch: AddressWatch,
+  ) {}
+
+  static async build(lab: Lab, makeStack: (haproxyFile: string) => Stack): Promise<Stage> {
+    const servers = await Promise.all(["web1", "web2"].map((name) => lab.startWebServer(name)));
+    const client = await lab.startClient("client");
+    const haproxyFile = join(lab.settings.directory, "haproxy.cfg");
+    writeFileSync(haproxyFile, haproxyConf(servers));
+    const stack = makeStack(haproxyFile);
+    await stack.start();
+    const prober = startAsking(lab, client);
+    const watch = lab.watchAddress(SITE_ADDRESS, stack.machines);
+    const stage = new Stage(stack, lab, client, prober, watch);
+    await stage.rest();
+    return stage;
+  }
+
+  /** The machine that has the address. */
+  active(): Machine {
+    const name = this.watch.holder();
+    const machine = this.stack.machines.find((each) => each.name === name);
+    if (!machine) throw new LabError("no machine has the address");
+    return machine;
+  }
+
+  /** Everything has power and is well, and the client knows where to ask. */
+  async rest(): Promise<void> {
+    await Promise.all(this.stack.machines.map((machine) => machine.powerOn()));
+    await this.stack.settle();
+    await this.client.runOrFail(["ip", "neigh", "flush", "dev", "eth0"]);
+    if (!(await this.isCalm(RESTED_MS))) throw new LabError("the service does not come up");
+  }
+
+  /** Nobody asks for anything while the work is done. */
+  async inSilence<T>(work: () => Promise<T>): Promise<T> {
+    await this.prober.stop();
+    const result = await work();
+    this.prober = startAsking(this.lab, this.client);
+    return result;
+  }
+
+  /** What the client sees of it. Rejects when the service does not come back. */
+  async observe({ act, undo }: Hurt): Promise<{ figures: Figures; course: Course }> {
+    const held = await HeldConnections.open(this.client, HELD, 80, [SITE_ADDRESS]);
+    const fromMs = monotonicMs();
+    await act();
+    await this.comeBack();
+    let backMs = monotonicMs();
+    if (undo) {
+      await delay(Math.max(0, fromMs + undo.afterMs - backMs));
+      backMs = monotonicMs();
+      await undo.act();
+      await this.comeBack();
+    }
+    const whole = { fromMs, toMs: monotonicMs() };
+    const { failed, proberLateMs } = this.prober.measureSoFar(whole);
+    const answering = await held.answering(HELD_PATIENCE_MS);
+    await held.close();
+    const figures = {
+      away: this.prober.measureSoFar({ fromMs, toMs: backMs }).awayMs,
+      ...(undo && { awayAgain: this.prober.measureSoFar({ fromMs: backMs, toMs: whole.toMs }).awayMs }),
+      failed,
+      broken: HELD - answering,
+      shared: this.shared({ fromMs, toMs: monotonicMs() }).reduce((all, span) => all + span.toMs - span.fromMs, 0),
+      late: proberLateMs,
+    };
+    return { figures, course: this.course(whole) };
+  }
+
+  /** From all machines without power to the first answer. */
+  async coldStart(): Promise<{ figures: Figures; course: Course }> {
+    await Promise.all(this.stack.machines.map((machine) => machine.cutPower()));
+    const fromMs = monotonicMs();
+    await Promise.all(this.stack.machines.map((machine) => machine.powerOn()));
+    const first = await this.prober.firstGood(fromMs, BOUND_MS);
+    if (!first) throw new LabError(notWithinBound());
+    await this.comeBack();
+    return { figures: { away: first.endedMs - fromMs }, course: this.course({ fromMs, toMs: monotonicMs() }) };
+  }
+
+  private async comeBack(): Promise<void> {
+    if (!(await this.isCalm(CALM_MS))) throw new LabError(notWithinBound());
+  }
+
+  /** Resolves with whether it was so for that long, from now on, within the time and what it takes to see that. */
+  private async isCalm(calmMs: Millis): Promise<boolean> {
+    const fromMs = monotonicMs();
+    for (let now = fromMs; now < fromMs + BOUND_MS + calmMs; now = monotonicMs()) {
+      const results = this.prober.endedSince(now - calmMs);
+      const isAnswered = (this.prober.lastGood()?.endedMs ?? 0) > now - calmMs / 3;
+      if (now >= fromMs + calmMs && isAnswered && results.every(({ error }) => error === undefined)) return true;
+      await delay(POLL_MS);
+    }
+    return false;
+  }
+
+  private course(window: Window): Course {
+    const gaps = gapsIn(this.prober.endedSince(window.fromMs), window);
+    const seen = gaps.filter(({ fromMs, toMs }) => toMs - fromMs >= VISIBLE_MS);
+    const since = (ms: Millis) => Math.round(ms - window.fromMs);
+    const sinceHurt = ({ fromMs, toMs }: Window) => ({ fromMs: since(fromMs), toMs: since(toMs) });
+    return {
+      lastedMs: since(window.toMs),
+      away: seen.map(sinceHurt),
+      shared: this.shared(window).map(sinceHurt),
+    };
+  }
+
+  private shared({ fromMs, toMs }: Window): readonly Window[] {
+    return sharedSpans(this.watch.sharings.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs));
+  }
+}
+
+function startAsking(lab: Lab, machine: Machine): Prober {
+  return lab.startProber({ machine, host: SITE_ADDRESS, port: 80 });
+}
+
+function notWithinBound(): string {
+  return `not recovered within ${BOUND_MS / 1000} s`;
+}
+
+/** Connections stay open for ten minutes between requests, so that only the stack breaks them. */
+function haproxyConf(servers: readonly WebServer[]): string {
+  return `defaults
+  mode http
+  option redispatch
+  retries 2
+  timeout connect 1s
+  timeout server 10s
+  timeout client 10m
+  timeout http-keep-alive 10m
+frontend site
+  bind *:80
+  default_backend servers
+backend servers
+  balance roundrobin
+  option httpchk GET /health
+${servers.map(({ name, endpoint }) => `  server ${name} ${endpoint} check inter 1s`).join("\n")}
+`;
+}

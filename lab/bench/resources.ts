@@ -1,0 +1,159 @@
+/**
+ * Many resources on three nodes: from the acknowledged configuration to the last of them started, and from the confirmed shot at
+ * the node that runs a share of them to the last of those started elsewhere.
+ *
+ * When it began the journal of the DC says, and the status when each start ended: results that meet a change of the view, as when
+ * the node that was shot is back, are in no journal. The agent is our Dummy: a shell script, as agents are, which does nothing, so that what
+ * is measured is the cluster and the start of a process.
+ */
+import { stringify } from "yaml";
+import type { JournalEntry } from "../../src/core/journal/entry.js";
+import type { Millis } from "../../src/core/model/duration.js";
+import type { NodeName } from "../../src/core/model/names.js";
+import type { StatusPicture } from "../../src/status/model.js";
+import { activeNode, Cluster, isMember } from "../cluster.js";
+import { LabError } from "../command.js";
+import type { Lab } from "../lab.js";
+import { monotonicMs } from "../monotonic.js";
+import { defineBench } from "./bench.js";
+import type { Series } from "./series.js";
+
+const COMES_UP_MS: Millis = 120_000;
+
+export const resources = defineBench(
+  "many resources: started after a commit, and recovered after a shot",
+  {
+    resources: { about: "Dummy resources", byDefault: [50, 200], least: 1, most: 2000 },
+    repetitions: { about: "power cuts for each number", byDefault: [2], least: 1, most: 50 },
+    token: { about: "in ms", byDefault: [1000], least: 50, most: 60_000 },
+  },
+  async (lab, { resources: counts, repetitions: [repetitions = 0], token: [tokenMs] }, say) => {
+    const series: Series[] = [];
+    const problems: string[] = [];
+    for (const count of counts) {
+      const cluster = await Cluster.start(lab, { size: 3, tokenMs, prefix: `r${count}-` });
+      const trial = new Trial(lab, cluster, count);
+      const started: Millis[] = [];
+      const recovered: Millis[] = [];
+      for (let turn = 0; turn < repetitions; turn++) {
+        started.push(await trial.startAll());
+        recovered.push(await trial.loseNode(turn));
+        say(`${count} resources, ${turn + 1} of ${repetitions}: ${started.at(-1)} ms, ${recovered.at(-1)} ms`);
+      }
+      series.push(
+        { what: `${count}: commit to all started`, unit: "ms", values: started },
+        { what: `${count}: shot confirmed to all back`, unit: "ms", values: recovered },
+        { what: `${count}: an operation beyond its agent`, unit: "ms", values: trial.overheads },
+      );
+      problems.push(...cluster.unexpectedEnds.map(({ node, how }) => `the daemon of ${node} ended by itself: ${how}`));
+      await Promise.all(cluster.nodes.map((node) => node.machine.cutPower()));
+    }
+    return { series, problems };
+  },
+);
+
+class Trial {
+  private readonly names: readonly NodeName[];
+  /** Of each start: from the order to its result at the DC, less what the agent took. */
+  readonly overheads: Millis[] = [];
+
+  constructor(
+    private readonly lab: Lab,
+    private readonly cluster: Cluster,
+    private readonly count: number,
+  ) {
+    this.names = cluster.nodes.map(({ name }) => name);
+  }
+
+  /** From nothing but the fence device, with all nodes: a change is refused while one is coming back. */
+  async startAll(): Promise<Millis> {
+    const areBack = (picture: StatusPicture) => this.names.every((name) => isMember(picture, name));
+    await this.cluster.waitFor("all are members", areBack, COMES_UP_MS);
+    await this.cluster.waitUntilSettled(COMES_UP_MS);
+    await this.cluster.load(dummyResources(this.lab, this.names, 0));
+    await this.cluster.waitUntilSettled(COMES_UP_MS);
+    const since = Date.now();
+    await this.cluster.load(dummyResources(this.lab, this.names, this.count));
+    await this.allRun();
+    const entries = await this.journal(since);
+    this.overheads.push(...overheadsIn(entries));
+    const committed = timeOf(entries, ({ kind }) => kind === "revision");
+    return (await this.lastStart(committed)) - committed;
+  }
+
+  async loseNode(turn: number): Promise<Millis> {
+    const victim = this.names[turn % this.names.length] ?? "";
+    const since = Date.now();
+    await this.cluster.node(victim).machine.cutPower();
+    await this.cluster.waitFor(`${victim} is fenced`, ({ state }) => {
+      // The node may have been shot in an earlier turn, too.
+      const shots = state.status.fencing.filter(({ target, time }) => target === victim && time >= since);
+      return shots.some(({ state: how }) => how === "succeeded");
+    });
+    await this.allRun();
+    const isShot = (event: JournalEntry["event"]) => event.kind === "fencing" && event.record.state === "succeeded";
+    const shot = timeOf(await this.journal(since), isShot);
+    return (await this.lastStart(shot)) - shot;
+  }
+
+  /** By the clock of its node, which is that of all. */
+  private async lastStart(since: number): Promise<number> {
+    const { state } = await this.cluster.waitUntilSettled(COMES_UP_MS);
+    const records = Object.values(state.status.nodes).flatMap(({ operations }) => Object.values(operations));
+    const starts = records.filter(({ resource, operation }) => operation === "start" && resource.startsWith("d"));
+    const last = Math.max(...starts.map(({ lastRcChange }) => lastRcChange));
+    if (last < since) throw new LabError("nothing was started");
+    return last;
+  }
+
+  private async allRun(): Promise<void> {
+    const runs = (picture: StatusPicture) => dummyIds(this.count).every((id) => activeNode(picture, id) !== undefined);
+    await this.cluster.waitFor("all run", runs, COMES_UP_MS);
+    await this.cluster.waitUntilSettled(COMES_UP_MS);
+  }
+
+  /** Of the DC; all machines have the same clock. */
+  private async journal(since: number): Promise<readonly JournalEntry[]> {
+    const { state } = await this.cluster.waitUntilSettled(COMES_UP_MS);
+    for (const end = monotonicMs() + COMES_UP_MS; monotonicMs() < end; ) {
+      // A DC that has so much to do and to tell may be late with its answer.
+      const entries = await this.cluster.node(state.dc ?? "").journal(since);
+      if (entries) return entries;
+    }
+    throw new LabError(`${state.dc} does not say what is in its journal`);
+  }
+}
+
+function overheadsIn(entries: readonly JournalEntry[]): readonly Millis[] {
+  const ordered = new Map<string, Millis>();
+  return entries.flatMap(({ event, time }) => {
+    if (event.kind === "ordered")
+      for (const { resource, operation } of event.actions) ordered.set(`${resource} ${operation}`, time);
+    if (event.kind !== "operation" || event.operation !== "start") return [];
+    const from = ordered.get(`${event.resource} start`);
+    return from === undefined ? [] : [time - from - event.execMs];
+  });
+}
+
+function timeOf(entries: readonly JournalEntry[], isIt: (event: JournalEntry["event"]) => boolean): Millis {
+  const found = entries.findLast(({ event }) => isIt(event));
+  if (!found) throw new LabError("the journal does not say when it began");
+  return found.time;
+}
+
+function dummyIds(count: number): readonly string[] {
+  return Array.from({ length: count }, (_, index) => `d${index + 1}`);
+}
+
+/** A YAML configuration with a fence device and `count` monitored Dummy resources. */
+export function dummyResources(lab: Lab, nodes: readonly NodeName[], count: number): string {
+  const dummies = dummyIds(count).map((id) => [
+    id,
+    { agent: "ocf:quorate:Dummy", op: { monitor: { interval: "10s" } } },
+  ]);
+  return stringify({
+    properties: { "stonith-enabled": true },
+    rsc_defaults: { "resource-stickiness": 100 },
+    resources: { power: lab.fenceDevice(nodes), ...Object.fromEntries(dummies) },
+  });
+}

@@ -1,0 +1,130 @@
+/**
+ * What operators type all the time, as whole commands: how long they take, and what the live screen costs while nothing happens. Beside
+ * them Pacemaker's and crmsh's, where those are installed and root asks: on three more machines of the same lab, with the same service.
+ */
+import { existsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import type { Millis } from "../../src/core/model/duration.js";
+import { Cluster } from "../cluster.js";
+import { LabError } from "../command.js";
+import type { Lab } from "../lab.js";
+import type { Machine } from "../machine.js";
+import { monotonicMs } from "../monotonic.js";
+import { programLine } from "../project.js";
+import { SITE_ADDRESS } from "../site.js";
+import { defineBench, type Say } from "./bench.js";
+import { Pacemaker } from "./peers/pacemaker.js";
+import { serviceLines } from "./peers/service-lines.js";
+import type { StackSettings } from "./peers/stack.js";
+import { familyCpuMs } from "./process-usage.js";
+import type { Series } from "./series.js";
+
+/** Of ours; Pacemaker has the other one. */
+const OWN_ADDRESS = "198.18.0.101";
+const COMES_UP_MS: Millis = 60_000;
+/** Until a screen has been drawn, and everything that it needs is loaded. */
+const DRAWN_MS: Millis = 5000;
+const HAPROXY = `defaults
+  mode http
+  timeout connect 1s
+  timeout server 10s
+  timeout client 10s
+frontend site
+  bind *:80
+  default_backend servers
+backend servers
+  server web1 198.18.0.21:80
+`;
+
+interface Typed {
+  readonly what: string;
+  readonly machine: Machine;
+  readonly argv: readonly string[];
+}
+
+export const tools = defineBench(
+  "what `crm status` takes as a whole command, and the live screen while nothing happens",
+  {
+    runs: { about: "of each command, in turns", byDefault: [20], least: 1, most: 1000 },
+    idle: { about: "seconds for which the live screen is watched", byDefault: [60], least: 1, most: 3600 },
+  },
+  async (lab, { runs: [runs = 0], idle: [idleS = 0] }, say) => {
+    const haproxyFile = join(lab.settings.directory, "haproxy.cfg");
+    writeFileSync(haproxyFile, HAPROXY);
+    const settings = { lab, manner: "unfenced", haproxyFile } as const;
+    // First, for the machines that come later share its files.
+    const peer = await startPacemaker(settings, say);
+    const own = await startQuorate(lab, settings);
+    const commands: readonly Typed[] = [
+      { what: "crm status", machine: own, argv: programLine("crm", "status") },
+      { what: "crm_mon -1", machine: own, argv: programLine("crm_mon", "-1") },
+      { what: "Node.js, to do nothing", machine: own, argv: [process.execPath, "-e", "0"] },
+      ...(peer
+        ? [
+            { what: "Pacemaker's crm_mon -1", machine: peer, argv: ["/usr/sbin/crm_mon", "-1"] },
+            { what: "crmsh's crm status", machine: peer, argv: ["/usr/sbin/crm", "status"] },
+          ]
+        : []),
+    ];
+    const screens: readonly Typed[] = [
+      { what: "live crm_mon, idle", machine: own, argv: programLine("crm_mon") },
+      ...(peer ? [{ what: "Pacemaker's live crm_mon, idle", machine: peer, argv: ["/usr/sbin/crm_mon"] }] : []),
+    ];
+    const times = await inTurns(commands, runs);
+    say(`the live screen is watched for ${idleS} s`);
+    return { series: [...times, ...(await Promise.all(screens.map((each) => idleCost(each, idleS))))], problems: [] };
+  },
+);
+
+async function startPacemaker(settings: StackSettings, say: Say): Promise<Machine | undefined> {
+  if (process.getuid?.() !== 0 || !existsSync("/usr/sbin/pacemakerd") || !existsSync("/usr/sbin/crm")) {
+    say("without Pacemaker and crmsh: they are not installed, or this is not root");
+    return undefined;
+  }
+  const pacemaker = new Pacemaker(settings);
+  await pacemaker.start();
+  await pacemaker.settle();
+  return pacemaker.machines[0];
+}
+
+async function startQuorate(lab: Lab, settings: StackSettings): Promise<Machine> {
+  const cluster = await Cluster.start(lab, { prefix: "q" });
+  const own = {
+    addressAgent: "ocf:quorate:vip",
+    unfencedAddress: "meta requires=lease",
+    unfencedRest: "meta requires=quorum",
+  };
+  await cluster.load(serviceLines(settings, own).join("\n").replace(SITE_ADDRESS, OWN_ADDRESS), "service.crm");
+  await cluster.waitUntilSettled(COMES_UP_MS);
+  return cluster.node("q1").machine;
+}
+
+/** Whatever else this computer does falls on all of them alike. */
+async function inTurns(commands: readonly Typed[], runs: number): Promise<readonly Series[]> {
+  const series = commands.map(({ what }) => ({ what, unit: "ms", values: [] as Millis[] }));
+  for (let turn = 0; turn < runs; turn++) {
+    for (const [index, { machine, argv }] of commands.entries()) {
+      const began = monotonicMs();
+      await machine.runOrFail(argv);
+      series[index]?.values.push(monotonicMs() - began);
+    }
+  }
+  return series;
+}
+
+async function idleCost({ what, machine, argv }: Typed, seconds: number): Promise<Series> {
+  // `script` makes it a terminal.
+  const line = `stty columns 100 rows 40; exec ${argv.join(" ")}`;
+  const terminal = machine.spawn(["script", "-qfec", line, "/dev/null"], ["pipe", "ignore", "ignore"], {
+    TERM: "xterm",
+  });
+  await delay(DRAWN_MS);
+  const [screen] = machine.processes().filter(({ command }) => command === argv.join(" "));
+  if (!screen) throw new LabError(`${argv.join(" ")} has ended`);
+  const [beganMs, before] = [monotonicMs(), familyCpuMs(screen.pid)];
+  await delay(seconds * 1000);
+  const share = (familyCpuMs(screen.pid) - before) / (monotonicMs() - beganMs);
+  terminal.kill();
+  return { what, unit: "% of a core", values: [100 * share] };
+}

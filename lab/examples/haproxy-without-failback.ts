@@ -1,0 +1,92 @@
+/** HAProxy on both nodes and an address with one of them, as keepalived with `nopreempt` and a check script has it. */
+import { setTimeout as delay } from "node:timers/promises";
+import type { NodeName } from "../../src/core/model/names.js";
+import { ILL_FILE } from "../web-server.js";
+import type { Setup } from "./setup.js";
+import type { Site } from "./site.js";
+import { Statistics } from "./statistics.js";
+
+const VIP = "198.18.0.100";
+const CONFIGURATION = "/etc/haproxy/haproxy.cfg";
+const STATUS_POLLS = 60;
+const PASSWORD = ["--user", "admin:change-me"];
+
+export const haproxyWithoutFailback: Setup = {
+  name: "haproxy-without-failback",
+  title: "keepalived + HAProxy: active and backup, who comes back gets nothing back",
+  files: { "haproxy.cfg": "haproxy" },
+  resources: "resources.yaml",
+  servers: ["app1", "app2"],
+  play,
+};
+
+async function play(site: Site): Promise<void> {
+  const { cluster } = site;
+  site.ask(VIP);
+  site.expect("both servers are asked in turn", await servers(site), ["app1", "app2"]);
+  site.expect("the statistics without a password", await site.status(`http://${VIP}:8888/admin`), "401");
+  site.expect("and with it", await site.status(`http://${VIP}:8888/admin`, ...PASSWORD), "200");
+
+  const [app1] = site.servers;
+  const statistics = new Statistics(site, `http://${VIP}:8888/admin`, PASSWORD);
+  await site.step("app1 says on /health that it is ill", "planned", async () => {
+    await app1?.runOrFail(["touch", ILL_FILE]);
+    await statistics.waitForUp("app", ["app2"]);
+  });
+  site.expect("only the other one is asked", await servers(site), ["app2"]);
+  await app1?.runOrFail(["rm", ILL_FILE]);
+
+  const first = await site.holder("vip");
+  const second = site.other(first);
+  await site.step(`standby of ${first}, then online`, "planned", async () => {
+    await cluster.crm("node", "standby", first);
+    await site.moved("vip", second);
+    await site.settled();
+    await cluster.crm("node", "online", first);
+  });
+  site.expect("the address has stayed where it went", await site.holder("vip"), second);
+
+  await lookAtMistake(site, second);
+
+  await site.step(
+    "HAProxy killed once",
+    "unplanned",
+    async () => void site.machine(second).signalByName("haproxy", "SIGKILL"),
+  );
+  site.expect("it was started again there", await site.holder("vip"), second);
+  await site.step("killed again", "unplanned", async () => {
+    site.machine(second).signalByName("haproxy", "SIGKILL");
+    await site.moved("vip", first);
+  });
+  await cluster.crm("resource", "cleanup", "proxies");
+
+  await site.step(`power cut of ${first}`, "unplanned", async () => {
+    await site.machine(first).cutPower();
+    await site.moved("vip", second);
+  });
+  site.expect(`${first} is back, and the address has stayed`, await site.holder("vip"), second);
+}
+
+/** A configuration that does not parse is copied to no other node, and on this one the last good one goes on. */
+async function lookAtMistake(site: Site, holder: NodeName): Promise<void> {
+  const machine = site.machine(holder);
+  await site.step(`a mistake in haproxy.cfg on ${holder}`, "planned", async () => {
+    await machine.runOrFail(["sed", "-i.good", "s/balance roundrobin/balance roundrobbin/", CONFIGURATION]);
+    const { stderr } = await site.cluster.node(holder).command("crm", "cluster", "copy", CONFIGURATION);
+    site.expect("crm cluster copy refuses it", /is not copied/.test(stderr), true);
+    let shown = false;
+    for (let poll = 0; poll < STATUS_POLLS && !shown; poll++) {
+      await delay(1000);
+      shown = /in force is the last good one/.test(await site.cluster.status());
+    }
+    site.expect("crm_mon says that the last good one goes on", shown, true);
+  });
+  await machine.runOrFail(["mv", `${CONFIGURATION}.good`, CONFIGURATION]);
+}
+
+/** Who answers a few requests. */
+async function servers(site: Site): Promise<readonly string[]> {
+  const names = new Set<string>();
+  for (let times = 0; times < 8; times++) names.add((await site.get(`http://${VIP}/`)).split(" ")[0] ?? "");
+  return [...names].sort();
+}

@@ -1,0 +1,162 @@
+/**
+ * What a setup is played on: two nodes with its files where they belong, the servers behind them, a power switch, and a client that never
+ * stops asking.
+ *
+ * Each step says what the client saw of it. What should be so and is not becomes a problem; a step that cannot be played ends the play.
+ */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import type { NodeName } from "../../src/core/model/names.js";
+import type { StatusPicture } from "../../src/status/model.js";
+import { activeNode, Cluster, isMember } from "../cluster.js";
+import { LabError } from "../command.js";
+import type { Lab } from "../lab.js";
+import type { Machine } from "../machine.js";
+import { monotonicMs } from "../monotonic.js";
+import { ms, outageText } from "../outage.js";
+import { giveOwnFiles } from "../own-files.js";
+import type { Prober } from "../prober.js";
+import { PROJECT } from "../project.js";
+import type { Setup } from "./setup.js";
+
+const REQUESTS_PER_SECOND = 200;
+const PATIENCE_MS = 60_000;
+/** What comes back and goes again within this time is measured with its step. */
+const AFTERMATH_MS = 1000;
+/** A busy machine: shorter times away say nothing then. */
+const LATE_MS = 100;
+
+export class Site {
+  readonly problems: string[] = [];
+  private prober: Prober | undefined;
+
+  private constructor(
+    readonly lab: Lab,
+    readonly cluster: Cluster,
+    readonly client: Machine,
+    readonly servers: readonly Machine[],
+    private readonly say: (line: string) => void,
+  ) {}
+
+  static async build(lab: Lab, setup: Setup, say: (line: string) => void): Promise<Site> {
+    const [cluster, client, ...servers] = await Promise.all([
+      Cluster.start(lab, { size: 2, twoNode: true }),
+      lab.startClient("client"),
+      ...setup.servers.map((name, index) => startServer(lab, setup, name, index + 1)),
+    ]);
+    await Promise.all(cluster.nodes.map(({ machine }) => install(lab, machine, setup)));
+    const site = new Site(lab, cluster, client, servers, say);
+    const names = cluster.nodes.map(({ name }) => name);
+    await cluster.waitFor("both nodes are members", (picture) => names.every((name) => isMember(picture, name)));
+    const resources = readFileSync(join(exampleOf(setup), setup.resources), "utf8");
+    await cluster.load(resources.replaceAll("/usr/lib/quorate", PROJECT), setup.resources);
+    await site.settled();
+    return site;
+  }
+
+  /** From now on the client asks for it. */
+  ask(host: string, port = 80): void {
+    this.prober = this.lab.startProber({ machine: this.client, host, port, rate: REQUESTS_PER_SECOND });
+  }
+
+  /** `planned`: nobody may notice. */
+  async step(what: string, manner: "planned" | "unplanned", act: () => Promise<void>): Promise<void> {
+    const { prober } = this;
+    if (!prober) throw new LabError("nobody asks yet");
+    const fromMs = monotonicMs();
+    await act();
+    await prober.firstGood(monotonicMs(), PATIENCE_MS);
+    await delay(AFTERMATH_MS);
+    const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
+    const late = outage.proberLateMs > LATE_MS ? ` (the client itself was late by ${ms(outage.proberLateMs)})` : "";
+    this.say(`* ${what}: ${outageText(outage)}${late}`);
+    if (manner === "planned" && outage.failed > 0) this.problem(`${what}: ${outage.firstError}`);
+    if (!outage.returned) this.problem(`${what}: the service did not come back`);
+  }
+
+  expect(what: string, seen: unknown, wanted: unknown): void {
+    if (JSON.stringify(seen) === JSON.stringify(wanted)) this.say(`  ${what}: ${String(wanted)}`);
+    else this.problem(`${what}: ${String(seen)}, and not ${String(wanted)}`);
+  }
+
+  /** What curl prints, on the client unless another machine is named. */
+  async get(url: string, options: readonly string[] = [], machine = this.client): Promise<string> {
+    const { stdout } = await machine.run(["curl", "--silent", "--max-time", "5", ...options, url]);
+    return stdout.trim();
+  }
+
+  status(url: string, ...options: readonly string[]): Promise<string> {
+    return this.get(url, ["--output", "/dev/null", "--write-out", "%{http_code}", ...options]);
+  }
+
+  /** Both nodes are members, and nothing is left to do. */
+  settled(): Promise<StatusPicture> {
+    return this.cluster.waitUntilSettled(PATIENCE_MS);
+  }
+
+  async holder(resource: string): Promise<NodeName> {
+    const node = activeNode(await this.settled(), resource);
+    if (node === undefined) throw new LabError(`${resource} runs nowhere`);
+    return node;
+  }
+
+  /** The device that confirmed the last shot at it. Resolves when the node is back. */
+  async fencedBy(node: NodeName): Promise<string | undefined> {
+    const { state } = await this.settled();
+    const shots = state.status.fencing.filter((each) => each.target === node && each.state === "succeeded");
+    return shots.toSorted((a, b) => a.time - b.time).at(-1)?.device;
+  }
+
+  async moved(resource: string, to: NodeName): Promise<void> {
+    await this.cluster.waitFor(
+      `${resource} is on ${to}`,
+      (picture) => activeNode(picture, resource) === to,
+      PATIENCE_MS,
+    );
+  }
+
+  other(node: NodeName): NodeName {
+    const found = this.cluster.nodes.find(({ name }) => name !== node);
+    if (!found) throw new LabError(`there is no other node than ${node}`);
+    return found.name;
+  }
+
+  machine(node: NodeName): Machine {
+    return this.cluster.node(node).machine;
+  }
+
+  private problem(what: string): void {
+    this.problems.push(what);
+    this.say(`  FAILED: ${what}`);
+  }
+}
+
+/** Where its files are. */
+export function exampleOf({ name }: Pick<Setup, "name">): string {
+  return join(PROJECT, "examples", name);
+}
+
+async function startServer(lab: Lab, { startServer: start }: Setup, name: string, number: number): Promise<Machine> {
+  if (!start) return (await lab.startWebServer(name)).machine;
+  const machine = lab.addMachine(name, "web");
+  await machine.powerOn();
+  await start(machine, number);
+  return machine;
+}
+
+/** At once and at each boot: what is on a disk stays, what is mounted does not. */
+async function install(lab: Lab, machine: Machine, setup: Setup): Promise<void> {
+  const { boot } = machine;
+  machine.boot = async () => {
+    await giveOwnFiles(machine, lab);
+    await setup.boot?.(machine);
+    await boot();
+  };
+  await giveOwnFiles(machine, lab);
+  for (const [file, folder] of Object.entries(setup.files)) {
+    await machine.runOrFail(["cp", join(exampleOf(setup), file), join("/etc", folder, file)]);
+  }
+  await setup.prepare?.(machine);
+  await setup.boot?.(machine);
+}

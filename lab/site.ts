@@ -1,0 +1,43 @@
+/** A service for measurements and tests: a group of an address and a web server, on any node, with the lab's power switch. */
+import { fileURLToPath } from "node:url";
+import { stringify } from "yaml";
+import type { StatusPicture } from "../src/status/model.js";
+import type { Lab } from "./lab.js";
+
+const WEB_SERVER = fileURLToPath(new URL("./programs/web-server.js", import.meta.url));
+export const SITE_PORT = 8000;
+export const SITE_ADDRESS = "198.18.0.100";
+
+export function siteConfiguration(lab: Lab, names: readonly string[]): string {
+  return configurationWith({ power: lab.fenceDevice(names), site: site({}, {}) }, true);
+}
+
+/** The same without a fence device: the address is leased, and the web server does no harm twice. */
+export function leasedSite(): string {
+  return configurationWith({ site: site({ requires: "lease" }, { requires: "quorum" }) }, false);
+}
+
+function configurationWith(resources: object, fencing: boolean): string {
+  return stringify({
+    properties: { "stonith-enabled": fencing },
+    rsc_defaults: { "resource-stickiness": 100 },
+    resources,
+  });
+}
+
+function site(metaOfAddress: object, metaOfServer: object): object {
+  const op = { monitor: { interval: "1s", timeout: "10s" } };
+  const params = { ip: SITE_ADDRESS, cidr_netmask: 24, nic: "eth0" };
+  const command = `${process.execPath} ${WEB_SERVER} site ${SITE_PORT}`;
+  return {
+    group: {
+      vip: { agent: "ocf:quorate:vip", params, meta: metaOfAddress, op },
+      web: { agent: "ocf:quorate:process", params: { command }, meta: metaOfServer, op },
+    },
+  };
+}
+
+/** How often a shot at it was confirmed. */
+export function fencedTimes(picture: StatusPicture, node: string): number {
+  return picture.state.status.fencing.filter((each) => each.target === node && each.state === "succeeded").length;
+}

@@ -1,0 +1,62 @@
+/** A command that could not be done: what is said on standard error, and what the process exits with. */
+
+import type { RefusalCode } from "../../core/protocol/client-api.js";
+import { UnsupportedConfigurationError } from "../../core/scheduler/resolve/unsupported.js";
+import { ExitCode, refusalExitCode } from "./exit-codes.js";
+
+export class CommandError extends Error {
+  constructor(
+    readonly exitCode: number,
+    message: string,
+  ) {
+    super(message);
+    this.name = "CommandError";
+  }
+}
+
+/** A request that the cluster refused, or whose outcome is unknown. */
+export class RequestError extends CommandError {
+  constructor(code: RefusalCode, message: string) {
+    const advice = "check `crm configure history` or `crm status` on a node with quorum";
+    super(refusalExitCode(code), code === "outcome-unknown" ? `outcome unknown: ${message}\n${advice}` : message);
+  }
+}
+
+/** The command was typed wrongly. Nothing was asked of the cluster. */
+export function usageError(message: string): CommandError {
+  return new CommandError(ExitCode.usage, message);
+}
+
+/** In the contract, but not in this release: known, refused, never half done. `advice`: what to do meanwhile. */
+export function notSupported(what: string, advice?: string): CommandError {
+  return new CommandError(ExitCode.unimplemented, `${what} is not supported yet${advice ? `: ${advice}` : ""}`);
+}
+
+export function noSuchObject(message: string): CommandError {
+  return new CommandError(ExitCode.noSuchObject, message);
+}
+
+const LONGEST = 2000;
+
+/** What is said of it, line by line: of a word of a megabyte not all again, and control characters as something that can be read. */
+export function errorLines({ message }: CommandError): readonly string[] {
+  return message.split("\n").map((line) => {
+    const left = line.length - LONGEST;
+    const short = left <= 0 ? line : `${line.slice(0, LONGEST / 2)}[${left} more]${line.slice(-LONGEST / 2)}`;
+    return short.replace(/[^\P{Cc}\t]/gu, (letter) => JSON.stringify(letter).slice(1, -1));
+  });
+}
+
+/** Anything else that was thrown is a fault of ours, but for what the system has against a file: where it happened is worth more than a short line. */
+export function asCommandError(error: unknown): CommandError {
+  if (error instanceof CommandError) return error;
+  if (error instanceof UnsupportedConfigurationError)
+    return new CommandError(ExitCode.invalidConfiguration, error.message);
+  if (isAboutFile(error)) return new CommandError(ExitCode.inputOutput, error.message);
+  const where = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  return new CommandError(ExitCode.internal, `this is a fault of the program, please report it: ${where}`);
+}
+
+function isAboutFile(error: unknown): error is NodeJS.ErrnoException {
+  return error instanceof Error && "syscall" in error && "path" in error;
+}

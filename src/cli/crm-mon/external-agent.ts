@@ -1,0 +1,67 @@
+/**
+ * `crm_mon --external-agent`: a program that is told of each operation that ends, and with --watch-fencing of each shot, for as long as
+ * this crm_mon runs (crm_mon(8)). An alert of the configuration does that on every node, whoever watches.
+ */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { type AlertEvent, alertRuns } from "../../core/alerts/alert-runs.js";
+import type { Alert } from "../../core/cib/configuration.js";
+import type { OperationRecord } from "../../core/cib/status.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+
+export interface AgentOptions {
+  readonly path: string;
+  readonly recipient?: string;
+  /** Shots, too. */
+  readonly fencing: boolean;
+}
+
+export class ExternalAgent {
+  private readonly alert: Alert;
+  private before: ClusterState | undefined;
+  private told = 0;
+
+  constructor({ path, recipient, fencing }: AgentOptions) {
+    const recipients = recipient === undefined ? [] : [{ value: recipient, attributes: {}, meta: {} }];
+    const select = fencing ? (["resources", "fencing"] as const) : (["resources"] as const);
+    this.alert = { id: "crm_mon", path, recipients, attributes: {}, meta: {}, select };
+  }
+
+  /** Of what has happened since the last state, one after the other. */
+  async tell(state: ClusterState): Promise<void> {
+    const events = this.before ? newsBetween(this.before, state) : [];
+    this.before = state;
+    for (const event of events) {
+      const telling = { time: Date.now(), version: state.version, sequence: this.told, once: true };
+      for (const run of alertRuns([this.alert], event, telling)) {
+        this.told++;
+        const env = { ...process.env, ...run.environment };
+        const program = spawn(run.path, { stdio: ["ignore", "inherit", "inherit"], env, timeout: run.timeoutMs });
+        await once(program, "close").catch((error: Error) => console.error(`crm_mon: ${run.path}: ${error.message}`));
+      }
+    }
+  }
+}
+
+function newsBetween(before: ClusterState, after: ClusterState): readonly AlertEvent[] {
+  const operations = Object.entries(after.status.nodes).flatMap(([node, { operations }]) =>
+    Object.entries(operations)
+      .filter(
+        ([key, record]) =>
+          isNews(before.status.nodes[node]?.operations[key], record) && !key.endsWith("_last_failure_0"),
+      )
+      .map(([, record]) => ({ kind: "resource" as const, node, record })),
+  );
+  const shots = after.status.fencing.filter(({ id, state }) => {
+    return state !== "pending" && before.status.fencing.find((known) => known.id === id)?.state !== state;
+  });
+  return [...operations, ...shots.map((record) => ({ kind: "fencing" as const, record }))];
+}
+
+/** A first look that finds what was expected is none. */
+function isNews(known: OperationRecord | undefined, record: OperationRecord): boolean {
+  const { operation, outcome, rc, expectedRc, callId } = record;
+  if (outcome === "pending" || operation === "notify") return false;
+  if (known?.callId === callId) return known.rc !== rc || known.outcome !== outcome;
+  return operation !== "monitor" || rc !== expectedRc || outcome !== "complete";
+}

@@ -1,0 +1,137 @@
+/** `crm_mon`: the status once, again after every change, or as a live screen. */
+
+import { spawn } from "node:child_process";
+import { renameSync, rmSync, writeFileSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { refuseUnsupportedEnvironment, withoutAgentPipe } from "../common/cib-environment.js";
+import { asCommandError, CommandError, errorLines } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+import { CRM_MON, packageVersion } from "../common/installation.js";
+import { processTerminal, type Terminal } from "../common/terminal.js";
+import { Session } from "../operations/session.js";
+import { type MonOptions, readMonOptions } from "./options.js";
+
+/** The process's exit code. */
+export async function crmMon(argv: readonly string[]): Promise<number> {
+  const terminal = processTerminal();
+  let options: MonOptions | undefined;
+  try {
+    options = readMonOptions(argv, canShowScreen());
+    if (options.action === "live" || options.daemonize) refuseUnsupportedEnvironment(process.env);
+    if (options.daemonize && !process.env[IN_BACKGROUND]) return goIntoBackground(argv, options);
+    return await run(options, terminal);
+  } catch (error) {
+    const known = asCommandError(error);
+    if (options?.form === "simple") return verdictWithoutCluster(known, terminal);
+    return complain(known, terminal);
+  }
+}
+
+/** Tells the process in the background that it is there. */
+const IN_BACKGROUND = "CRM_MON_IN_BACKGROUND";
+
+function goIntoBackground(argv: readonly string[], { pidFile }: MonOptions): number {
+  const env = { ...process.env, [IN_BACKGROUND]: "yes" };
+  const background = spawn(process.execPath, [CRM_MON, ...argv], { detached: true, stdio: "ignore", env });
+  background.unref();
+  if (pidFile !== undefined) replaceFile(pidFile, `${background.pid}\n`);
+  return ExitCode.ok;
+}
+
+/** A screen needs both ends of a terminal that can place text. */
+function canShowScreen(): boolean {
+  const term = process.env.TERM ?? "";
+  return process.stdin.isTTY === true && process.stdout.isTTY === true && term !== "" && term !== "dumb";
+}
+
+async function run(options: MonOptions, terminal: Terminal): Promise<number> {
+  switch (options.action) {
+    case "version":
+      terminal.print(`crm_mon ${await packageVersion()}`);
+      return ExitCode.ok;
+    case "help":
+      terminal.print(options.helpText.trimEnd());
+      return ExitCode.ok;
+    case "live": {
+      const [{ liveScreen }, { crmAnswer }] = await Promise.all([
+        import("../../tui/screen.js"),
+        import("./run-crm.js"),
+      ]);
+      return liveScreen({ display: options.display, intervalMs: options.intervalMs, crm: crmAnswer });
+    }
+    case "once":
+    case "follow":
+      return printStates(options, terminal);
+  }
+}
+
+async function printStates(options: MonOptions, terminal: Terminal): Promise<number> {
+  const { statusOutput } = await import("../../status/render.js");
+  const { display, form, page, intervalMs: refreshMs, outputTo } = options;
+  const colour =
+    outputTo === undefined && process.stdout.isTTY === true && !process.env.NO_COLOR && process.env.TERM !== "dumb";
+  const agent = options.agent && new (await import("./external-agent.js")).ExternalAgent(options.agent);
+  const session = new Session(
+    terminal,
+    { force: false, yes: false, no: false, wait: false, colour },
+    withoutAgentPipe(process.env),
+  );
+  const print = (state: Awaited<ReturnType<Session["state"]>>) => {
+    const { lines, exitCode } = statusOutput(state, Date.now(), { display, form, colour, page, refreshMs });
+    if (outputTo === undefined) session.print(lines);
+    else replaceFile(outputTo, `${lines.join("\n")}\n`);
+    return exitCode;
+  };
+  try {
+    if (options.action === "once") return print(await session.state());
+    for await (const state of statesOf(session, options)) {
+      if (outputTo !== undefined || !agent) print(state);
+      if (outputTo === undefined && !agent) terminal.print("");
+      await agent?.tell(state);
+    }
+    return ExitCode.ok;
+  } finally {
+    session.close();
+  }
+}
+
+/** In the background nobody would start it again: it waits for a daemon that is away. */
+async function* statesOf(session: Session, { intervalMs }: MonOptions): AsyncIterable<ClusterState> {
+  for (;;) {
+    try {
+      yield* session.states();
+      if (!process.env[IN_BACKGROUND]) return;
+    } catch (error) {
+      if (!process.env[IN_BACKGROUND] || asCommandError(error).exitCode !== ExitCode.disconnected) throw error;
+    }
+    await delay(intervalMs);
+  }
+}
+
+/** In one step: who reads it at any moment finds a whole status. */
+function replaceFile(path: string, text: string): void {
+  const next = `${path}.${process.pid}`;
+  try {
+    // The web server's user can often write to this directory: do not follow a link that it has planted.
+    rmSync(next, { force: true });
+    writeFileSync(next, text, { flag: "wx", mode: 0o644 });
+    renameSync(next, path);
+  } catch (error) {
+    rmSync(next, { force: true });
+    const why = (error as Error).message.replaceAll(next, path);
+    throw new CommandError(ExitCode.cannotCreate, `${path} cannot be written: ${why}`);
+  }
+}
+
+function complain(error: CommandError, terminal: Terminal): number {
+  for (const line of errorLines(error)) terminal.complain(`crm_mon: ${line}`);
+  return error.exitCode;
+}
+
+/** A monitoring system reads standard output; 2 is critical, 3 is unknown. */
+function verdictWithoutCluster(error: CommandError, terminal: Terminal): number {
+  const critical = error.exitCode === ExitCode.disconnected;
+  terminal.print(`CLUSTER ${critical ? "CRIT" : "UNKNOWN"}: ${error.message}`);
+  return critical ? 2 : 3;
+}

@@ -1,0 +1,50 @@
+/**
+ * `--include` and `--exclude` of `crm_mon`: sections by name, several with commas, in the order in which they were typed.
+ */
+
+import { nearestName } from "../../core/model/nearest-name.js";
+import {
+  type DisplayOptions,
+  SECTION_GROUPS,
+  SECTIONS,
+  type Section,
+  withoutSections,
+  withSections,
+} from "../../status/display-options.js";
+import { notSupported, usageError } from "../common/command-error.js";
+import { SITES } from "../crm/refusals.js";
+
+export function include(options: DisplayOptions, list: string): DisplayOptions {
+  let shown = options;
+  for (const word of words(list)) {
+    const [name = "", prefix = ""] = word.split(":", 2);
+    if (name === "none") shown = withoutSections(shown, SECTIONS);
+    shown = withSections(shown, sectionsOf(name));
+    if (name === "bans") shown = { ...shown, banPrefix: prefix };
+  }
+  return shown;
+}
+
+export function exclude(options: DisplayOptions, list: string): DisplayOptions {
+  let shown = options;
+  for (const word of words(list)) {
+    shown = word === "none" ? withSections(shown, SECTIONS) : withoutSections(shown, sectionsOf(word));
+  }
+  return shown;
+}
+
+function words(list: string): string[] {
+  return list.split(",").filter((word) => word !== "");
+}
+
+function sectionsOf(name: string): readonly Section[] {
+  const known = [...SECTIONS, ...Object.keys(SECTION_GROUPS)].sort();
+  if (name === "list") throw usageError(`the sections are: ${known.join(", ")}`);
+  if (name === "tickets") throw notSupported("the section tickets", SITES);
+  const group = SECTION_GROUPS[name];
+  if (group) return group;
+  const section = SECTIONS.find((candidate) => candidate === name);
+  if (section) return [section];
+  const nearest = nearestName(name, known);
+  throw usageError(`unknown section '${name}'${nearest ? `, nearest: ${nearest}` : `, known: ${known.join(", ")}`}`);
+}

@@ -1,0 +1,54 @@
+/**
+ * `crm_simulate` shows what the cluster would do. It runs the daemon's scheduler, and with -S executes the transition
+ * against a simulated status. The real cluster is never changed.
+ */
+import { writeSync } from "node:fs";
+import { asCommandError, errorLines } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+import { helpText, readSimulateOptions, type SimulateOptions } from "./options.js";
+
+/** The process's exit code. */
+export async function crmSimulate(argv: readonly string[]): Promise<number> {
+  try {
+    return await run(readSimulateOptions(argv));
+  } catch (error) {
+    const known = asCommandError(error);
+    for (const line of errorLines(known)) write(2, `crm_simulate: ${line}\n`);
+    return known.exitCode;
+  }
+}
+
+async function run(options: SimulateOptions): Promise<number> {
+  if (options.show === "help") {
+    write(1, `${helpText()}\n`);
+    return ExitCode.ok;
+  }
+  if (options.show === "version") {
+    const { packageVersion } = await import("../common/installation.js");
+    write(1, `crm_simulate ${await packageVersion()}\n`);
+    return ExitCode.ok;
+  }
+  if (options.profile !== undefined) {
+    const { profile } = await import("./profile.js");
+    return profile(options.profile, options.repeat, (line) => write(1, `${line}\n`));
+  }
+  const { simulation } = await import("./simulation.js");
+  const { complaints, lines, exitCode } = await simulation(options);
+  if (complaints.length > 0) write(2, `${complaints.join("\n")}\n`);
+  if (lines.length > 0) write(1, `${lines.join("\n")}\n`);
+  return exitCode;
+}
+
+/** All of it, even to a pipe that is full; a reader that has gone is no error of ours. */
+function write(stream: 1 | 2, text: string): void {
+  let left = Buffer.from(text);
+  while (left.length > 0) {
+    try {
+      left = left.subarray(writeSync(stream, left));
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      if (code === "EPIPE") return;
+      if (code !== "EAGAIN") throw error;
+    }
+  }
+}

@@ -1,0 +1,150 @@
+/**
+ * `crm cluster crash_test`: something of this node is broken in earnest, to see what the cluster makes of it.
+ *
+ * Whoever asks for it may lose the node that he is on. So what is to be expected is said first; the end of it is in the journal of the others.
+ * Options are those that operators know from the crm shell: there two daemons do what `quorated` does here.
+ */
+import { readdirSync, readFileSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
+import type { Millis } from "../../../core/model/duration.js";
+import { sortedKeys } from "../../../core/model/names.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { asCommandError, CommandError, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { firstOf } from "../../operations/fence.js";
+import type { Session } from "../../operations/session.js";
+import type { Call, Command } from "../command.js";
+import { FENCE } from "../fence.js";
+import { crashDaemon } from "./service.js";
+import { cutOff } from "./split-brain.js";
+import { untilMember } from "./starting.js";
+
+/** Within that a node is fenced, or its daemon is back. */
+const LIMIT_MS: Millis = 120_000;
+const POLL_MS: Millis = 50;
+
+export const CRASH_TEST: Command = {
+  arguments: "",
+  summary: "break something of this node in earnest, after asking, and see what the cluster makes of it",
+  options: [
+    { flags: "--kill-corosync", summary: "kill quorated: it is started again, or this node is fenced" },
+    { flags: "--kill-pacemakerd", summary: "the same, for here that is one daemon" },
+    { flags: "--kill-sbd", summary: "kill sbd: its watchdog resets this node" },
+    { flags: "--fence-node <node>", summary: "fence that node, as crm fence test does" },
+    { flags: "--split-brain-iptables", summary: "cut this node off from all others: one side is fenced" },
+    { flags: "-l, --kill-loop", summary: "kill it again whenever it is back, until Ctrl-C" },
+    { flags: "-f", summary: "ask nothing" },
+  ],
+  run: crashTest,
+};
+
+async function crashTest(call: Call): Promise<number> {
+  const { session, options } = call;
+  const { killCorosync, killPacemakerd, killSbd, fenceNode, splitBrainIptables } = options;
+  const asked = [killCorosync || killPacemakerd, killSbd, fenceNode, splitBrainIptables].filter(Boolean);
+  if (asked.length !== 1)
+    throw usageError("what shall break? one of --kill-corosync, --kill-sbd, --fence-node NODE, --split-brain-iptables");
+  if (options.f === true) session.begin({ ...session.options, yes: true });
+  if (fenceNode !== undefined) return (FENCE.test as Command).run({ ...call, words: [String(fenceNode)], options: {} });
+  const state = await session.liveState();
+  if (killSbd) return killSbdOf(call, state);
+  return splitBrainIptables ? splitBrain(call, state) : killDaemon(call, state);
+}
+
+async function killDaemon({ session, options }: Call, { self }: ClusterState): Promise<number> {
+  const notice = `If ${self} is fenced, this is the last that you see here: go on with \`crm history\` on another node.`;
+  if (!(await session.confirm(`Do you want to kill quorated on ${self}`, [notice]))) return nothingDone(session);
+  do {
+    const began = performance.now();
+    await crashDaemon();
+    session.info(`quorated is killed on ${self}`);
+    while (!(await isMember(session))) {
+      if (performance.now() - began > LIMIT_MS)
+        throw notNoticed(`nobody has started quorated again, or fenced ${self}`);
+      await delay(POLL_MS);
+    }
+    session.print([`${self}: a member again after ${secondsSince(began)} s, without being fenced`]);
+  } while (options.killLoop === true);
+  return ExitCode.ok;
+}
+
+/** False while no daemon answers. One that is being closed by the kernel still takes connections. */
+async function isMember(session: Session): Promise<boolean> {
+  try {
+    return (await untilMember(session, LIMIT_MS)) !== undefined;
+  } catch (error) {
+    if (asCommandError(error).exitCode === ExitCode.disconnected) return false;
+    throw error;
+  }
+}
+
+async function killSbdOf({ session }: Call, { self }: ClusterState): Promise<number> {
+  const pids = processesNamed("sbd");
+  if (pids.length === 0) {
+    throw new CommandError(
+      ExitCode.error,
+      `no sbd runs on ${self}: --kill-corosync tests the watchdog that quorated feeds`,
+    );
+  }
+  const notice = `The watchdog of sbd resets ${self}: go on with \`crm history\` on another node.`;
+  if (!(await session.confirm(`Do you want to kill sbd on ${self}`, [notice]))) return nothingDone(session);
+  for (const pid of pids) process.kill(pid, "SIGKILL");
+  session.info(`sbd is killed on ${self}`);
+  for (const began = performance.now(); performance.now() - began < LIMIT_MS; ) await delay(POLL_MS);
+  throw notNoticed(`no watchdog has reset ${self}: is SBD_WATCHDOG_DEV set in /etc/default/sbd`);
+}
+
+async function splitBrain({ session }: Call, state: ClusterState): Promise<number> {
+  const { self, layout, status } = state;
+  const others = sortedKeys(layout.nodes).filter((node) => node !== self && status.nodes[node]?.state === "member");
+  if (others.length === 0) throw new CommandError(ExitCode.unsafe, `${self} is alone already: no other node is online`);
+  const notice = `One side will be fenced. If that is ${self}, go on with \`crm history\` on another node.`;
+  const question = `Do you want to cut ${self} off from ${others.join(" ")}`;
+  if (!(await session.confirm(question, [notice]))) return nothingDone(session);
+  const known = new Set(status.fencing.map(({ id }) => id));
+  const began = performance.now();
+  const heal = await cutOff(
+    others.flatMap((node) => layout.nodes[node]?.addresses ?? []),
+    LIMIT_MS,
+  );
+  session.info(`${self} hears ${others.join(" ")} no longer`);
+  try {
+    const shot = await firstOf(session.states(), LIMIT_MS, "neither side is fenced", ({ status: now }) =>
+      now.fencing.find(
+        ({ id, target, state: how }) => !known.has(id) && others.includes(target) && how === "succeeded",
+      ),
+    );
+    session.print([`${shot.target}: fenced by ${shot.device} after ${secondsSince(began)} s; ${self} goes on`]);
+    return ExitCode.ok;
+  } finally {
+    await heal();
+    session.info(`${self} can hear the others again`);
+  }
+}
+
+/** The ids of all its processes. */
+function processesNamed(name: string): readonly number[] {
+  const pids = readdirSync("/proc").filter((entry) => /^\d+$/.test(entry));
+  return pids.filter((pid) => commandName(pid) === name).map(Number);
+}
+
+function commandName(pid: string): string | undefined {
+  try {
+    return readFileSync(`/proc/${pid}/comm`, "utf8").trim();
+  } catch {
+    return undefined; // it has ended
+  }
+}
+
+function notNoticed(what: string): CommandError {
+  return new CommandError(ExitCode.timeout, `${what} within ${LIMIT_MS / 1000} s`);
+}
+
+function nothingDone(session: Session): number {
+  session.info("nothing was done");
+  return ExitCode.error;
+}
+
+function secondsSince(began: number): string {
+  return ((performance.now() - began) / 1000).toFixed(1);
+}

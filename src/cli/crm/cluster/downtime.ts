@@ -1,0 +1,62 @@
+/** How long services were away, worked out from what was seen of them, state after state. */
+import type { Millis } from "../../../core/model/duration.js";
+import { type NodeName, sortedKeys, sortedNames } from "../../../core/model/names.js";
+import { type ClusterView, type InstanceView, instanceViews } from "../../../core/scheduler/current.js";
+
+export class Absences {
+  private readonly since = new Map<string, number>();
+  private readonly longest: Record<string, Millis> = {};
+
+  /** `serving`: those that did their work at that moment. */
+  constructor(
+    private readonly services: readonly string[],
+    serving: ReadonlySet<string>,
+    now: number,
+  ) {
+    this.note(serving, now);
+  }
+
+  note(serving: ReadonlySet<string>, now: number): void {
+    for (const service of this.services) {
+      const since = this.since.get(service);
+      if (!serving.has(service)) this.since.set(service, since ?? now);
+      else if (since !== undefined) {
+        this.since.delete(service);
+        this.longest[service] = Math.max(this.longest[service] ?? 0, now - since);
+      }
+    }
+  }
+
+  /** The longest of each service that was away at all. */
+  get over(): readonly { readonly service: string; readonly awayMs: Millis }[] {
+    return sortedKeys(this.longest).map((service) => ({ service, awayMs: this.longest[service] ?? 0 }));
+  }
+
+  /** Those that have not come back. */
+  get missing(): readonly string[] {
+    return this.services.filter((service) => this.since.has(service));
+  }
+}
+
+/** Primitives that do their work somewhere, by the ids that nodes know; of a clone one copy is enough. */
+export function servingIn(view: ClusterView): ReadonlySet<string> {
+  return new Set(
+    services(view)
+      .filter(serves)
+      .map(({ historyId }) => historyId),
+  );
+}
+
+export function servicesOn(view: ClusterView, node: NodeName): readonly string[] {
+  const there = services(view).filter(({ on }) => on.some((place) => place.node === node));
+  return sortedNames(new Set(there.map(({ historyId }) => historyId)));
+}
+
+function services({ resources }: ClusterView): readonly InstanceView[] {
+  return resources.flatMap(instanceViews).filter(({ agent }) => agent.class !== "stonith");
+}
+
+/** While it is started, stopped or moved, nobody can count on it. */
+function serves({ on }: InstanceView): boolean {
+  return on.some(({ pending, unclean }) => !unclean && (pending === undefined || pending === "Monitoring"));
+}

@@ -1,0 +1,107 @@
+/**
+ * `crm cluster drill`: a failover that is planned, so that the one that is not holds no surprise.
+ *
+ * A node is put in standby, what it runs goes elsewhere, and it is taken back; what that cost each service is said. The standby is one that
+ * ends with the node's daemon, and it is lifted also when something goes wrong or the drill is broken off (Ctrl-C). How long a service was
+ * away is what this node saw of it: its clients may know better.
+ */
+import { type NodeName, sortedKeys } from "../../../core/model/names.js";
+import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
+import { takePicture } from "../../../status/model.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Session } from "../../operations/session.js";
+import { followStates, underWay } from "../../operations/wait-idle.js";
+import type { Call, Command } from "../command.js";
+import { standbyRequest } from "../node.js";
+import { knownNode } from "../object-names.js";
+import { Absences, servicesOn, servingIn } from "./downtime.js";
+
+export const DRILL: Command = {
+  arguments: "[node]",
+  summary: "a planned failover: empty a node (default: the one that runs most), take it back, and say what it cost",
+  run: drill,
+};
+
+async function drill({ words, session, line }: Call): Promise<number> {
+  const state = await session.state();
+  const node = words[0] === undefined ? busiestNode(state) : knownNode(state, words[0]);
+  const services = servicesOn(picture(state), node);
+  refuseUnready(state, node, services);
+  const notice = `${services.join(" ")} will leave ${node}, and each is away for a moment.`;
+  if (!(await session.confirm(`Do you want to empty ${node} now, and take it back afterwards`, [notice]))) {
+    session.info("nothing was done");
+    return ExitCode.error;
+  }
+  const isServed = await play(session, services, [
+    { what: `${node} is emptied`, request: standbyRequest(node, true, line) },
+    { what: `${node} takes part again`, request: { ...NO_STANDBY, node } },
+  ]);
+  return isServed ? ExitCode.ok : ExitCode.error;
+}
+
+const NO_STANDBY = { kind: "set-status-attributes", set: {}, remove: ["standby"] } as const;
+
+interface Scene {
+  readonly what: string;
+  readonly request: Request;
+}
+
+/** The last scene is played whatever becomes of the others. */
+async function play(session: Session, services: readonly string[], scenes: readonly [Scene, Scene]): Promise<boolean> {
+  const [away, back] = scenes;
+  try {
+    await untilSettled(session, services, away);
+  } catch (error) {
+    session.info(back.what);
+    await session.request(back.request);
+    throw error;
+  }
+  return untilSettled(session, services, back);
+}
+
+/** Answers whether everything is there again. */
+async function untilSettled(session: Session, services: readonly string[], { what, request }: Scene): Promise<boolean> {
+  const absences = new Absences(services, servingIn(picture(await session.state())), performance.now());
+  session.info(what);
+  await session.request(request);
+  const settled = followStates(session, (state) => {
+    absences.note(servingIn(picture(state)), performance.now());
+    return underWay(state);
+  });
+  await breakable(settled);
+  for (const { service, awayMs } of absences.over) {
+    session.print([`${service}: away for ${(awayMs / 1000).toFixed(2)} s`]);
+  }
+  for (const service of absences.missing) session.warn(`${service} does not run: crm why ${service}`);
+  return absences.missing.length === 0;
+}
+
+/** Ctrl-C ends the waiting, and not this program: there is something to put right. */
+async function breakable(waiting: Promise<unknown>): Promise<void> {
+  let breakOff = () => {};
+  const broken = new Promise<never>((_resolve, reject) => {
+    breakOff = () => reject(new CommandError(ExitCode.error, "the drill was broken off"));
+  });
+  process.once("SIGINT", breakOff);
+  await Promise.race([waiting, broken]).finally(() => process.off("SIGINT", breakOff));
+}
+
+function busiestNode(state: ClusterState): NodeName {
+  const view = picture(state);
+  const [first = state.self, ...others] = sortedKeys(state.layout.nodes);
+  const count = (node: NodeName) => servicesOn(view, node).length;
+  return others.reduce((best, node) => (count(node) > count(best) ? node : best), first);
+}
+
+function refuseUnready(state: ClusterState, node: NodeName, services: readonly string[]): void {
+  if (services.length === 0) throw new CommandError(ExitCode.error, `nothing runs on ${node}: name another node`);
+  const busy = underWay(state);
+  if (busy) throw new CommandError(ExitCode.temporary, `the cluster is busy (${busy}): wait until it has settled`);
+  const ready = picture(state).nodes.filter(({ name, online, standby }) => name !== node && online && !standby);
+  if (ready.length === 0) throw new CommandError(ExitCode.unsafe, `no other node could take over what runs on ${node}`);
+}
+
+function picture(state: ClusterState) {
+  return takePicture(state, Date.now()).view;
+}

@@ -1,0 +1,113 @@
+/**
+ * `crm cluster health`: what people get wrong when they set up a cluster, looked at before it matters.
+ *
+ * In: this node's picture of the cluster, and facts of this machine.   Out: one line a subject, with what to do where it is not
+ * well. What is of this machine alone (key, disk, time service) is to be asked on each node.
+ */
+import { layoutDifferences } from "../../../core/cib/layout-differences.js";
+import { durationInWords } from "../../../core/model/duration.js";
+import { sortedKeys } from "../../../core/model/names.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
+import { ADD_DEVICE, fencingTrust } from "../../../status/fencing-trust.js";
+import { takePicture } from "../../../status/model.js";
+import { keyRotationWarnings } from "../../../status/text/key-rotation.js";
+import { stallSentence } from "../../../status/text/stall-lines.js";
+
+export interface MachineFacts {
+  /** As quorate.yaml has it; undefined: this node is configured elsewhere. */
+  readonly config: QuorateConfig | undefined;
+  /** What is wrong with the key file; empty: nothing. */
+  readonly keyTrouble: string;
+  /** Where the node keeps what it must not forget. */
+  readonly freeBytes: number;
+  /** Whether a time service keeps the clock right; undefined: nobody can tell. */
+  readonly clockIsKept: boolean | undefined;
+}
+
+export interface Finding {
+  readonly subject: string;
+  /** What is not well, each with what to do; empty: all is. */
+  readonly troubles: readonly string[];
+  readonly fine: string;
+}
+
+const LEAST_FREE_BYTES = 100e6;
+
+export function healthFindings(state: ClusterState, facts: MachineFacts): readonly Finding[] {
+  return [
+    {
+      subject: "nodes",
+      troubles: nodeTroubles(state),
+      fine: `${sortedKeys(state.layout.nodes).join(" ")} online, with quorum`,
+    },
+    { subject: "links", troubles: linkTroubles(state), fine: "all carry both ways" },
+    { subject: "clocks", troubles: clockTroubles(state, facts), fine: "less than a second apart" },
+    { subject: "versions", troubles: versionTroubles(state), fine: `${state.version} everywhere` },
+    { subject: "fencing", troubles: fencingTroubles(state), fine: "proved" },
+    {
+      subject: "token",
+      troubles: state.stalls.map((stall) => stallSentence(stall)),
+      fine: "every node is run in time",
+    },
+    {
+      subject: "key",
+      troubles: [...(facts.keyTrouble ? [facts.keyTrouble] : []), ...keyRotationWarnings(state)],
+      fine: "readable by root only",
+    },
+    { subject: "disk", troubles: diskTroubles(facts), fine: `${Math.round(facts.freeBytes / 1e6)} MB free` },
+    { subject: "quorate.yaml", troubles: fileTroubles(state, facts), fine: "names the nodes as they are" },
+  ];
+}
+
+function nodeTroubles({ layout, status, quorate, quorumNote, faults = [] }: ClusterState): readonly string[] {
+  const away = sortedKeys(layout.nodes).filter((node) => status.nodes[node]?.state !== "member");
+  const start = `start them (crm cluster start), or take them out (crm cluster remove ${away.join(" ")})`;
+  return [
+    ...(quorate ? [] : [`no quorum: ${quorumNote}`]),
+    ...faults.map(({ message }) => message),
+    ...(away.length > 0 ? [`not here: ${away.join(" ")}; ${start}`] : []),
+  ];
+}
+
+function linkTroubles({ links, status }: ClusterState): readonly string[] {
+  const down = links.filter(({ peer, up }) => !up && status.nodes[peer]?.state === "member");
+  return down.map(
+    ({ peer, link, address }) => `link ${link} to ${peer} (${address}) is down: look at cable, switch and firewall`,
+  );
+}
+
+function clockTroubles({ machines, self }: ClusterState, { clockIsKept }: MachineFacts): readonly string[] {
+  const apart = machines.filter(({ clockAheadMs }) => clockAheadMs !== 0);
+  const words = apart.map(({ node, clockAheadMs }) => {
+    const how = `${durationInWords(Math.abs(clockAheadMs))} ${clockAheadMs > 0 ? "ahead of" : "behind"}`;
+    return `${node} is ${how} ${self}: run a time service on both`;
+  });
+  return [...words, ...(clockIsKept === false ? [`no time service keeps the clock of ${self}: install chrony`] : [])];
+}
+
+function versionTroubles({ machines, version, self }: ClusterState): readonly string[] {
+  const others = machines.filter((machine) => machine.version !== version);
+  return others.map(
+    (other) => `${other.node} has ${other.version}, ${self} has ${version}: upgrade one node after the other`,
+  );
+}
+
+function fencingTroubles(state: ClusterState): readonly string[] {
+  const picture = takePicture(state, Date.now());
+  const trust = fencingTrust(picture);
+  if (!trust) return picture.view.settings.hasFenceDevice ? [] : [ADD_DEVICE];
+  return trust.style === "good" ? [] : [trust.text];
+}
+
+function diskTroubles({ freeBytes, config }: MachineFacts): readonly string[] {
+  if (freeBytes >= LEAST_FREE_BYTES) return [];
+  return [`only ${Math.round(freeBytes / 1e6)} MB are free below ${config?.stateDir}: a full disk takes no changes`];
+}
+
+function fileTroubles({ layout }: ClusterState, { config }: MachineFacts): readonly string[] {
+  const differences = config ? layoutDifferences(config.layout, layout) : [];
+  return differences.length === 0
+    ? []
+    : [`says something else than the cluster, which counts: ${differences.join("; ")}`];
+}

@@ -1,0 +1,156 @@
+/**
+ * `crm cluster init`: the first node of a cluster, and the token with which the others join it.
+ *
+ * Options are those that operators know from the crm shell. What would need SSH to other machines is refused with what to do
+ * instead: each machine joins by itself.
+ */
+import type { Layout } from "../../../core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../core/cib/layout.js";
+import { firstConfiguration } from "../../../core/joining/first-configuration.js";
+import { isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
+import { type QuorateConfig, STANDARD_PORT, STANDARD_TOKEN_MS } from "../../../formats/node-config/quorate-config.js";
+import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";
+import { CommandError, notSupported, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Session } from "../../operations/session.js";
+import type { Call, Command } from "../command.js";
+import { readClusterName } from "./name.js";
+import {
+  configStep,
+  keyStep,
+  newKey,
+  readNodeConfig,
+  refuseOtherCluster,
+  refuseOtherWatchdog,
+  refuseWithoutKey,
+} from "./node-files.js";
+import { answers } from "./service.js";
+import { startStep, untilMember } from "./starting.js";
+import { type Say, type Step, takeSteps } from "./steps.js";
+import { chooseAddresses, machineName } from "./this-machine.js";
+import { createToken } from "./token.js";
+import { addWitness } from "./witness.js";
+
+/** Enough for a cluster of three. */
+const TOKEN_USES = 2;
+const DEFAULT_NAME = "hacluster";
+export const ALL_STAGES = "`crm cluster init` goes through all that is needed, and on where it was interrupted";
+const WITNESS_LATER = "crm cluster init qdevice --qnetd-hostname HOST";
+const JOIN_INSTEAD = "type `crm cluster join TOKEN` on each other machine";
+
+/** Known from the crm shell, each with what to do instead. */
+const ELSEWHERE: Readonly<Record<string, readonly [flags: string, instead: string]>> = {
+  nodes: ["-N, --nodes <node...>", JOIN_INSTEAD],
+  multicast: ["-U, --multicast", "nodes are called one by one"],
+  multiHeartbeats: ["-M, --multi-heartbeats", "name an interface for each link: -i eth0 -i eth1"],
+  ipv6: ["-I, --ipv6", "name the address: -i fd00::1"],
+  sbdDevice: ["-s, --sbd-device <device...>", "README, `Poison pill by shared disk`"],
+  enableSbd: ["-S, --enable-sbd", "name the watchdog: -w /dev/watchdog"],
+  qdeviceTls: ["--qdevice-tls <mode>", "it is always on"],
+  qdeviceHeuristics: [
+    "--qdevice-heuristics <command>",
+    "a node that cannot serve stops what runs there: see the agent ping",
+  ],
+  ocfs2Device: ["-o, --ocfs2-device <device>", "a filesystem is a resource: crm configure primitive"],
+  clusterLvm2: ["-C, --cluster-lvm2", "LVM is a resource: crm configure primitive"],
+  mountPoint: ["-m, --mount-point <directory>", "a filesystem is a resource: crm configure primitive"],
+};
+
+export const INIT: Command = {
+  arguments: "[stage]",
+  summary:
+    "begin a cluster on this machine, and print the token with which others join it; goes on where it was interrupted",
+  options: [
+    { flags: "-n, --name <name>", summary: `of the cluster (default ${DEFAULT_NAME})` },
+    { flags: "-i, --interface <if...>", summary: "interface or address for each link between the nodes" },
+    { flags: "-A, --admin-ip <address>", summary: "a floating address of the cluster" },
+    { flags: "-w, --watchdog <device>", summary: "resets this node when the others do without it: /dev/watchdog" },
+    { flags: "-u, --unicast", summary: "as it is always" },
+    { flags: "-q, --quiet", summary: "print the token, and nothing else" },
+    { flags: "--dry-run", summary: "say what would be done" },
+    { flags: "--qnetd-hostname <host>", summary: "stage qdevice: the machine of the witness" },
+    { flags: "--qdevice-port <port>", summary: "stage qdevice: of the witness (default 5403)" },
+    { flags: "--qdevice-algo <name>", summary: "stage qdevice: ffsplit (default) or lms" },
+    { flags: "--qdevice-tie-breaker <node>", summary: "stage qdevice: lowest (default), highest or a node" },
+    ...Object.values(ELSEWHERE).map(([flags, instead]) => ({ flags, summary: `not here: ${instead}` })),
+  ],
+  run: init,
+};
+
+async function init(call: Call): Promise<number> {
+  const { words, options, session, line } = call;
+  refuseElsewhere(options);
+  const [stage] = words;
+  if (stage === "qdevice") return addWitness(call);
+  if (stage !== undefined) throw notSupported(`the stage ${stage}`, ALL_STAGES);
+  if (options.qnetdHostname !== undefined) throw usageError(`when all nodes have joined: ${WITNESS_LATER}`);
+  const found = readNodeConfig();
+  refuseOtherCluster(found, options.name === undefined ? undefined : String(options.name));
+  refuseOtherWatchdog(found, options.watchdog);
+  if (found) refuseWithoutKey(found);
+  const config = found ?? (await newConfig(options));
+  const [node, place] = Object.entries(config.layout.nodes)[0] ?? [];
+  const question = `Do you want to begin the cluster ${config.cluster} with this machine, ${node} at ${place?.addresses.join(", ")}`;
+  const dryRun = options.dryRun === true;
+  if (!found && !dryRun && !(await session.confirm(question))) {
+    session.info("nothing was done");
+    return ExitCode.error;
+  }
+  const admin = options.adminIp === undefined ? undefined : hostAddress(String(options.adminIp));
+  const steps = [
+    keyStep(newKey),
+    configStep(() => printQuorateYaml(config)),
+    startStep(),
+    configurationStep(session, config.cluster, admin, line),
+  ];
+  const say: Say = options.quiet === true ? () => undefined : (text) => session.info(text);
+  await takeSteps(say, steps, dryRun);
+  if (dryRun) return ExitCode.ok;
+  say(`this token lets ${TOKEN_USES} machines join within an hour (for more: crm cluster token)`);
+  say("to keep it out of the process list, run `crm cluster join` without arguments there and paste the line");
+  await createToken(session, TOKEN_USES);
+  return ExitCode.ok;
+}
+
+function refuseElsewhere(options: Readonly<Record<string, unknown>>): void {
+  for (const [name, [flags, instead]] of Object.entries(ELSEWHERE)) {
+    if (options[name] !== undefined) throw notSupported(flags.replace(/ <.*/, "").replace(", ", "/"), instead);
+  }
+}
+
+async function newConfig(options: Readonly<Record<string, unknown>>): Promise<Pick<QuorateConfig, NewKeys>> {
+  const cluster = readClusterName(String(options.name ?? DEFAULT_NAME));
+  const addresses = await chooseAddresses((options.interface as string[] | undefined) ?? []);
+  const layout: Layout = { nodes: { [machineName()]: { id: 1, addresses, votes: 1 } }, quorum: DEFAULT_QUORUM };
+  const watchdog = options.watchdog === undefined ? {} : { watchdog: { device: String(options.watchdog) } };
+  return { cluster, tokenMs: STANDARD_TOKEN_MS, port: STANDARD_PORT, linkMode: "passive", layout, ...watchdog };
+}
+
+type NewKeys = "cluster" | "tokenMs" | "port" | "linkMode" | "layout" | "watchdog";
+
+function hostAddress(text: string): string {
+  const address = parseIpAddress(text);
+  if (address && isHostAddress(address)) return text;
+  throw usageError(`'${text}' is no address that a host can have`);
+}
+
+/** Only what nobody has written anything into yet. */
+function configurationStep(session: Session, name: string, admin: string | undefined, comment: string): Step {
+  const configuration = { ...firstConfiguration(admin), properties: { "cluster-name": name } };
+  const defaults = Object.entries(configuration.rscDefaults).map(([name, value]) => `${name}=${value}`);
+  const floating = admin === undefined ? "" : `, and the floating address ${admin}`;
+  return {
+    what: `write the first configuration: cluster-name=${name}, rsc_defaults ${defaults.join(" ")}${floating}`,
+    isDone: async () => {
+      if (!(await answers()) || (await untilMember(session)).revision.time === 0) return false;
+      const how = `crm configure primitive admin-ip ocf:quorate:vip params ip=${admin}`;
+      if (admin !== undefined)
+        throw new CommandError(ExitCode.alreadySo, `the cluster has a configuration already: ${how}`);
+      return true;
+    },
+    run: async () => {
+      const { revision } = await untilMember(session);
+      await session.request({ kind: "replace-configuration", configuration, base: revision.version, comment });
+    },
+  };
+}

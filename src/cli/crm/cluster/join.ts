@@ -1,0 +1,161 @@
+/**
+ * `crm cluster join TOKEN`: this machine becomes a node of the cluster that the token is of.
+ *
+ * A member is asked before anything is written here (client/joining.ts); it answers again until the node has been a member, so an interrupted join
+ * is typed again. What two nodes alone need of the quorum is set when the second one has joined (core/joining/admission.ts).
+ */
+import {
+  askToJoin,
+  type JoinToken,
+  NoMember,
+  ownAddressesTowards,
+  readJoinToken,
+  type Welcome,
+} from "../../../client/joining.js";
+import { type Guest, quorumForSize } from "../../../core/joining/admission.js";
+import { NEW_TOKEN_HINT } from "../../../core/joining/tokens.js";
+import type { Millis } from "../../../core/model/duration.js";
+import type { RefusalCode } from "../../../core/protocol/client-api.js";
+import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";
+import { CommandError, notSupported, RequestError, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Session } from "../../operations/session.js";
+import type { Call, Command } from "../command.js";
+import { readText } from "../configuration-text.js";
+import { changeLayout } from "../layout-requests.js";
+import { ALL_STAGES } from "./init.js";
+import {
+  configStep,
+  keyStep,
+  readNodeConfig,
+  refuseOtherCluster,
+  refuseOtherWatchdog,
+  removeOutdatedKey,
+} from "./node-files.js";
+import { answers } from "./service.js";
+import { overSsh } from "./ssh.js";
+import { startStep, untilMember } from "./starting.js";
+import { type Say, takeSteps } from "./steps.js";
+import { chooseAddresses, machineName } from "./this-machine.js";
+
+const BUSY_MS: Millis = 30_000;
+/** Repeating a join is harmless, even if its outcome is unknown. */
+const RETRIED: readonly RefusalCode[] = ["try-again", "not-connected", "outcome-unknown"];
+const AGAIN_MS: Millis = 500;
+
+export const JOIN: Command = {
+  arguments: "[token]",
+  summary:
+    "make this machine a node, with the token that `crm cluster init` or `crm cluster token` has printed on a member; prompts for it by default, and - reads it from standard input",
+  options: [
+    {
+      flags: "-i, --interface <if...>",
+      summary: "interface or address for each link (default: what leads to the member)",
+    },
+    { flags: "-w, --watchdog <device>", summary: "resets this node when the others do without it: /dev/watchdog" },
+    { flags: "-q, --quiet", summary: "say nothing while all goes well" },
+    { flags: "--token-file <file>", summary: "read the token from this file" },
+    { flags: "--dry-run", summary: "say what would be done" },
+    { flags: "-c, --cluster-node <host>", summary: "instead of a token: ask that member for one, over SSH" },
+  ],
+  run: join,
+};
+
+/** Without the token, which opens the cluster for an hour: many may read the history. */
+const COMMENT = "crm cluster join";
+
+async function join(call: Call): Promise<number> {
+  const { options, session } = call;
+  const token = parseToken(await tokenText(call));
+  const found = readNodeConfig();
+  refuseOtherCluster(found, token.cluster);
+  refuseOtherWatchdog(found, options.watchdog);
+  const wanted = options.interface as string[] | undefined;
+  const addresses = wanted ? await chooseAddresses(wanted) : await ownAddressesTowards(token).catch(asError);
+  const guest = { node: machineName(), addresses };
+  const dryRun = options.dryRun === true;
+  const say: Say = options.quiet === true ? () => undefined : (info) => session.info(info);
+
+  let welcome: Welcome | undefined;
+  const welcomed = () => welcome as Welcome;
+  const watchdog = options.watchdog === undefined ? {} : { watchdog: { device: String(options.watchdog) } };
+  const ask = async () => {
+    welcome = await untilWelcome(token, guest);
+    session.noteCommitted();
+    await removeOutdatedKey(welcome);
+  };
+  const what = `ask ${token.addresses[0]} to take ${guest.node} (${addresses.join(", ")}) into the cluster ${token.cluster}`;
+  const steps = [
+    { what, isDone: () => hasJoined(session), run: ask },
+    keyStep(() => welcomed().key),
+    configStep(() => printQuorateYaml({ ...welcomed(), ...watchdog })),
+    startStep(),
+  ];
+  await takeSteps(say, steps, dryRun);
+  if (dryRun) return ExitCode.ok;
+  const { layout } = await untilMember(session);
+  const names = Object.keys(layout.nodes);
+  const set = quorumForSize(layout);
+  if (set) await session.request(changeLayout({ kind: "quorum", set, remove: [] }, COMMENT, false));
+  if (set) say("two nodes: two_node is on, so that one goes on alone when it has fenced the other");
+  say(`${guest.node} is a node of ${token.cluster}, with ${names.filter((name) => name !== guest.node).join(" ")}`);
+  return ExitCode.ok;
+}
+
+/** `host`: as ssh takes it. */
+async function tokenOf(host: string): Promise<string> {
+  if (host.startsWith("-")) throw usageError(`'${host}' is no host`);
+  const { code, stdout, stderr } = await overSsh([host], "crm cluster token");
+  const token = code === 0 ? stdout.toString().trim().split(" ").at(-1) : undefined;
+  if (token) return token;
+  throw new CommandError(ExitCode.error, `${host} gives no token: ${stderr.trim() || `exit code ${code}`}`);
+}
+
+async function tokenText({ words: [word], options: { clusterNode, tokenFile }, session }: Call): Promise<string> {
+  if (clusterNode !== undefined && word !== undefined) throw notSupported(`the stage ${word}`, ALL_STAGES);
+  if (tokenFile !== undefined) {
+    if ((word ?? clusterNode) !== undefined)
+      throw usageError("--token-file cannot be combined with a token or with -c");
+    return readText(String(tokenFile));
+  }
+  if (clusterNode !== undefined) return tokenOf(String(clusterNode));
+  if (word !== undefined && word !== "-") return word;
+  if (session.terminal.isTty) return (await session.terminal.ask("Join token: ")) ?? "";
+  if (word === "-") return readText(word);
+  throw usageError(`specify a join token, - for standard input, or --token-file; ${NEW_TOKEN_HINT}`);
+}
+
+/** Accepts the token alone, or the whole line that `crm cluster token` prints. */
+function parseToken(text: string): JoinToken {
+  const word = text.trim().replace(/^crm cluster join\s+/, "");
+  if (word === "") throw usageError(`no join token was given: ${NEW_TOKEN_HINT}`);
+  const token = readJoinToken(word);
+  if (!token) throw usageError(`the join token is invalid or incomplete: copy all of it, or ${NEW_TOKEN_HINT}`);
+  return token;
+}
+
+/** A member is never sent the key again, so a join that was interrupted after the daemon's start skips the request. */
+async function hasJoined(session: Session): Promise<boolean> {
+  return (await answers()) && ((await session.liveState()).view?.members.length ?? 0) > 1;
+}
+
+/** While another machine joins, the cluster says: try again. */
+async function untilWelcome(token: JoinToken, guest: Guest): Promise<Welcome> {
+  let inDoubt = false;
+  for (const end = performance.now() + BUSY_MS; ; ) {
+    const answer = await askToJoin(token, guest).catch((error: Error) => {
+      if (inDoubt) throw new RequestError("outcome-unknown", error.message);
+      return asError(error);
+    });
+    if (answer.kind === "welcome") return answer;
+    inDoubt ||= answer.code === "outcome-unknown";
+    if (!RETRIED.includes(answer.code) || performance.now() > end) {
+      throw new RequestError(inDoubt ? "outcome-unknown" : answer.code, answer.message);
+    }
+    await new Promise((resolve) => setTimeout(resolve, AGAIN_MS));
+  }
+}
+
+function asError(error: unknown): never {
+  throw error instanceof NoMember ? new CommandError(ExitCode.disconnected, error.message) : error;
+}

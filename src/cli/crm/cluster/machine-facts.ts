@@ -1,0 +1,32 @@
+/** What `crm cluster health` looks at on this machine itself. */
+import { execFile } from "node:child_process";
+import { statSync } from "node:fs";
+import { statfs } from "node:fs/promises";
+import { promisify } from "node:util";
+import { STANDARD_PLACES } from "../../../formats/node-config/quorate-config.js";
+import type { MachineFacts } from "./health.js";
+import { readNodeConfig } from "./node-files.js";
+
+export async function machineFacts(): Promise<MachineFacts> {
+  const config = readNodeConfig();
+  const { keyFile, stateDir } = config ?? STANDARD_PLACES;
+  const disk = await statfs(stateDir).catch(() => statfs("/"));
+  return {
+    config,
+    keyTrouble: keyTrouble(keyFile),
+    freeBytes: disk.bavail * disk.bsize,
+    clockIsKept: await clockIsKept(),
+  };
+}
+
+function keyTrouble(path: string): string {
+  const file = statSync(path, { throwIfNoEntry: false });
+  if (!file) return `${path} is gone: the daemon will not start again; copy it from another node`;
+  return file.mode & 0o077 ? `${path} can be read by others: chmod 600 ${path}` : "";
+}
+
+async function clockIsKept(): Promise<boolean | undefined> {
+  const asked = promisify(execFile)("timedatectl", ["show", "--property=NTPSynchronized", "--value"]);
+  const said = await asked.then(({ stdout }) => stdout.trim()).catch(() => "");
+  return said === "yes" || (said === "no" ? false : undefined);
+}

@@ -1,0 +1,39 @@
+/**
+ * Cuts this node off from others, for a test of fencing. The kernel's packet filter does it, and forgets it by itself when the time is over:
+ * whoever asked for it may have lost his own connection by that.
+ */
+import type { Millis } from "../../../core/model/duration.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { run } from "./ssh.js";
+
+const TABLE = "quorate_crash_test";
+
+/** Resolves when nothing goes to and fro any more, with what ends that early. */
+export async function cutOff(addresses: readonly string[], limitMs: Millis): Promise<() => Promise<void>> {
+  await nft(rules(addresses, limitMs));
+  return () => nft(`delete table inet ${TABLE}`);
+}
+
+function rules(addresses: readonly string[], limitMs: Millis): string {
+  const families = [
+    { type: "ipv4_addr", match: "ip", members: addresses.filter((address) => !address.includes(":")) },
+    { type: "ipv6_addr", match: "ip6", members: addresses.filter((address) => address.includes(":")) },
+  ].filter(({ members }) => members.length > 0);
+  const sets = families.map(({ type, match, members }) => {
+    const elements = members.map((address) => `${address} timeout ${Math.ceil(limitMs / 1000)}s`);
+    return `set ${match}_peers { type ${type}; flags timeout; elements = { ${elements.join(", ")} }; }`;
+  });
+  const chain = (hook: "input" | "output", side: "saddr" | "daddr") => {
+    const drops = families.map(({ match }) => `${match} ${side} @${match}_peers drop;`);
+    return `chain ${hook} { type filter hook ${hook} priority -300; ${drops.join(" ")} }`;
+  };
+  // What an earlier test has left would stay in the sets.
+  const anew = `table inet ${TABLE}\ndelete table inet ${TABLE}`;
+  return [anew, `table inet ${TABLE} {`, ...sets, chain("input", "saddr"), chain("output", "daddr"), "}\n"].join("\n");
+}
+
+async function nft(script: string): Promise<void> {
+  const { code, stderr } = await run("nft", ["-f", "-"], Buffer.from(script));
+  if (code !== 0) throw new CommandError(ExitCode.error, `nft: ${stderr.trim()}`);
+}

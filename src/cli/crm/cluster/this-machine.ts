@@ -1,0 +1,61 @@
+/** Which name and addresses this machine has as a node. */
+import { hostname, networkInterfaces } from "node:os";
+import { ownAddressesTowards } from "../../../client/joining.js";
+import { isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
+import type { NodeName } from "../../../core/model/names.js";
+import { nearestName } from "../../../core/model/nearest-name.js";
+import { isNodeName } from "../../../core/quorum/layout-checks.js";
+import { CommandError, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+
+/** Whatever is out there: the kernel is only asked which address it would call from. */
+const OUTSIDE = { addresses: ["192.0.2.1"], port: 9 };
+
+interface OwnAddress {
+  readonly device: string;
+  readonly address: string;
+}
+
+export function machineName(): NodeName {
+  const name = hostname().split(".")[0] ?? "";
+  if (isNodeName(name) && name !== "localhost") return name;
+  const how = "give it one that no other node has: hostnamectl set-hostname lb1";
+  throw new CommandError(ExitCode.error, `"${name}" is no name for a node; ${how}`);
+}
+
+/** One a link. `wanted`: interfaces or addresses, as `-i` has them; none: the one that leads outside, or the only one. */
+export async function chooseAddresses(wanted: readonly string[]): Promise<readonly string[]> {
+  const own = ownAddresses();
+  if (wanted.length > 0) return wanted.map((word) => addressOf(word, own));
+  const [only, ...more] = own;
+  if (only && more.length === 0) return [only.address];
+  const outside = await ownAddressesTowards(OUTSIDE).catch(() => []);
+  if (outside.length > 0) return outside;
+  const found = own.map(({ device, address }) => `${device} (${address})`).join(", ") || "none";
+  throw new CommandError(
+    ExitCode.error,
+    `which address do the nodes reach each other on? say it with -i; there are: ${found}`,
+  );
+}
+
+function addressOf(word: string, own: readonly OwnAddress[]): string {
+  const found = own.find(({ device, address }) => word === device || word === address);
+  if (found) return found.address;
+  const names = own.flatMap(({ device, address }) => [device, address]);
+  const nearest = nearestName(word, names);
+  throw usageError(
+    `'${word}' is no interface or address of this machine, ${nearest ? `nearest: ${nearest}` : `there are: ${names.join(" ")}`}`,
+  );
+}
+
+/** IPv4 first on each interface; link-local ones lead nowhere without their interface. */
+function ownAddresses(): readonly OwnAddress[] {
+  const all = Object.entries(networkInterfaces()).flatMap(([device, each = []]) => {
+    return each.filter(({ internal }) => !internal).map(({ address, family }) => ({ device, address, family }));
+  });
+  const usable = all.filter(({ address }) => {
+    const parsed = parseIpAddress(address);
+    return parsed !== undefined && isHostAddress(parsed) && !/^fe[89ab]|^169\.254\./i.test(address);
+  });
+  return usable.sort((a, b) => a.family.localeCompare(b.family));
+}

@@ -1,0 +1,72 @@
+/** `crm cluster token`: creates, lists and revokes join tokens. The history and the journal show only their ids. */
+import { keyId, readJoinToken } from "../../../client/joining.js";
+import { DEFAULT_TOKEN_TTL_MS } from "../../../core/joining/tokens.js";
+import { formatDuration, parseDuration } from "../../../core/model/duration.js";
+import { formatDate } from "../../../status/text/date.js";
+import { CommandError, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Session } from "../../operations/session.js";
+import { formatTable } from "../columns.js";
+import type { Call, Command } from "../command.js";
+import { wholeNumber } from "../layout-requests.js";
+
+export const TOKEN: Command = {
+  arguments: "[create|list|revoke] [id]",
+  summary: "create a join token (the default), list the tokens, or revoke one",
+  options: [
+    { flags: "--uses <count>", summary: "create: how many machines may join with the token (default 1)" },
+    { flags: "--ttl <duration>", summary: "create: lifetime of the token (default 1h, at most 24h)" },
+    { flags: "--all", summary: "revoke: all tokens" },
+  ],
+  run: token,
+};
+
+async function token({ words: [action = "create", id], options, session }: Call): Promise<number> {
+  const { uses, ttl, all } = options;
+  if (action !== "create" && (uses ?? ttl) !== undefined) throw usageError("--uses and --ttl apply only to create");
+  if (action !== "revoke" && (id ?? all) !== undefined) throw usageError("an id and --all apply only to revoke");
+  if (action === "create") {
+    const ttlMs = ttl === undefined ? DEFAULT_TOKEN_TTL_MS : parseDuration(String(ttl));
+    if (ttlMs === undefined) throw usageError(`--ttl must be a duration such as 10min, not '${ttl}'`);
+    await createToken(session, wholeNumber("--uses", String(uses ?? 1)), ttlMs);
+  } else if (action === "list") await listTokens(session);
+  else if (action === "revoke") await revokeToken(session, id, all === true);
+  else throw usageError(`unknown action '${action}': use create, list or revoke`);
+  return ExitCode.ok;
+}
+
+/** Records a new token in the cluster, and prints the command that uses it. */
+export async function createToken(session: Session, maxUses: number, ttlMs = DEFAULT_TOKEN_TTL_MS): Promise<void> {
+  const text = await session.invite();
+  const secret = readJoinToken(text)?.secret;
+  if (!secret) throw new CommandError(ExitCode.error, "the daemon returned a malformed join token");
+  const id = keyId(secret);
+  await session.request({
+    kind: "change-credentials",
+    change: { kind: "create-token", id, secret: Buffer.from(secret).toString("hex"), ttlMs, maxUses },
+    comment: `create join token ${id} (uses: ${maxUses}, lifetime: ${formatDuration(ttlMs)})`,
+  });
+  session.print([`crm cluster join ${text}`]);
+}
+
+async function listTokens(session: Session): Promise<void> {
+  const rows = (await session.joinTokens()).map(({ id, author, expires, maxUses, usedBy }) => {
+    return [id, author, formatDate(expires), `${usedBy.length}/${maxUses}`, usedBy.join(" ")];
+  });
+  if (rows.length === 0) session.info("there are no join tokens");
+  else session.print(formatTable([["ID", "CREATED BY", "EXPIRES", "USES", "USED BY"], ...rows]));
+}
+
+/** `word` is an id or a whole token. */
+async function revokeToken(session: Session, word: string | undefined, all: boolean): Promise<void> {
+  const secret = readJoinToken(word ?? "")?.secret;
+  const id = secret ? keyId(secret) : word;
+  // Anything else could be part of a token, which must not reach the journal.
+  if (all ? id !== undefined : !/^[0-9a-f]{12}$/.test(id ?? "")) {
+    throw usageError("specify either an id from `crm cluster token list`, or --all");
+  }
+  const subject = id ? `join token ${id}` : "all join tokens";
+  const change = { kind: "revoke-token", ...(id && { id }) } as const;
+  await session.request({ kind: "change-credentials", change, comment: `revoke ${subject}` });
+  session.info(`revoked ${subject}`);
+}

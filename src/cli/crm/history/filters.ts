@@ -1,0 +1,68 @@
+/** Which entries of the journal somebody wants to see who asks about a resource, about a node, or about nothing in particular. */
+import type { JournalEntry } from "../../../core/journal/entry.js";
+import { isFailure } from "../../../status/text/journal-words.js";
+
+export function isNotable({ event }: JournalEntry): boolean {
+  switch (event.kind) {
+    case "ordered":
+      return false;
+    case "operation":
+      return isFailure(event);
+    case "decided":
+      return event.summary.length > 0;
+    case "transition-ended":
+      return event.how === "failed";
+    default:
+      return true;
+  }
+}
+
+/** A copy of a clone is known by the name of its child, too. */
+export function concernsResource({ event }: JournalEntry, resource: string): boolean {
+  const isIt = (id: string | undefined) => id === resource || id?.replace(/:\d+$/, "") === resource;
+  switch (event.kind) {
+    case "decided":
+      return event.summary.some(({ subject, change }) => change !== "fence" && change !== "unfence" && isIt(subject));
+    case "ordered":
+      return event.actions.some((action) => isIt(action.resource));
+    case "operation":
+    case "repair":
+      return isIt(event.resource);
+    case "command":
+      return isIt(event.command.resource);
+    default:
+      return false;
+  }
+}
+
+export function concernsNode({ event, node: where }: JournalEntry, name: string): boolean {
+  switch (event.kind) {
+    case "view":
+      return [event.joined, event.lost, event.left].some((nodes) => nodes.includes(name));
+    case "decided":
+      return event.summary.some(({ subject, from, to }) => [subject, from, to].includes(name));
+    case "ordered":
+      return event.actions.some((action) => action.node === name);
+    case "operation":
+      return event.node === name;
+    case "fencing":
+      return event.record.target === name || event.record.delegate === name;
+    case "command":
+      return [event.command.node, event.command.to, event.command.from].includes(name);
+    case "link":
+    case "fault":
+      return where === name || event.peer === name;
+    case "awaited":
+      return event.peer === name;
+    case "stall":
+    case "disk":
+    case "scheduler":
+    case "repair":
+    case "stopping":
+      return where === name;
+    case "quorum":
+    case "transition-ended":
+    case "revision":
+      return false;
+  }
+}

@@ -1,0 +1,55 @@
+/**
+ * `transition N scores`, `showdot N`, `graph N`, `show N status`: a decision made once more, out of all that it was made of. The node that
+ * was the DC has kept that (client/decided-on.ts).
+ */
+import { decidedOn } from "../../../client/decided-on.js";
+import type { ScheduleInput } from "../../../core/scheduler/input.js";
+import { tableInput } from "../../../core/scheduler/table-input.js";
+import { CommandError, noSuchObject } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Call } from "../command.js";
+import { readJournal } from "./journal.js";
+import { findTransition, isDecision } from "./transitions.js";
+
+export async function showScores(which: string, call: Call): Promise<number> {
+  const { scoreLines } = await import("../../../core/scheduler/explain/scores.js");
+  const { runScheduler } = await import("../../../core/scheduler/pipeline.js");
+  const lines = scoreLines(runScheduler(await inputOf(which, call)));
+  call.session.print(["Assignment Scores:", ...lines.map((text) => `  * ${text}`)]);
+  return ExitCode.ok;
+}
+
+export async function showGraph(which: string, call: Call): Promise<number> {
+  const { printDot } = await import("../../crm-simulate/graph-formats.js");
+  const { runScheduler } = await import("../../../core/scheduler/pipeline.js");
+  const { graph } = runScheduler(await inputOf(which, call));
+  call.session.print(printDot(graph).trimEnd().split("\n"));
+  return ExitCode.ok;
+}
+
+export async function showStatus(which: string, call: Call): Promise<number> {
+  const { simulation } = await import("../../crm-simulate/simulation.js");
+  const { readSimulateOptions } = await import("../../crm-simulate/options.js");
+  const { lines } = await simulation(readSimulateOptions([]), {
+    input: await inputOf(which, call),
+    document: undefined,
+  });
+  call.session.print(lines);
+  return ExitCode.ok;
+}
+
+/** It was asked after the decision before it, and before it was answered. */
+async function inputOf(which: string, { session }: Call): Promise<ScheduleInput> {
+  if (session.report !== undefined) throw noSuchObject("what was decided on is in no report: look at `source live`");
+  const all = await readJournal(session);
+  const decision = findTransition(which, all);
+  const before = all.slice(0, all.indexOf(decision)).findLast(isDecision);
+  const facts = await decidedOn(before?.time ?? 0, decision.time).catch((error: NodeJS.ErrnoException) => {
+    throw new CommandError(ExitCode.notPermitted, `what was decided on is for root only: ${error.message}`);
+  });
+  if (facts) return tableInput(facts);
+  const { self } = await session.liveState();
+  const where =
+    decision.node === self ? "only of the last hundred is that kept" : `${decision.node} was the DC: type it there`;
+  throw noSuchObject(`what transition ${which} was decided on is not here: ${where}`);
+}

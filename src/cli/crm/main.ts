@@ -1,0 +1,36 @@
+/** `crm`: carries out the line that was typed behind it, or opens the shell where there is none. */
+
+import { ExitCode } from "../common/exit-codes.js";
+import { processTerminal, type Terminal } from "../common/terminal.js";
+import { Session } from "../operations/session.js";
+import { effectiveOptions, type GivenOptions, parseGlobalLine } from "./command-line.js";
+import { complain, runLine } from "./line.js";
+
+/** The process's exit code. */
+export async function crm(argv: readonly string[]): Promise<number> {
+  const terminal = processTerminal();
+  try {
+    const { show, words, options, file } = parseGlobalLine(argv);
+    if (show === "version") {
+      terminal.print(`crm ${await (await import("../common/installation.js")).packageVersion()}`);
+      return ExitCode.ok;
+    }
+    const line = show === "help" ? ["help", ...words] : words;
+    if (file === undefined) return await runOnce(line, options, terminal);
+    return await (await import("./shell/shell.js")).openShell({ options, file });
+  } catch (error) {
+    return complain(error, "crm", terminal);
+  }
+}
+
+async function runOnce(words: readonly string[], options: GivenOptions, terminal: Terminal): Promise<number> {
+  const session = new Session(terminal, effectiveOptions(options));
+  try {
+    const outcome = await runLine(words, { options }, session);
+    if (outcome.kind === "done") return outcome.exitCode;
+    if (outcome.kind === "leave") return ExitCode.ok;
+    return await (await import("./shell/shell.js")).openShell({ options, level: outcome.level });
+  } finally {
+    session.close();
+  }
+}

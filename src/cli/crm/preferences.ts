@@ -1,0 +1,112 @@
+/**
+ * What an operator prefers: kept in ~/.config/quorate/crm.conf (`crm options`), and for one run given with `-o NAME=VALUE`.
+ *
+ * The file is small and read at each start. A line in it that this version cannot read is as if it were not there: what somebody prefers
+ * must not stand between him and his cluster.
+ */
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { homedir } from "node:os";
+import { dirname, join } from "node:path";
+import { BOOLEAN, checkValue, type OptionSpec, oneOf, TEXT } from "../../core/cib/option.js";
+import { nearestName } from "../../core/model/nearest-name.js";
+import { usageError } from "../common/command-error.js";
+
+export const DISPLAYS = ["plain", "color", "color-always"];
+
+export const PREFERENCES = [
+  { name: "editor", value: TEXT, byDefault: "", about: "what `configure edit` opens; else $VISUAL or $EDITOR" },
+  {
+    name: "pager",
+    value: TEXT,
+    byDefault: "",
+    about: "what shows long answers in the shell; else $PAGER or less; cat: none",
+  },
+  {
+    name: "output",
+    value: oneOf(...DISPLAYS),
+    byDefault: "color",
+    about: "plain, color, or color-always: also into a pipe",
+  },
+  { name: "wait", value: BOOLEAN, byDefault: "false", about: "every change is waited for, as with --wait" },
+] as const satisfies readonly OptionSpec[];
+
+export type PreferenceName = (typeof PREFERENCES)[number]["name"];
+
+type Values = Partial<Record<PreferenceName, string>>;
+
+let forThisRun: Values = {};
+let kept: Values | undefined;
+
+export function preference(name: PreferenceName): string {
+  kept ??= readKept();
+  return forThisRun[name] ?? kept[name] ?? PREFERENCES.find((each) => each.name === name)?.byDefault ?? "";
+}
+
+/** `settings`: each as in `wait=yes`. */
+export function givePreferences(settings: readonly string[]): void {
+  forThisRun = Object.fromEntries(settings.map(readSetting));
+}
+
+/** From now on, and for the next runs. */
+export function keepPreference(setting: string): void {
+  const [name, value] = readSetting(setting);
+  delete forThisRun[name];
+  keep({ ...readKept(), [name]: value });
+}
+
+/** What was given for this run is kept for the next ones, too. */
+export function keepGiven(): void {
+  keep({ ...readKept(), ...forThisRun });
+}
+
+export function forgetPreferences(): void {
+  forThisRun = {};
+  kept = {};
+  rmSync(file(), { force: true });
+}
+
+/** Throws CommandError. The names of crmsh's own file are known, too: `core.wait`. */
+function readSetting(setting: string): [name: PreferenceName, value: string] {
+  const [, typed = "", value = ""] = /^(?:core\.)?([^=]*)=(.*)$/s.exec(setting) ?? [];
+  const option = PREFERENCES.find(({ name }) => name === typed);
+  if (!option) {
+    const names = PREFERENCES.map(({ name }) => name);
+    const nearest = nearestName(typed || setting, names);
+    throw usageError(`'${setting}' sets no option: ${nearest ? `nearest: ${nearest}` : `known: ${names.join(" ")}`}`);
+  }
+  const complaint = checkValue(option.value, value);
+  if (complaint) throw usageError(`${typed} must be ${complaint.expected}, not '${value}'`);
+  return [option.name, value];
+}
+
+function file(): string {
+  return join(process.env.XDG_CONFIG_HOME || join(homedir(), ".config"), "quorate", "crm.conf");
+}
+
+function readKept(): Values {
+  try {
+    return Object.fromEntries(readFileSync(file(), "utf8").split("\n").flatMap(readLine));
+  } catch {
+    // There is none yet, or it is not for us.
+    return {};
+  }
+}
+
+function readLine(line: string): [PreferenceName, string][] {
+  try {
+    return [readSetting(line.replace(/\s*=\s*/, "="))];
+  } catch {
+    return [];
+  }
+}
+
+function keep(values: Values): void {
+  kept = values;
+  mkdirSync(dirname(file()), { recursive: true, mode: 0o700 });
+  writeFileSync(
+    file(),
+    Object.entries(values)
+      .map(([name, value]) => `${name} = ${value}\n`)
+      .join(""),
+  );
+}

@@ -1,0 +1,47 @@
+/** What completion looks up: the cluster's names with the changes that are not committed yet, and agents and files of this node. */
+import { readdirSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { AgentMetadata } from "../../../agents/metadata.js";
+import { agentKnowledge } from "../../../agents/metadata-cache.js";
+import { EMPTY_CONFIGURATION, formatAgent, parseAgent } from "../../../core/cib/configuration.js";
+import { sortedKeys } from "../../../core/model/names.js";
+import { CommandError } from "../../common/command-error.js";
+import type { Session } from "../../operations/session.js";
+import { shadowNames } from "../../operations/shadow-cib.js";
+import type { Names } from "./completion.js";
+
+/** Without a cluster there are still commands, agents and files. */
+export async function clusterNames(session: Session): Promise<Names> {
+  const { installedAgents } = await import("../../../agents/agent-files.js");
+  const state = await session.draft.state().catch((error: unknown) => {
+    if (error instanceof CommandError) return undefined;
+    throw error;
+  });
+  return {
+    nodes: state ? sortedKeys(state.layout.nodes) : [],
+    configuration: state?.revision.configuration ?? EMPTY_CONFIGURATION,
+    agents: () => installedAgents().map(formatAgent),
+    metadata,
+    shadows: shadowNames,
+    files,
+  };
+}
+
+async function metadata(name: string): Promise<AgentMetadata | undefined> {
+  const agent = parseAgent(name);
+  const answer = agent && (await agentKnowledge(agent));
+  return answer?.kind === "metadata" ? answer.metadata : undefined;
+}
+
+function files(begun: string): readonly string[] {
+  const folder = begun.endsWith("/") ? begun : dirname(begun);
+  const shown = begun.includes("/") ? folder : "";
+  try {
+    return readdirSync(folder, { withFileTypes: true }).map(
+      (entry) => join(shown, entry.name) + (entry.isDirectory() ? "/" : ""),
+    );
+  } catch {
+    // There is no such folder, or it is not for us: nothing to propose.
+    return [];
+  }
+}

@@ -1,0 +1,65 @@
+/** The shell as a person has it: `crm(live/lb1)resource# `. */
+
+import { ExitCode } from "../../common/exit-codes.js";
+import { processTerminal } from "../../common/terminal.js";
+import { Session } from "../../operations/session.js";
+import { effectiveOptions } from "../command-line.js";
+import { clusterNames } from "./cluster-names.js";
+import { complete } from "./completion.js";
+import { keptLines } from "./history.js";
+import { Shell, type Start } from "./shell.js";
+import { TypedLines } from "./typed-lines.js";
+
+/** 0: whoever typed has seen what failed. */
+export async function openTypedShell(start: Start): Promise<number> {
+  let here = start.level;
+  const lines = new TypedLines(async (line) => complete(line, here, await clusterNames(session)), keptLines());
+  const session = new Session(lines.terminal(processTerminal()), effectiveOptions(start.options));
+  const node = new OwnNode(session);
+  const manner = {
+    stopsAtErrors: false,
+    prompt: async (at?: string) => {
+      here = at;
+      return `crm(${await node.place()})${at ?? ""}# `;
+    },
+    uncommitted: () => askWhatToDo(session),
+  };
+  const interrupt = () => {
+    session.info("interrupted: what the cluster was asked for goes on");
+    session.close();
+  };
+  process.on("SIGINT", interrupt);
+  await new Shell(lines, manner, session, start).run();
+  process.off("SIGINT", interrupt);
+  return ExitCode.ok;
+}
+
+class OwnNode {
+  private name: string | undefined;
+
+  constructor(private readonly session: Session) {}
+
+  /** A daemon that is not there yet is looked for again at each prompt. */
+  async place(): Promise<string> {
+    if (this.session.shadow !== undefined) return this.session.shadow;
+    this.name ??= await this.session.liveState().then(
+      ({ self }) => self,
+      () => undefined,
+    );
+    return this.name === undefined ? "offline" : `live/${this.name}`;
+  }
+}
+
+const QUESTION = "There are changes pending. Do you want to commit them (y/n/c)? ";
+
+/** Whoever has gone away has not said yes. */
+async function askWhatToDo({ terminal, options }: Session): Promise<"commit" | "drop" | "stay"> {
+  if (options.yes || options.force) return "commit";
+  if (options.no) return "drop";
+  for (;;) {
+    const answer = (await terminal.ask(QUESTION))?.trim().toLowerCase() ?? "n";
+    if (["y", "yes"].includes(answer)) return "commit";
+    if (["n", "no"].includes(answer)) return "drop";
+    if (["c", "cancel"].includes(answer)) return "stay";
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * `quorate-metrics [--listen [ADDRESS:]PORT]`: serves /metrics for Prometheus, from the daemon of this node.
+ *
+ * A program of its own, as any user, for all may look: whoever scrapes it cannot reach the daemon itself. It asks when it is asked, so an answer
+ * is never older than its question.
+ */
+import { createServer, type Server, type ServerResponse } from "node:http";
+import { Command as Parser } from "commander";
+import type { StatusPicture } from "../../status/model.js";
+import { asCommandError, CommandError, usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+import { packageVersion } from "../common/installation.js";
+import { processTerminal } from "../common/terminal.js";
+
+const DEFAULT_LISTEN = "127.0.0.1:9665";
+
+interface Place {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** The process's exit code, once it is told to stop. */
+export async function quorateMetrics(argv: readonly string[]): Promise<number> {
+  const terminal = processTerminal();
+  try {
+    const place = readOptions(argv, await packageVersion());
+    if (typeof place === "string") {
+      terminal.print(place);
+      return ExitCode.ok;
+    }
+    const look = lookout((why) => terminal.complain(`quorate-metrics: ${why}`));
+    const server = createServer((request, response) => void answer(request.url ?? "", response, look));
+    await listen(server, place);
+    terminal.complain(`quorate-metrics: http://${hostText(place.host)}:${place.port}/metrics`);
+    await new Promise((resolve) => {
+      for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, resolve);
+    });
+    server.close();
+    server.closeAllConnections();
+    return ExitCode.ok;
+  } catch (error) {
+    const { message, exitCode } = asCommandError(error);
+    terminal.complain(`quorate-metrics: ${message}`);
+    return exitCode;
+  }
+}
+
+/** A text: to be printed instead. */
+function readOptions(argv: readonly string[], version: string): Place | string {
+  const parser = new Parser("quorate-metrics")
+    .description("serve the status of the cluster as metrics for Prometheus, at /metrics")
+    .option("--listen <place>", "[ADDRESS:]PORT", DEFAULT_LISTEN)
+    .option("--version", "show the version")
+    .option("--help", "show help")
+    .helpOption(false)
+    .allowExcessArguments(false)
+    .exitOverride()
+    .configureOutput({ writeErr: () => undefined });
+  try {
+    parser.parse(argv, { from: "user" });
+  } catch (error) {
+    throw usageError((error as Error).message.replace(/^error: /, ""));
+  }
+  const { listen: place, version: wantsVersion, help } = parser.opts();
+  if (help) return parser.helpInformation().trimEnd();
+  return wantsVersion ? `quorate-metrics ${version}` : readPlace(String(place));
+}
+
+function readPlace(text: string): Place {
+  const [, host = "127.0.0.1", digits = ""] = /^(?:\[?([^[\]]+?)\]?:)?(\d{1,5})$/.exec(text) ?? [];
+  const port = Number(digits);
+  if (digits === "" || port === 0 || port > 65535)
+    throw usageError(`'${text}' is no place to listen: use ${DEFAULT_LISTEN}`);
+  return { host, port };
+}
+
+function hostText(host: string): string {
+  return host.includes(":") ? `[${host}]` : host;
+}
+
+function listen(server: Server, { host, port }: Place): Promise<void> {
+  return new Promise((resolve, reject) => {
+    server.once("error", (error) => {
+      reject(new CommandError(ExitCode.error, `cannot listen on ${hostText(host)}:${port}: ${error.message}`));
+    });
+    server.listen(port, host, resolve);
+  });
+}
+
+async function answer(url: string, response: ServerResponse, look: Look): Promise<void> {
+  if (!/^\/metrics(\?|$)/.test(url)) {
+    response.writeHead(404, { "content-type": "text/plain" }).end("metrics are at /metrics\n");
+    return;
+  }
+  const { metricsText } = await import("./metrics.js");
+  const text = await metricsText(await look());
+  response.writeHead(200, { "content-type": "text/plain; version=0.0.4; charset=utf-8" }).end(text);
+}
+
+/** The cluster as it is now; undefined: no daemon answers. */
+type Look = () => Promise<StatusPicture | undefined>;
+
+/** Why no daemon answers is said once, and not at every question. */
+function lookout(complain: (why: string) => void): Look {
+  let said = "";
+  return async () => {
+    const seen = await pictureNow().catch((error: Error) => error.message);
+    const why = typeof seen === "string" ? seen : "";
+    if (why !== "" && why !== said) complain(why);
+    said = why;
+    return typeof seen === "string" ? undefined : seen;
+  };
+}
+
+/** Rejects with NotConnected, or with why this user may not look. */
+async function pictureNow(): Promise<StatusPicture | undefined> {
+  const [{ ClusterClient }, { takePicture }] = await Promise.all([
+    import("../../client/cluster-client.js"),
+    import("../../status/model.js"),
+  ]);
+  const client = await ClusterClient.open();
+  const said = await client.request({ kind: "get-state" }).finally(() => client.close());
+  if (said.kind === "refused") throw new Error(said.message);
+  return said.kind === "state" ? takePicture(said.state, Date.now()) : undefined;
+}

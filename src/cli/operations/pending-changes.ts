@@ -1,0 +1,143 @@
+/**
+ * The configuration while somebody changes it: what `crm configure` reads and alters, and what nobody else sees before `commit`.
+ *
+ * One shot (`crm configure delete x`) the commit follows by itself; in the shell it is typed, and many changes are one revision. If somebody
+ * else was faster, the changes are made again on top of theirs; it is refused where both have changed the same thing, and where the
+ * change was a configuration as a whole.
+ */
+import { isDeepStrictEqual } from "node:util";
+import type { Configuration } from "../../core/cib/configuration.js";
+import { formatPath } from "../../core/cib/path.js";
+import { compareVersions, formatVersion } from "../../core/cib/revision.js";
+import { reconcile } from "../../core/cib/three-way-merge.js";
+import { type ClusterState, confirmation, type Request } from "../../core/protocol/client-api.js";
+import { CommandError, RequestError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+
+/** Others are never faster for ever. */
+const MOST_TRIES = 10;
+
+/** The part of a session that a draft needs. */
+interface Cluster {
+  state(): Promise<ClusterState>;
+  request(request: Request): Promise<string>;
+}
+
+export class Draft {
+  /** What was in force when the first change was made. */
+  private base: ClusterState | undefined;
+  private configuration: Configuration | undefined;
+  private readonly comments: string[] = [];
+  private whole = false;
+  /** The state in which a command found nothing to change. */
+  private unchanged: ClusterState | undefined;
+  /** An earlier commit of this draft had an unknown outcome. */
+  private inDoubt = false;
+
+  constructor(private readonly cluster: Cluster) {}
+
+  /** The cluster, with the configuration as it is after the changes so far. */
+  async state(): Promise<ClusterState> {
+    const state = this.base ?? (await this.cluster.state());
+    const { configuration = state.revision.configuration } = this;
+    return { ...state, revision: { ...state.revision, configuration } };
+  }
+
+  /** As it was before the first change. */
+  async before(): Promise<Configuration> {
+    return (this.base ?? (await this.cluster.state())).revision.configuration;
+  }
+
+  /**
+   * `from`: the state that the change was worked out from. `comment` is the line that was typed: the history shows it. `whole`: nothing
+   * shall be in force beside this.
+   */
+  change(from: ClusterState, configuration: Configuration, comment: string, whole = false): void {
+    this.base ??= from;
+    this.whole ||= whole;
+    this.configuration = configuration;
+    this.comments.push(comment);
+  }
+
+  /** Records that `state` already is as requested. It may be stale or uncommitted, so `commit` has it confirmed. */
+  keep(state: ClusterState): void {
+    this.unchanged ??= state;
+  }
+
+  get isChanged(): boolean {
+    return (
+      this.configuration !== undefined && !isDeepStrictEqual(this.configuration, this.base?.revision.configuration)
+    );
+  }
+
+  /** Everything at once, or nothing. Throws a CommandError when it is refused; the changes are kept then. */
+  async commit(): Promise<void> {
+    try {
+      await this.write();
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error;
+      if (this.inDoubt && error.exitCode !== ExitCode.outcomeUnknown) {
+        throw new RequestError(
+          "outcome-unknown",
+          `the earlier commit may have been applied; this one failed: ${error.message}`,
+        );
+      }
+      this.inDoubt = error.exitCode === ExitCode.outcomeUnknown;
+      throw error;
+    } finally {
+      if (!this.isChanged) this.discard();
+    }
+    this.discard();
+  }
+
+  private async write(): Promise<void> {
+    for (let tries = 1; this.base && this.configuration && this.isChanged; tries++) {
+      const { configuration, base } = this;
+      const comment = this.comments.join("; ");
+      try {
+        await this.cluster.request({
+          kind: "replace-configuration",
+          configuration,
+          base: base.revision.version,
+          comment,
+        });
+        return;
+      } catch (error) {
+        if (!(error instanceof CommandError) || error.exitCode !== ExitCode.older || tries === MOST_TRIES) throw error;
+        await this.rebase(configuration, base, error);
+      }
+    }
+    const read = this.base ?? this.unchanged;
+    if (read) await this.cluster.request(confirmation(read));
+  }
+
+  /** Moves the draft onto the newest revision, or throws if that could overwrite another change. */
+  private async rebase(ours: Configuration, base: ClusterState, refusal: CommandError): Promise<void> {
+    const now = await this.cluster.state();
+    if (compareVersions(now.revision.version, base.revision.version) === 0) throw refusal;
+    const isCurrent = (configuration: Configuration) => isDeepStrictEqual(now.revision.configuration, configuration);
+    if (isCurrent(ours) || isCurrent(base.revision.configuration)) {
+      this.base = now;
+      return;
+    }
+    if (this.whole) throw refusal;
+    const together = reconcile(base.revision.configuration, ours, now.revision.configuration);
+    if (together.kind === "conflict") {
+      const { author, comment, version } = now.revision;
+      const what = together.paths.map(formatPath).join(", ");
+      const who = `${author} (${formatVersion(version)}: ${comment})`;
+      throw new CommandError(refusal.exitCode, `${what} was changed by somebody else meanwhile; last was ${who}`);
+    }
+    this.base = now;
+    this.configuration = together.configuration;
+  }
+
+  discard(): void {
+    this.base = undefined;
+    this.configuration = undefined;
+    this.comments.length = 0;
+    this.whole = false;
+    this.unchanged = undefined;
+    this.inDoubt = false;
+  }
+}

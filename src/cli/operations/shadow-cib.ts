@@ -1,0 +1,143 @@
+/**
+ * A shadow configuration: a copy in a file, for trying things out. `crm -c NAME` reads and changes it instead of what is in force; the status
+ * is that of the running cluster, so `simulate` tells what would happen if it were committed; or that of the moment when it was made, where
+ * that is wanted (`status.NAME`).
+ *
+ * As the field's tools keep them (crm_shadow(8)): a CIB in `shadow.NAME`, in the directory CIB_shadow_dir or `.cib` at home. Its version is
+ * that of the configuration which it was made from: whoever commits it overwrites nobody. Passwords are in it, so only its owner reads it.
+ */
+import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import type { Configuration } from "../../core/cib/configuration.js";
+import { applyEdit } from "../../core/cib/edits.js";
+import { nodeIdsOf } from "../../core/cib/layout.js";
+import { restoreIds } from "../../core/cib/restored-ids.js";
+import type { RevisionVersion } from "../../core/cib/revision.js";
+import { nearestName } from "../../core/model/nearest-name.js";
+import type { ClusterState, Request } from "../../core/protocol/client-api.js";
+import { formatProblem } from "../../formats/common/problem.js";
+import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
+import { ExitCode, refusalExitCode } from "../common/exit-codes.js";
+
+const PREFIX = "shadow.";
+const STATUS_PREFIX = "status.";
+
+/** Where everything was. */
+type Standing = Pick<ClusterState, "status" | "quorate" | "quorumNote" | "view" | "dc">;
+
+export class Shadow {
+  constructor(readonly name: string) {
+    if (!/^[\w.-]+$/.test(name)) throw usageError(`'${name}' is no name for a shadow: letters, digits, . - _`);
+  }
+
+  get path(): string {
+    return join(directory(), `${PREFIX}${this.name}`);
+  }
+
+  private get statusPath(): string {
+    return join(directory(), `${STATUS_PREFIX}${this.name}`);
+  }
+
+  /** The running cluster as if this were its configuration, and the status that was kept with it its own. */
+  async inPlaceOf(live: ClusterState): Promise<ClusterState> {
+    const { readCib } = await import("../../formats/cib-xml/cib-reader.js");
+    const { configuration: read, attributes, problems } = readCib(await this.text(), this.path, { notes: false });
+    if (problems.length > 0) throw new CommandError(ExitCode.data, problems.map(formatProblem).join("\n"));
+    const { xmlNotes } = live.revision.configuration;
+    const restored = restoreIds(withoutPlainNodes(read), live.revision.configuration);
+    const configuration = { ...restored, ...(xmlNotes ? { xmlNotes } : {}) };
+    const version = { epoch: Number(attributes.epoch ?? 0), number: Number(attributes.num_updates ?? 0) };
+    return { ...live, ...(await this.standing()), revision: { ...live.revision, configuration, version } };
+  }
+
+  private async standing(): Promise<Partial<Standing>> {
+    const text = await readFile(this.statusPath, "utf8").catch(() => "{}");
+    try {
+      return JSON.parse(text) as Partial<Standing>;
+    } catch (error) {
+      const again = `make it again: crm cib new ${this.name} withstatus force`;
+      throw new CommandError(ExitCode.data, `${this.statusPath} is damaged (${(error as Error).message}): ${again}`);
+    }
+  }
+
+  /** Anew, whatever there was. `status`: that of the cluster as it is now is kept with it. */
+  async create(configuration: Configuration, live: ClusterState, status = false): Promise<void> {
+    await this.write(configuration, live.revision.version, live);
+    const { status: table, quorate, quorumNote, view, dc } = live;
+    const standing = { status: table, quorate, quorumNote, view, dc };
+    if (status) await writePrivate(this.statusPath, JSON.stringify(standing));
+    else await rm(this.statusPath, { force: true });
+  }
+
+  /** As it is in its file. */
+  async text(): Promise<string> {
+    return readFile(this.path, "utf8").catch(async (error: NodeJS.ErrnoException) => {
+      if (error.code !== "ENOENT")
+        throw new CommandError(ExitCode.noInput, `cannot read ${this.path}: ${error.message}`);
+      const nearest = nearestName(this.name, await shadowNames());
+      const hint = nearest === undefined ? `: \`crm cib new ${this.name}\` makes one` : `, nearest: ${nearest}`;
+      throw noSuchObject(`there is no shadow ${this.name}${hint}`);
+    });
+  }
+
+  /** `from`: the version of the configuration that it was made from. */
+  async write(configuration: Configuration, from: RevisionVersion, { layout }: ClusterState): Promise<void> {
+    const { printCib } = await import("../../formats/cib-xml/cib-printer.js");
+    const text = printCib(configuration, { nodeIds: nodeIdsOf(layout), version: from });
+    try {
+      await mkdir(directory(), { recursive: true, mode: 0o700 });
+      await writePrivate(this.path, text);
+    } catch (error) {
+      throw new CommandError(ExitCode.cannotCreate, `cannot write ${this.path}: ${(error as Error).message}`);
+    }
+  }
+
+  async delete(): Promise<void> {
+    await this.text();
+    await rm(this.path);
+    await rm(this.statusPath, { force: true });
+  }
+
+  /** What changes a configuration changes this one; the cluster itself is left alone. */
+  async carryOut(request: Request, live: ClusterState): Promise<void> {
+    if (request.kind === "confirm-configuration") return;
+    const here = await this.inPlaceOf(live);
+    const { version, configuration } = here.revision;
+    if (request.kind === "replace-configuration") return this.write(request.configuration, version, live);
+    if (request.kind !== "edit")
+      throw usageError(
+        `that is about the running cluster, not about the shadow ${this.name}: leave out --cib, or unset CIB_shadow`,
+      );
+    const edited = applyEdit(configuration, request.edit, Object.keys(live.layout.nodes));
+    if (edited.kind === "refused") throw new CommandError(refusalExitCode(edited.code), edited.message);
+    return this.write(edited.configuration, version, live);
+  }
+}
+
+/** A CIB names every node; a configuration those of which it has something to say. */
+function withoutPlainNodes(configuration: Configuration): Configuration {
+  const nodes = Object.entries(configuration.nodes).filter(([, node]) => !isDeepStrictEqual(node, { attributes: {} }));
+  return { ...configuration, nodes: Object.fromEntries(nodes) };
+}
+
+/** CIB_shadow_dir may be shared, so this never writes into an existing file or through a link. */
+async function writePrivate(path: string, text: string): Promise<void> {
+  const temporary = join(directory(), `.${crypto.randomUUID()}`);
+  try {
+    await writeFile(temporary, text, { mode: 0o600, flag: "wx" });
+    await rename(temporary, path);
+  } finally {
+    await rm(temporary, { force: true });
+  }
+}
+
+function directory(): string {
+  return process.env.CIB_shadow_dir || join(homedir(), ".cib");
+}
+
+export async function shadowNames(): Promise<readonly string[]> {
+  const files = await readdir(directory()).catch(() => []);
+  return files.flatMap((file) => (file.startsWith(PREFIX) ? [file.slice(PREFIX.length)] : [])).sort();
+}

@@ -1,0 +1,15 @@
+/** A terminal whose standard output is a file (`--output-to FILE`): it is emptied first, as a shell's redirection does. */
+import { appendFileSync, writeFileSync } from "node:fs";
+import { CommandError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+import type { Terminal } from "../common/terminal.js";
+
+export function fileTerminal(file: string, terminal: Terminal): Terminal {
+  try {
+    writeFileSync(file, "", { mode: 0o600 });
+  } catch (error) {
+    const why = error instanceof Error ? error.message : String(error);
+    throw new CommandError(ExitCode.cannotCreate, `--output-to ${file}: ${why}`);
+  }
+  return { ...terminal, print: (line) => appendFileSync(file, `${line}\n`) };
+}

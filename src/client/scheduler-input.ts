@@ -1,0 +1,11 @@
+/** What a node's picture of its cluster asks the scheduler. */
+import { withSecretValues } from "../core/cib/secret-values.js";
+import { factsOf } from "../core/node/controller/scheduler-input.js";
+import type { ClusterState } from "../core/protocol/client-api.js";
+import type { ScheduleInput } from "../core/scheduler/input.js";
+import { tableInput } from "../core/scheduler/table-input.js";
+
+export function schedulerInput(state: ClusterState, now: number): ScheduleInput {
+  const { revision, dc } = state;
+  return tableInput({ ...factsOf(state, now), configuration: withSecretValues(revision), ...(dc ? { dc } : {}) });
+}

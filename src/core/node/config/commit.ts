@@ -1,0 +1,225 @@
+/**
+ * The DC writes revisions, one after another.
+ *
+ * Never: one is in force here before every member of the view has it on its disk; a number is used twice.
+ * One that a member could not write is on the disks of the others, and whoever has it after a crash would bring it back as
+ * the newest. So it is not taken off, but followed by one that says the same as before.
+ */
+
+import type { Configuration } from "../../cib/configuration.js";
+import type { Credentials } from "../../cib/credentials.js";
+import { newestFeatureUsed } from "../../cib/feature-level.js";
+import { isEmpty } from "../../cib/history.js";
+import type { Layout } from "../../cib/layout.js";
+import { formatVersion, type Revision } from "../../cib/revision.js";
+import { type SecretValues, secretsFor } from "../../cib/secret-values.js";
+import { isError, validateChange } from "../../cib/validation.js";
+import { memberNames } from "../../membership/view.js";
+import { type NodeName, sortedKeys } from "../../model/names.js";
+import { judgeQuorum } from "../../quorum/quorum.js";
+import { answer, type Refusal } from "../context/reply.js";
+import type { Client, Continuation } from "../context/state.js";
+import { layoutInForce, type Turn } from "../context/step-context.js";
+import { want } from "../controller/abort.js";
+import { NO_BACKOFF } from "../controller/backoff.js";
+import { driveFencer } from "../fencer/dispatch.js";
+import { journalRevision } from "../journal/replication.js";
+import { isQuorate } from "../quorum/quorum-status.js";
+import { isRemembered } from "../quorum/witness-client.js";
+import { changeStatus, replicate } from "../replication/broadcast.js";
+import { hasOnDisk } from "../replication/history-sync.js";
+
+export interface Draft {
+  readonly requestId?: string | undefined;
+  readonly author: string;
+  readonly comment: string;
+  readonly configuration: Configuration;
+  /** By default those in force. */
+  readonly secrets?: SecretValues;
+  /** Defaults to the current credentials. */
+  readonly credentials?: Credentials | undefined;
+  readonly layout?: Layout | undefined;
+  readonly layoutBefore?: Layout | undefined;
+}
+
+/**
+ * Why no revision can be written now. With two_node both halves of a split are quorate until one has shot the other. A
+ * change that one of them acknowledged meanwhile could be lost, so the one that is alone waits until the other is known to
+ * be off.
+ */
+export function writeObstacle(turn: Turn): string | undefined {
+  if (!isQuorate(turn.state)) return "this part of the cluster has no quorum";
+  if (!turn.state.layout.quorum.twoNode) return undefined;
+  const { nodes } = turn.state.table;
+  const uncertain = sortedKeys(nodes).find((node) => ["lost", "unseen"].includes(nodes[node]?.state ?? ""));
+  return uncertain === undefined ? undefined : `it is not known yet whether ${uncertain} is off`;
+}
+
+/** Refuses a change that introduces a validation error. `nodes`: those of the cluster after the change. */
+export function validationRefusal(
+  turn: Turn,
+  configuration: Configuration,
+  nodes: readonly NodeName[],
+): Refusal | undefined {
+  const issues = validateChange(
+    turn.dc.revision.configuration,
+    configuration,
+    { nodes },
+    { nodes: sortedKeys(turn.state.nodeIds) },
+  );
+  const [problem, ...more] = issues.filter(isError);
+  if (!problem) return undefined;
+  const hint = problem.hint === undefined ? "" : ` (did you mean "${problem.hint}"?)`;
+  const others = more.length > 0 ? ` (and ${more.length} more)` : "";
+  return { code: "invalid", message: `${problem.path.join(".")}: ${problem.message}${hint}${others}` };
+}
+
+/** Until it is written, or taken back, no other one is begun: `dc.writing`. */
+export function propose(turn: Turn, draft: Draft, then: (revision: Revision) => Continuation): void {
+  const {
+    layout,
+    layoutBefore,
+    requestId,
+    secrets: _given,
+    credentials = turn.dc.revision.credentials,
+    ...rest
+  } = draft;
+  const secrets = secretsOf(turn, draft);
+  const { version: parent } = turn.dc.revision;
+  const number = Math.max(parent.number, turn.dc.lastProposed) + 1;
+  const feature = newestFeatureUsed(draft, turn.state.settings.features);
+  const revision: Revision = {
+    version: { epoch: turn.dc.view.id.epoch, number },
+    parent,
+    ...(layout ? { layout } : {}),
+    ...(layoutBefore ? { layoutBefore } : {}),
+    ...(requestId ? { requestId } : {}),
+    ...rest,
+    ...(secrets ? { secrets } : {}),
+    ...(credentials ? { credentials } : {}),
+    ...(feature ? { featureLevel: feature.level } : {}),
+    time: turn.now.wall,
+  };
+  turn.updateDc({ writing: true, writesInDoubt: [], lastProposed: number });
+  replicate(turn, memberNames(turn.dc.view), { kind: "write-revision", revision }, then(revision));
+}
+
+/** Those that it still needs. */
+function secretsOf(turn: Turn, { configuration, secrets }: Draft): Revision["secrets"] {
+  const before = turn.dc.revision;
+  if (!secrets && configuration === before.configuration) return before.secrets;
+  return secretsFor(configuration, secrets ?? before.secrets).secrets;
+}
+
+/** Every member has the revision on its disk, or one could not write it. */
+export function adopt(turn: Turn, to: Client | undefined, revision: Revision, message: string, error: string): void {
+  if (error) {
+    takeBack(turn, to, revision, error);
+    return;
+  }
+  if (!isRemembered(turn)) {
+    turn.updateDc({ unremembered: { to, revision, message } });
+    return;
+  }
+  enforce(turn, revision);
+  answer(turn, to, { kind: "done", message });
+}
+
+/** What rests on the witness's votes is confirmed when the witness remembers it. True when something was. */
+export function adoptRemembered(turn: Turn): boolean {
+  const { unremembered } = turn.dc;
+  if (!unremembered || !isQuorate(turn.state) || !isRemembered(turn)) return false;
+  turn.updateDc({ unremembered: undefined });
+  adopt(turn, unremembered.to, unremembered.revision, unremembered.message, "");
+  return true;
+}
+
+/** Only when that is written, too, the client learns that nothing has changed. */
+export function takeBack(turn: Turn, to: Client | undefined, failed: Revision, error: string): void {
+  const number = failed.version.number + 1;
+  const { requestId: _, ...current } = turn.dc.revision;
+  const revision: Revision = {
+    ...current,
+    revertsParent: true,
+    version: { epoch: failed.version.epoch, number },
+    parent: failed.version,
+    author: "quorated",
+    time: turn.now.wall,
+    comment: `takes back ${formatVersion(failed.version)}: not every member could write it`,
+  };
+  turn.updateDc({ lastProposed: number });
+  const members = memberNames(turn.dc.view);
+  const then: Continuation = { kind: "taken-back", ...(to ? { to } : {}), revision, error };
+  replicate(turn, members, { kind: "write-revision", revision }, then);
+}
+
+/** Every member has stored the reverting revision, or has failed to. `error` is why the change was reverted. */
+export function takenBack(turn: Turn, to: Client | undefined, revision: Revision, error: string): void {
+  enforce(turn, revision);
+  const refusal: Refusal = isRevertFinal(turn, revision)
+    ? { code: "failed", message: `not changed: ${error}` }
+    : { code: "outcome-unknown", message: `${error}; the change was reverted, but not on every disk` };
+  answer(turn, to, { kind: "refused", ...refusal });
+}
+
+/**
+ * False if a crash could bring the reverted change back: a member may have it on disk without the revert, or an absent
+ * node that was sent the change (`tellOutsider`) could form a quorum with members that lack the revert.
+ */
+function isRevertFinal(turn: Turn, { version, parent = version }: Revision): boolean {
+  const mayKeepChange = (node: NodeName) =>
+    !hasOnDisk(turn, node, version) && (hasOnDisk(turn, node, parent) || turn.dc.writesInDoubt.includes(node));
+  return !memberNames(turn.dc.view).some(mayKeepChange) && (hasAllNodes(turn) || isDurable(turn));
+}
+
+/**
+ * Answers `done` once a quorum has confirmed the current revision. For requests that find nothing left to change.
+ *
+ * The DC's own copy proves nothing. The DC may be partitioned without knowing it, so every member must answer once more.
+ * And an absent node may hold an unacknowledged revision with a higher version, which would win when that node returns,
+ * so a view that has not written a revision yet writes an unchanged one (like the no-op entry of a new Raft leader).
+ */
+export function confirmCurrent(turn: Turn, to: Client, message: string): Refusal | undefined {
+  const obstacle = writeObstacle(turn);
+  if (obstacle) return { code: "no-quorum", message: `${obstacle}: the configuration cannot be confirmed now` };
+  const { version, configuration, layout, layoutBefore } = turn.dc.revision;
+  if ((version.epoch === turn.dc.view.id.epoch || hasAllNodes(turn)) && isDurable(turn)) {
+    changeStatus(turn, [], { kind: "answer", to, message });
+    return undefined;
+  }
+  const draft = {
+    author: "quorated",
+    comment: `confirms ${formatVersion(version)}`,
+    configuration,
+    layout,
+    layoutBefore,
+  };
+  propose(turn, draft, (revision) => ({ kind: "adopt", to, revision, message }));
+  return undefined;
+}
+
+function hasAllNodes(turn: Turn): boolean {
+  return sortedKeys(turn.state.nodeIds).every((node) => turn.dc.reports[node]);
+}
+
+/** Whether every future quorum will know of the current revision. */
+function isDurable(turn: Turn): boolean {
+  const { version, layoutBefore } = turn.dc.revision;
+  const members = memberNames(turn.dc.view);
+  const holders = members.filter((node) => isEmpty(version) || hasOnDisk(turn, node, version));
+  if (holders.length === members.length) return isRemembered(turn);
+  const layout = layoutInForce(turn.state);
+  if (layout.quorum.twoNode) return false;
+  return judgeQuorum({ members: holders, layout, layoutBefore, allSeen: true, witnessVotes: 0 }).quorate;
+}
+
+/** A change of the layout alone is no reason to decide anew: what runs where depends on quorum, not on votes. */
+export function enforce(turn: Turn, revision: Revision): void {
+  const { configuration, secrets } = turn.dc.revision;
+  turn.updateDc({ writing: false, revision });
+  journalRevision(turn, revision);
+  if (revision.configuration === configuration && revision.secrets === secrets) return;
+  driveFencer(turn, { kind: "changed" });
+  turn.updateDc({ backoff: NO_BACKOFF });
+  want(turn, `configuration ${formatVersion(revision.version)}`);
+}

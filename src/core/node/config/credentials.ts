@@ -1,0 +1,166 @@
+/**
+ * The DC creates, revokes and redeems join tokens, and accepts requests to rotate the key.
+ *
+ * Each change is a revision. A token's use is recorded in the same revision that adds the node, so neither concurrent
+ * joins nor a change of DC can exceed its limit.
+ */
+import { type Credentials, credentialsOf, type JoinTokenInfo, withRotationRequested } from "../../cib/credentials.js";
+import { admit } from "../../joining/admission.js";
+import { MAX_TOKEN_TTL_MS, MAX_TOKEN_USES, MAX_TOKENS, NEW_TOKEN_HINT, unexpiredTokens } from "../../joining/tokens.js";
+import { memberNames } from "../../membership/view.js";
+import { formatDuration } from "../../model/duration.js";
+import type { CredentialChange, Request } from "../../protocol/client-api.js";
+import type { Refusal } from "../context/reply.js";
+import type { QueuedRequest } from "../context/state.js";
+import { layoutInForce, newestRevision, type Turn } from "../context/step-context.js";
+import { type Draft, propose, writeObstacle } from "./commit.js";
+import { advanceRotation, type CredentialUpdate, offlineParticipants } from "./key-rotation.js";
+import { changeLayout } from "./reconfiguration.js";
+
+type Change<Kind> = Extract<CredentialChange, { kind: Kind }>;
+
+export function changeCredentials(
+  turn: Turn,
+  queued: QueuedRequest,
+  { change, comment }: Extract<Request, { kind: "change-credentials" }>,
+): Refusal | undefined {
+  const obstacle = writeObstacle(turn);
+  if (obstacle)
+    return { code: "no-quorum", message: `${obstacle}: keys and join tokens cannot be changed or used now` };
+  const credentials = applyChange(turn, queued.author, change);
+  if ("code" in credentials) return credentials;
+  if (change.kind === "redeem-token") {
+    const admission = admit(layoutInForce(turn.state), change);
+    if (admission.kind === "refused") return { code: admission.code, message: admission.message };
+    if (admission.kind === "new") {
+      return changeLayout(
+        turn,
+        queued,
+        { kind: "change-layout", edits: admission.edits, force: false, comment },
+        credentials,
+      );
+    }
+  }
+  const to = { node: queued.from, id: queued.id };
+  const draft = { ...draftOf(turn, queued.author, { comment, credentials }), requestId: queued.request.attempt?.id };
+  propose(turn, draft, (revision) => ({ kind: "adopt", to, revision, message: "" }));
+  return undefined;
+}
+
+function applyChange(turn: Turn, author: string, change: CredentialChange): Credentials | Refusal {
+  const stored = credentialsOf(turn.dc.revision);
+  const credentials = { ...stored, tokens: unexpiredTokens(stored.tokens, turn.now.wall) };
+  switch (change.kind) {
+    case "create-token":
+      return createToken(credentials, change, author, turn.now.wall);
+    case "revoke-token":
+      return revokeToken(credentials, change);
+    case "redeem-token":
+      return redeemToken(turn, credentials, change);
+    case "rotate-key":
+      return requestRotation(turn, credentials, change);
+  }
+}
+
+function createToken(
+  credentials: Credentials,
+  change: Change<"create-token">,
+  author: string,
+  now: number,
+): Credentials | Refusal {
+  const { id, secret, ttlMs, maxUses } = change;
+  const { tokens } = credentials;
+  const invalid = (message: string): Refusal => ({ code: "invalid", message });
+  if (!/^[0-9a-f]{12}$/.test(id) || !/^[0-9a-f]{32}$/.test(secret)) return invalid("the join token is malformed");
+  if (ttlMs < 1000 || ttlMs > MAX_TOKEN_TTL_MS) {
+    return invalid(`the lifetime of a join token must be between 1s and ${formatDuration(MAX_TOKEN_TTL_MS)}`);
+  }
+  if (maxUses < 1 || maxUses > MAX_TOKEN_USES) return invalid(`a join token must allow 1 to ${MAX_TOKEN_USES} uses`);
+  if (tokens.some((token) => token.id === id))
+    return { code: "already-so", message: `join token ${id} already exists` };
+  if (tokens.length >= MAX_TOKENS) {
+    return invalid(`there are already ${MAX_TOKENS} join tokens: remove some with: crm cluster token revoke ID`);
+  }
+  const token = { id, secret, author, created: now, expires: now + ttlMs, maxUses, usedBy: [], pending: [] };
+  return { ...credentials, tokens: [...tokens, token] };
+}
+
+function revokeToken(credentials: Credentials, { id }: Change<"revoke-token">): Credentials | Refusal {
+  if (id === undefined) return { ...credentials, tokens: [] };
+  const tokens = credentials.tokens.filter((token) => token.id !== id);
+  if (tokens.length < credentials.tokens.length) return { ...credentials, tokens };
+  return { code: "no-such-object", message: `there is no join token ${id}: see crm cluster token list` };
+}
+
+function redeemToken(
+  turn: Turn,
+  credentials: Credentials,
+  { id, node }: Change<"redeem-token">,
+): Credentials | Refusal {
+  const denied = (reason: string): Refusal => ({
+    code: "not-permitted",
+    message: `join token ${id} ${reason}: ${NEW_TOKEN_HINT}`,
+  });
+  const token = credentials.tokens.find((each) => each.id === id);
+  if (!token) return denied("has expired or was revoked");
+  if (memberNames(turn.dc.view).includes(node)) {
+    const message = `${node} is already a running member of this cluster: if this is another machine, change its host name`;
+    return { code: "already-so", message };
+  }
+  if (token.pending.includes(node)) return credentials;
+  if (token.usedBy.includes(node) || token.usedBy.length >= token.maxUses) {
+    return denied(`has already been used by ${token.usedBy.join(", ")}`);
+  }
+  const used = { ...token, usedBy: [...token.usedBy, node], pending: [...token.pending, node] };
+  return { ...credentials, tokens: credentials.tokens.map((each) => (each === token ? used : each)) };
+}
+
+function requestRotation(
+  turn: Turn,
+  credentials: Credentials,
+  { excludeOffline }: Change<"rotate-key">,
+): Credentials | Refusal {
+  const offline = offlineParticipants(turn.state);
+  if (offline.length === 0 || excludeOffline) return { ...withRotationRequested(credentials), excluded: offline };
+  const message =
+    `the new key cannot be sent to ${offline.join(", ")} (offline): try again when everything is online, ` +
+    "or use --exclude-offline and install the new key there by hand";
+  return { code: "unsafe", message };
+}
+
+export function listJoinTokens({ state, now }: Turn): readonly JoinTokenInfo[] {
+  const tokens = unexpiredTokens(credentialsOf(newestRevision(state)).tokens, now.wall);
+  return tokens.map(({ id, author, expires, maxUses, usedBy }) => ({ id, author, expires, maxUses, usedBy }));
+}
+
+/** Writes the next revision that the DC owes by itself, if any. It shares the layout's backoff after a failed write. */
+export function maintainCredentials(turn: Turn): void {
+  const { phase, writing, layoutRests, revision } = turn.dc;
+  if (!revision.credentials || revision.layoutBefore || phase !== "ready" || writing) return;
+  if (layoutRests > turn.now.mono || writeObstacle(turn)) return;
+  const update = completeJoins(turn, revision.credentials) ?? advanceRotation(turn, revision.credentials);
+  if (!update) return;
+  propose(turn, draftOf(turn, "quorated", update), (written) => ({
+    kind: "completed",
+    revision: written,
+    message: "",
+  }));
+}
+
+/** Once a node has been a member, its token no longer yields the key in its name, even while its daemon is stopped. */
+function completeJoins(turn: Turn, credentials: Credentials): CredentialUpdate | undefined {
+  const joined = memberNames(turn.dc.view).filter((node) =>
+    credentials.tokens.some(({ pending }) => pending.includes(node)),
+  );
+  if (joined.length === 0) return undefined;
+  const tokens = credentials.tokens.map((token) => ({
+    ...token,
+    pending: token.pending.filter((node) => !joined.includes(node)),
+  }));
+  return { comment: `join completed: ${joined.join(" ")}`, credentials: { ...credentials, tokens } };
+}
+
+function draftOf(turn: Turn, author: string, update: CredentialUpdate): Draft {
+  const { configuration, layout, layoutBefore } = turn.dc.revision;
+  return { author, configuration, layout, layoutBefore, ...update };
+}

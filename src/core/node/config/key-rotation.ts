@@ -1,0 +1,155 @@
+/**
+ * Online rotation of the cluster key, in three revisions:
+ *
+ *     phase       nodes send with   nodes accept   before the next phase, the witness
+ *     staged      old               old, new       accepts old and new
+ *     activated   new               old, new       accepts only new
+ *     retired     new               new
+ *
+ * Nodes in adjacent phases can communicate. The DC starts a phase only when every node of the layout, not just a
+ * quorum, has the previous one on disk. No crash, partition or failed write can therefore leave two nodes more than one
+ * phase apart, and any later DC continues from the newest revision. Only nodes that an administrator has explicitly
+ * excluded are left behind.
+ */
+import {
+  type ClusterKey,
+  type ClusterKeys,
+  type Credentials,
+  credentialsOf,
+  isRotating,
+  type Keyring,
+  knownKeys,
+  resolveKeyring,
+  WITNESS,
+} from "../../cib/credentials.js";
+import { actingView } from "../../membership/membership.js";
+import { memberNames } from "../../membership/view.js";
+import { sameData } from "../../model/deep-equal.js";
+import { sortedKeys } from "../../model/names.js";
+import type { ClusterState } from "../../protocol/client-api.js";
+import type { WitnessKeyUpdate } from "../../protocol/host-io.js";
+import type { NodeState } from "../context/state.js";
+import { layoutInForce, newestRevision, type Turn } from "../context/step-context.js";
+import { hasOnDisk } from "../replication/history-sync.js";
+
+const WITNESS_RETRY_MS = 1000;
+const MAX_RETIRED_KEYS = 32;
+
+export interface KeyState {
+  readonly ring: Keyring;
+  /** Present once the host has been asked for a random key; `key` is its answer. */
+  readonly generated?: { readonly key?: ClusterKey };
+  /** The last update sent to the witness. */
+  readonly witness?: {
+    readonly update: WitnessKeyUpdate;
+    readonly ticket: number;
+    readonly stored: boolean;
+    /** Monotonic time. Present after a failure. */
+    readonly retryAt?: number;
+  };
+}
+
+export interface CredentialUpdate {
+  readonly comment: string;
+  readonly credentials: Credentials;
+}
+
+/** On every node: tells the host which keys the newest revision calls for. */
+export function followKeys(turn: Turn): void {
+  const stored = newestRevision(turn.state).credentials?.keys;
+  const { keys } = turn.state;
+  if (!stored && !keys.ring.alternate) return;
+  const ring = resolveKeyring(stored, keys.ring.current);
+  if (sameData(ring, keys.ring)) return;
+  turn.update({ keys: { ...keys, ring } });
+  turn.emit({ kind: "keyring", keyring: ring });
+}
+
+/** The nodes, and `WITNESS`, that cannot be given a new key now. */
+export function offlineParticipants(state: NodeState): readonly string[] {
+  const { nodes, quorum } = layoutInForce(state);
+  const members = memberNames(actingView(state.membership));
+  const offline = sortedKeys(nodes).filter((node) => !members.includes(node));
+  return quorum.witness && state.witness.trouble ? [...offline, WITNESS] : offline;
+}
+
+export function rotationStatus(state: NodeState): Pick<ClusterState, "keyRotation"> {
+  const credentials = credentialsOf(newestRevision(state));
+  if (!isRotating(credentials)) return {};
+  const waitingFor = offlineParticipants(state).filter((name) => !credentials.excluded.includes(name));
+  return { keyRotation: { waitingFor } };
+}
+
+/** On the DC: the next phase, if it may start now. Otherwise requests whatever is missing. */
+export function advanceRotation(turn: Turn, credentials: Credentials): CredentialUpdate | undefined {
+  if (!isRotating(credentials) || !isOnAllDisks(turn, credentials)) return undefined;
+  followKeys(turn);
+  const { keys } = credentials;
+  // If an administrator has replaced the key files, the stored phase is obsolete.
+  if (!keys || !knownKeys(keys).includes(turn.state.keys.ring.current)) return stage(turn, credentials);
+  const { current, next, previous, retired } = keys;
+  if (next) {
+    if (!updateWitness(turn, credentials, "stage", next)) return undefined;
+    return phase("2 of 3: new key activated", credentials, { current: next, previous: current, retired });
+  }
+  if (!previous) return stage(turn, credentials);
+  if (!updateWitness(turn, credentials, "commit", current)) return undefined;
+  const excluded = credentials.rotationRequested ? credentials.excluded : [];
+  return phase("3 of 3: old key retired", { ...credentials, excluded }, { current, retired: [...retired, previous] });
+}
+
+function phase(description: string, credentials: Credentials, keys: ClusterKeys): CredentialUpdate {
+  return { comment: `key rotation, step ${description}`, credentials: { ...credentials, keys } };
+}
+
+function isOnAllDisks(turn: Turn, { excluded }: Credentials): boolean {
+  const members = memberNames(turn.dc.view);
+  return sortedKeys(layoutInForce(turn.state).nodes).every((node) =>
+    members.includes(node) ? hasOnDisk(turn, node, turn.dc.revision.version) : excluded.includes(node),
+  );
+}
+
+function stage(turn: Turn, credentials: Credentials): CredentialUpdate | undefined {
+  const { ring, generated } = turn.state.keys;
+  if (!generated) {
+    turn.update({ keys: { ring, generated: {} } });
+    turn.emit({ kind: "generate-key" });
+  }
+  if (!generated?.key) return undefined;
+  turn.update({ keys: { ring } });
+  const old = knownKeys(credentials.keys).filter((key) => key !== ring.current);
+  // The first key is always kept: a read-only key file, or configuration management, may still have it.
+  const retired = old.filter((_, index) => index === 0 || index > old.length - MAX_RETIRED_KEYS);
+  const keys = { current: ring.current, next: generated.key, retired };
+  return phase("1 of 3: new key staged", { ...credentials, rotationRequested: false }, keys);
+}
+
+export function keyGenerated(turn: Turn, key: ClusterKey): void {
+  turn.update({ keys: { ...turn.state.keys, generated: { key } } });
+}
+
+/** True once the witness has stored the update, or if the rotation does not involve a witness. */
+function updateWitness(
+  turn: Turn,
+  { excluded }: Credentials,
+  action: WitnessKeyUpdate["action"],
+  key: ClusterKey,
+): boolean {
+  const { witness } = layoutInForce(turn.state).quorum;
+  if (!witness || excluded.includes(WITNESS)) return true;
+  const update = { witness, action, key };
+  const last = turn.state.keys.witness;
+  const isRetryDue = last?.retryAt !== undefined && last.retryAt <= turn.now.mono;
+  if (last && sameData(last.update, update) && !isRetryDue) return last.stored;
+  const ticket = turn.takeTicket();
+  turn.update({ keys: { ...turn.state.keys, witness: { update, ticket, stored: false } } });
+  turn.emit({ kind: "update-witness-key", ticket, update });
+  return false;
+}
+
+export function witnessKeyUpdated(turn: Turn, ticket: number, stored: boolean): void {
+  const { keys } = turn.state;
+  if (keys.witness?.ticket !== ticket) return;
+  const outcome = stored ? { stored } : { retryAt: turn.now.mono + WITNESS_RETRY_MS };
+  turn.update({ keys: { ...keys, witness: { ...keys.witness, ...outcome } } });
+}

@@ -1,0 +1,35 @@
+/**
+ * The scheduler's view of what runs where, for callers outside the scheduler thread, which have no timeout.
+ *
+ * A state directory may hold a configuration that was accepted before the limits existed. It is never expanded.
+ */
+
+import type { Configuration } from "../../cib/configuration.js";
+import { limitIssues } from "../../cib/limits.js";
+import { type ClusterView, currentView } from "../../scheduler/current.js";
+import type { TableFacts } from "../../scheduler/table-input.js";
+
+const withinLimits = new WeakSet<Configuration>();
+
+export function assertWithinLimits({ configuration }: TableFacts): void {
+  if (withinLimits.has(configuration)) return;
+  // Counted for one node, so that adding a node cannot make an accepted configuration unusable.
+  const [issue] = limitIssues(configuration, 1);
+  if (issue) throw new RangeError(issue.message);
+  withinLimits.add(configuration);
+}
+
+/** Throws if the configuration exceeds a limit or the scheduler fails. */
+export function checkedView(facts: TableFacts): ClusterView {
+  assertWithinLimits(facts);
+  return currentView(facts);
+}
+
+/** Undefined instead of an exception. The DC's scheduler run hits the same error and reports it. */
+export function tryView(facts: TableFacts): ClusterView | undefined {
+  try {
+    return checkedView(facts);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,29 @@
+/** The transition under way, as whatever happens meanwhile changes it: it is to be given up, or one of its actions has ended. */
+import { operationKey } from "../../cib/status.js";
+import type { NodeName } from "../../model/names.js";
+import { abortWalk, actionEnded } from "../../transition/transition.js";
+import type { Turn } from "../context/step-context.js";
+import { journalTrigger } from "../journal/dc-events.js";
+import { beginPatience } from "./in-flight-actions.js";
+
+/** Something is not as the last decision assumed. */
+export function want(turn: Turn, why: string): void {
+  const walk = turn.dc.walk && abortWalk(turn.dc.walk, why);
+  if (turn.dc.walk && turn.dc.walk.aborted === undefined) beginPatience(turn);
+  if (turn.dc.wanted === undefined) journalTrigger(turn);
+  turn.updateDc({ wanted: turn.dc.wanted ?? why, ...(walk ? { walk } : {}) });
+}
+
+/** What was ordered is done, or has failed. */
+export function endAction(turn: Turn, id: number, succeeded: boolean): void {
+  if (turn.dc.walk) turn.updateDc({ walk: actionEnded(turn.dc.walk, id, succeeded) });
+}
+
+/** A number alone is not enough: a former DC may have given the same one to a monitor that is still under way. */
+export function callKey(
+  node: NodeName,
+  callId: number,
+  what: { resource: string; operation: string; interval: number },
+): string {
+  return `${node}:${callId}:${operationKey(what.resource, what.operation, what.interval)}`;
+}

@@ -1,0 +1,89 @@
+/** The DC takes what came of operations: into the status of their nodes, their fail counts, the journal, and the transition that waits for them. */
+import { isFailedOperation, isProbe, leavesRecord } from "../../cib/operation-result.js";
+import { type OperationRecord, operationKey } from "../../cib/status.js";
+import type { Millis } from "../../model/duration.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
+import { tryView } from "../context/resource-view.js";
+import type { Turn } from "../context/step-context.js";
+import { journalResult } from "../journal/dc-events.js";
+import { changeStatus } from "../replication/broadcast.js";
+import { callKey, endAction, want } from "./abort.js";
+import { countFailure } from "./backoff.js";
+import { failureChanges } from "./fail-counts.js";
+import { endLeftBehind } from "./in-flight-actions.js";
+import { arrivedDuringStop, arrivesNow, lookAgainAt } from "./interrupted-migrations.js";
+import { scheduleInput } from "./scheduler-input.js";
+
+export function takeResult(turn: Turn, node: NodeName, record: OperationRecord): void {
+  if (turn.dc.phase !== "ready") {
+    turn.updateDc({ early: [...turn.dc.early, { node, record }] });
+    return;
+  }
+  if (!leavesRecord(record)) {
+    takeNotified(turn, node, record);
+    return;
+  }
+  const status = turn.state.table.nodes[node];
+  const key = operationKey(record.resource, record.operation, record.interval);
+  const { configuration } = turn.dc.revision;
+  const timeout = isFailedOperation(record) ? failureTimeoutOf(turn, record.resource) : 0;
+  const failures = failureChanges(configuration, node, status, record, timeout, turn.now.wall);
+  // A failed probe has no fail count, so it expires by its own timestamp, which the scheduler compares with the DC's clock.
+  const stored =
+    isProbe(record) && record.rc !== record.expectedRc ? { ...record, lastRcChange: turn.now.wall } : record;
+  changeStatus(turn, [{ kind: "operation", node, key, record: stored }, ...failures], { kind: "nothing" });
+
+  const failed = isFailedOperation(record);
+  // what a probe finds running, and what works but badly, has not failed; it is news all the same
+  const news = failed || record.rc !== record.expectedRc;
+  const text = `${record.operation} ${record.resource} on ${node}: ${describeResult(record)}`;
+  const level = failed ? "warn" : news ? "info" : "debug";
+  turn.trace("operation", level, text);
+  const { [callKey(node, record.callId, record)]: action, ...calls } = turn.dc.calls;
+  journalResult(turn, node, record, action !== undefined, news);
+  if (action === undefined) {
+    // Ordered by a former DC or out of sight, perhaps while it was still on its way.
+    if (record.operation === "stop")
+      lookAgainAt(turn, arrivedDuringStop(turn.state.table.nodes, node, record.resource));
+    lookAgainAt(turn, arrivesNow(turn.state.table.nodes, record));
+    const goesOn = endLeftBehind(turn, callKey(node, record.callId, record), text);
+    if (news || !goesOn) want(turn, text);
+    return;
+  }
+  turn.updateDc({ calls });
+  if (failed) countFailure(turn, node, record);
+  endAction(turn, action, !failed || isProbe(record));
+  if (news) want(turn, text);
+}
+
+/** How long one of its failures counts; 0: until it is cleaned up. */
+function failureTimeoutOf(turn: Turn, id: ResourceId): Millis {
+  const instances = tryView(scheduleInput(turn))?.observation.instances;
+  return instances?.find(({ historyId }) => historyId === id)?.resource.failureTimeout ?? 0;
+}
+
+/** A copy that could not be told something is no reason to stop: what it was told about goes on. */
+function takeNotified(turn: Turn, node: NodeName, record: OperationRecord): void {
+  const failed = isFailedOperation(record);
+  turn.trace("operation", failed ? "warn" : "debug", `notify ${record.resource} on ${node}: ${describeResult(record)}`);
+  const { [callKey(node, record.callId, record)]: action, ...calls } = turn.dc.calls;
+  if (failed) journalResult(turn, node, record, action !== undefined, true);
+  if (action === undefined) {
+    endLeftBehind(turn, callKey(node, record.callId, record), `notify ${record.resource} on ${node}`);
+    return;
+  }
+  turn.updateDc({ calls });
+  endAction(turn, action, true);
+}
+
+/** Results that came while the view was being brought together. */
+export function takeEarlyResults(turn: Turn): void {
+  const { early } = turn.dc;
+  turn.updateDc({ early: [] });
+  for (const { node, record } of early) takeResult(turn, node, record);
+}
+
+function describeResult(record: OperationRecord): string {
+  const reason = record.exitReason && ` (${record.exitReason})`;
+  return record.outcome === "complete" ? `exit code ${record.rc}${reason}` : `${record.outcome}${reason}`;
+}

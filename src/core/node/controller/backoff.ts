@@ -1,0 +1,84 @@
+/**
+ * Backoff for operations that fail in one transition after another.
+ *
+ * Only the failing operation of that resource on that node is delayed, and only after its third failure. Scheduling,
+ * fencing and all actions that do not depend on it proceed at once. A new view, a configuration change or a cleanup
+ * resets the backoff.
+ */
+import { isProbe } from "../../cib/operation-result.js";
+import type { OperationRecord } from "../../cib/status.js";
+import { formatDuration, type Millis } from "../../model/duration.js";
+import type { NodeName } from "../../model/names.js";
+import { OcfRc } from "../../model/ocf.js";
+import type { Action } from "../../scheduler/graph.js";
+import { describeAction, type Walk } from "../../transition/transition.js";
+import type { DcState } from "../context/state.js";
+import type { Turn } from "../context/step-context.js";
+import { want } from "./abort.js";
+
+const IMMEDIATE_RETRIES = 2;
+const FIRST_DELAY_MS = 1000;
+const MAX_DELAY_MS = 30_000;
+/** Failures are forgotten when none has followed this long after the retry was due. */
+const RESET_MS = 60_000;
+
+export interface Backoff {
+  /** By `keyOf`. `retryAt` is monotonic time. */
+  readonly operations: Readonly<Record<string, { readonly failures: number; readonly retryAt: number }>>;
+  /** The actions of the last transition that `endIfOnlyDelayed` ended. */
+  readonly lastEnded: string;
+}
+
+export const NO_BACKOFF: Backoff = { operations: {}, lastEnded: "" };
+
+/** 1 s before the first retry, doubling up to 30 s. */
+export function retryDelay(retry: number): Millis {
+  return Math.min(MAX_DELAY_MS, FIRST_DELAY_MS * 2 ** (retry - 1));
+}
+
+function keyOf(operation: string, resource: string, node: NodeName): string {
+  return `${operation} ${resource} on ${node}`;
+}
+
+/** Counts the failure of an operation that a transition ordered. */
+export function countFailure(turn: Turn, node: NodeName, record: OperationRecord): void {
+  // A delayed probe would hold up other resources, and a delayed migrate_from would leave this one between two nodes.
+  if (isProbe(record) || record.operation === "migrate_from") return;
+  // If the first monitor fails, the start or promotion has not worked. Delaying the monitor would only hide that.
+  const monitored = record.expectedRc === OcfRc.promoted ? "promote" : "start";
+  const key = keyOf(record.interval > 0 ? monitored : record.operation, record.resource, node);
+  const { mono } = turn.now;
+  const recent = Object.entries(turn.dc.backoff.operations).filter(([, { retryAt }]) => mono < retryAt + RESET_MS);
+  const operations = Object.fromEntries(recent);
+  const failures = (operations[key]?.failures ?? 0) + 1;
+  const delay = failures > IMMEDIATE_RETRIES ? retryDelay(failures - IMMEDIATE_RETRIES) : 0;
+  operations[key] = { failures, retryAt: mono + delay };
+  turn.updateDc({ backoff: { ...turn.dc.backoff, operations } });
+  if (delay > 0)
+    turn.trace("transition", "warn", `${key} has failed ${failures} times: backing off for ${formatDuration(delay)}`);
+}
+
+export function isDelayed({ dc, now }: Turn, action: Action): boolean {
+  if (action.kind !== "resource") return false;
+  const entry = dc.backoff.operations[keyOf(action.operation, action.resource, action.node)];
+  return entry !== undefined && entry.retryAt > now.mono;
+}
+
+/**
+ * Aborts a transition that has made progress and now only waits for a retry, because other resources may need a
+ * further transition. Never aborts the same graph twice in a row. Call it when no action can start; true if aborted.
+ */
+export function endIfOnlyDelayed(turn: Turn, { graph, progress, aborted }: Walk): boolean {
+  if (aborted !== undefined || progress.anyRunning) return false;
+  const progressed = graph.actions.some(({ kind, id }) => kind !== "pseudo" && progress.stateOf(id) === "done");
+  const actions = graph.actions.map(describeAction).join();
+  if (turn.dc.endedMeanwhile === undefined && (!progressed || actions === turn.dc.backoff.lastEnded)) return false;
+  turn.updateDc({ backoff: { ...turn.dc.backoff, lastEnded: actions } });
+  want(turn, "only retries of failed operations remain");
+  return true;
+}
+
+/** Monotonic time at which the next delay ends. */
+export function backoffDeadline({ backoff }: DcState, steppedAt: number): number {
+  return Math.min(...Object.values(backoff.operations).flatMap(({ retryAt }) => (retryAt > steppedAt ? retryAt : [])));
+}

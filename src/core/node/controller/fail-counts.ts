@@ -1,0 +1,24 @@
+/** The status changes that record a failed operation. */
+import type { Configuration } from "../../cib/configuration.js";
+import { isFailedOperation, isProbe } from "../../cib/operation-result.js";
+import { lastFailureKey, type NodeStatus, type OperationRecord } from "../../cib/status.js";
+import type { Millis } from "../../model/duration.js";
+import type { NodeName } from "../../model/names.js";
+import type { StatusChange } from "../../protocol/peer-messages.js";
+import { countFailure } from "../../transition/fail-counts.js";
+
+export function failureChanges(
+  configuration: Configuration,
+  node: NodeName,
+  status: NodeStatus | undefined,
+  record: OperationRecord,
+  failureTimeout: Millis,
+  now: number,
+): readonly StatusChange[] {
+  if (!isFailedOperation(record) || isProbe(record)) return [];
+  const set = countFailure(configuration, status?.attributes ?? {}, record, failureTimeout, now);
+  return [
+    { kind: "attributes", node, set, remove: [] },
+    { kind: "operation", node, key: lastFailureKey(record.resource), record },
+  ];
+}

@@ -1,0 +1,88 @@
+/**
+ * Operations that a transition leaves behind. One that is given up waits for what it has ordered, since most operations are short; but a database
+ * that takes a minute to start must not keep an address from being recovered for so long.
+ *
+ * In: a transition that is given up, the time.   Out: whether the next decision still waits; and what it orders that is under way already.
+ * The scheduler knows them from their intents: what is being started there is to be started, what depends on it waits. Where the next transition
+ * wants the same, it waits for what runs instead of ordering it again.
+ * Never: a migration is left behind, whose two ends belong together; nor what has not been ordered yet, because a member has not got its intent.
+ */
+import type { Millis } from "../../model/duration.js";
+import type { Action, ResourceAction } from "../../scheduler/graph.js";
+import { runningActions, type Walk } from "../../transition/transition.js";
+import type { DcState } from "../context/state.js";
+import type { Turn } from "../context/step-context.js";
+
+/** For which the next decision waits. */
+const PATIENCE_MS: Millis = 200;
+
+export type LeftBehind = Readonly<Record<string, ResourceAction>>;
+
+/** The transition under way has been given up. */
+export function beginPatience(turn: Turn): void {
+  turn.updateDc({ patienceEnds: turn.now.mono + PATIENCE_MS });
+}
+
+export function patienceDeadline({ walk, patienceEnds }: DcState, steppedAt: number): number {
+  return walk?.aborted !== undefined && patienceEnds > steppedAt ? patienceEnds : Number.POSITIVE_INFINITY;
+}
+
+export function isWaitedFor({ dc, now }: Turn, action: Action): boolean {
+  if (action.kind === "fence") return false;
+  if (now.mono < dc.patienceEnds || action.kind !== "resource" || action.operation.startsWith("migrate_")) return true;
+  return Object.values(dc.waiting).some(({ then }) => then.kind === "execute");
+}
+
+export function leaveBehind(turn: Turn, walk: Walk): void {
+  const running = new Map(runningActions(walk).flatMap((each) => (each.kind === "resource" ? [[each.id, each]] : [])));
+  const left = Object.entries(turn.dc.calls).flatMap(([call, id]) => {
+    const action = running.get(id);
+    return action ? [[call, action] as const] : [];
+  });
+  turn.updateDc({ calls: {}, leftBehind: { ...turn.dc.leftBehind, ...Object.fromEntries(left) } });
+}
+
+/**
+ * False: nothing like that is under way. What is ordered instead follows what still is of that resource there, or ends it: from then on that is
+ * over for the DC.
+ */
+export function goOnWith(turn: Turn, action: ResourceAction): boolean {
+  const found = Object.entries(turn.dc.leftBehind).find(([, left]) => isSame(left, action));
+  if (!found) {
+    overtake(turn, action);
+    return false;
+  }
+  const [call] = found;
+  turn.updateDc({ calls: { ...turn.dc.calls, [call]: action.id }, leftBehind: without(turn.dc.leftBehind, call) });
+  return true;
+}
+
+/** What is cancelled may never say how it ended. */
+export function overtake(turn: Turn, { node, resource }: ResourceAction): void {
+  const all = Object.entries(turn.dc.leftBehind);
+  const others = all.filter(([, left]) => left.node !== node || left.resource !== resource);
+  if (others.length < all.length) turn.updateDc({ leftBehind: Object.fromEntries(others) });
+}
+
+function isSame(a: ResourceAction, b: ResourceAction): boolean {
+  return (
+    a.node === b.node &&
+    a.resource === b.resource &&
+    a.operation === b.operation &&
+    a.interval === b.interval &&
+    JSON.stringify(a.params) === JSON.stringify(b.params)
+  );
+}
+
+/** True: the transition under way goes on, and all is looked at anew when it is over. */
+export function endLeftBehind(turn: Turn, call: string, what: string): boolean {
+  const { leftBehind, walk } = turn.dc;
+  if (!Object.hasOwn(leftBehind, call)) return false;
+  turn.updateDc({ leftBehind: without(leftBehind, call), endedMeanwhile: walk && what });
+  return walk !== undefined;
+}
+
+function without(all: LeftBehind, call: string): LeftBehind {
+  const { [call]: _ended, ...others } = all;
+  return others;
+}

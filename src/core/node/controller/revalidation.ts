@@ -1,0 +1,73 @@
+/**
+ * Second thoughts about the transition under way. Agents set attributes of their nodes all the time (how busy it is, how many servers answer), and
+ * most of them decide nothing. So the transition goes on while the scheduler is asked: had that been known, what would have been decided?
+ *
+ * In: attributes have changed.   Out: nothing where it is the same; else a new decision is wanted, as after any other change.
+ * Never: more than one such question at a time; one that outlives its transition, after which all is looked at anyway.
+ */
+import type { ClusterStatus } from "../../cib/status.js";
+import type { EntryId } from "../../journal/entry.js";
+import type { Decision } from "../../planner/scheduler-job.js";
+import type { TableFacts } from "../../scheduler/table-input.js";
+import type { Turn } from "../context/step-context.js";
+import { changeDesk, lastEntry } from "../journal/replication.js";
+import { want } from "./abort.js";
+
+export interface SecondThought {
+  readonly why: string;
+  /** What is in the journal of it. */
+  readonly trigger: EntryId | undefined;
+  /** Undefined: it is to be asked. */
+  readonly ticket: number | undefined;
+  /** More has changed since. */
+  readonly again: boolean;
+}
+
+export function reconsider(turn: Turn, why: string): void {
+  const { walk, wanted, secondThought: before } = turn.dc;
+  if (!walk || wanted !== undefined) want(turn, why);
+  else if (before) turn.updateDc({ secondThought: { ...before, again: before.ticket !== undefined } });
+  else turn.updateDc({ secondThought: { why, trigger: lastEntry(turn), ticket: undefined, again: false } });
+}
+
+/** Once the change is in the table. */
+export function askAgain(turn: Turn): void {
+  const { secondThought, basis } = turn.dc;
+  if (!secondThought || secondThought.ticket !== undefined || !basis) return;
+  const ticket = turn.takeTicket();
+  turn.updateDc({ secondThought: { ...secondThought, ticket } });
+  turn.emit({ kind: "think", ticket, question: { kind: "decide", input: asKnownNow(basis, turn.state.table) } });
+}
+
+function asKnownNow(basis: TableFacts, { nodes }: ClusterStatus): TableFacts {
+  const rows = Object.entries(basis.status.nodes).map(([name, row]) => {
+    return [name, { ...row, attributes: nodes[name]?.attributes ?? row.attributes }];
+  });
+  return { ...basis, status: { ...basis.status, nodes: Object.fromEntries(rows) } };
+}
+
+/** False: that was asked for another reason. `decision` is undefined if the scheduler failed. */
+export function takeSecondThought(turn: Turn, ticket: number, decision: Decision | undefined): boolean {
+  const { secondThought, walk } = turn.dc;
+  if (secondThought?.ticket !== ticket) return false;
+  const holds = walk !== undefined && JSON.stringify(decision?.graph) === JSON.stringify(walk.graph);
+  turn.updateDc({
+    secondThought: holds && secondThought.again ? { ...secondThought, ticket: undefined, again: false } : undefined,
+  });
+  if (!holds) wantAnyway(turn, secondThought);
+  return true;
+}
+
+function wantAnyway(turn: Turn, { why, trigger }: SecondThought): void {
+  const isFirst = turn.dc.wanted === undefined;
+  want(turn, why);
+  if (isFirst && trigger) changeDesk(turn, { trigger });
+}
+
+/** The transition is over: what was asked is looked at with all the rest. */
+export function endSecondThought(turn: Turn): void {
+  const { secondThought } = turn.dc;
+  if (!secondThought) return;
+  turn.updateDc({ secondThought: undefined });
+  wantAnyway(turn, secondThought);
+}

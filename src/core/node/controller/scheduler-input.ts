@@ -1,0 +1,52 @@
+/** What the scheduler is asked: at a DC as it is now, and about a cluster as one of its nodes shows it. */
+
+import { nodeIdsOf } from "../../cib/layout.js";
+import { isProbe } from "../../cib/operation-result.js";
+import { withSecretValues } from "../../cib/secret-values.js";
+import type { ClusterStatus, NodeStatus } from "../../cib/status.js";
+import { type ExitCode, OcfRc } from "../../model/ocf.js";
+import type { ClusterState } from "../../protocol/client-api.js";
+import { leasesSeen, type TableFacts } from "../../scheduler/table-input.js";
+import type { Turn } from "../context/step-context.js";
+import { isQuorate } from "../quorum/quorum-status.js";
+import { forgettableNodes } from "../quorum/uncommitted-members.js";
+
+const ABSENT: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.notInstalled];
+
+export function scheduleInput(turn: Turn): TableFacts {
+  return {
+    configuration: withSecretValues(turn.dc.revision),
+    status: withoutForgettable(turn),
+    nodeIds: turn.state.nodeIds,
+    quorate: isQuorate(turn.state),
+    ...leasesSeen(turn.state.table, turn.state.layout),
+    dc: turn.self,
+    now: turn.now.wall,
+  };
+}
+
+/**
+ * Who could be forgotten is asked what it runs, but counts as in standby. Not where it runs something already: that was
+ * given to it by who was certain of it.
+ */
+function withoutForgettable(turn: Turn): ClusterStatus {
+  const { table } = turn.state;
+  const passedOver = forgettableNodes(turn).flatMap((node) => {
+    const row = table.nodes[node];
+    if (row?.state !== "member" || !runsNothing(row)) return [];
+    return [[node, { ...row, attributes: { ...row.attributes, standby: "on" } }] as const];
+  });
+  if (passedOver.length === 0) return table;
+  return { ...table, nodes: { ...table.nodes, ...Object.fromEntries(passedOver) } };
+}
+
+/** Nothing was found there, and nothing begun. */
+function runsNothing({ operations }: NodeStatus): boolean {
+  return Object.values(operations).every((record) => isProbe(record) && ABSENT.includes(record.rc));
+}
+
+/** Without the values of secrets. `now`: wall clock. */
+export function factsOf({ revision, status, layout, quorate }: ClusterState, now: number): TableFacts {
+  const { configuration } = revision;
+  return { configuration, status, nodeIds: nodeIdsOf(layout), quorate, ...leasesSeen(status, layout), now };
+}

@@ -1,0 +1,69 @@
+/**
+ * An operation that a person wants of this node's agent, past the cluster (`crm_resource --force-check`...): with the parameters and in the
+ * surroundings that the cluster gives it, after what is under way with the resource here, and only told to who asked.
+ *
+ * Nothing follows from the result: what it started or stopped the cluster learns from its next monitor, or when it is told to look.
+ */
+import { allResources, type Configuration, type Primitive } from "../../cib/configuration.js";
+import { readOption } from "../../cib/option.js";
+import { OPERATION_OPTIONS } from "../../cib/option-tables.js";
+import { plainOptions, plainValues } from "../../cib/plain-values.js";
+import type { Request } from "../../protocol/client-api.js";
+import type { OperationResult, OperationSpec } from "../../protocol/host-io.js";
+import { newestRevision, type Turn } from "../context/step-context.js";
+import { askedCommand, noteCommand } from "../journal/dc-events.js";
+
+type Asked = Extract<Request, { kind: "run-by-hand" }>;
+
+const LOOKING = ["monitor", "validate-all", "meta-data"];
+
+export function runByHand(turn: Turn, id: number, author: string, asked: Asked): void {
+  const { configuration } = newestRevision(turn.state);
+  const primitive = allResources(configuration).find((each) => each.id === asked.resource);
+  if (primitive?.kind !== "primitive") {
+    const message = primitive
+      ? `${asked.resource} is a ${primitive.kind}: name one of its primitives`
+      : noResource(asked);
+    turn.reply(id, { kind: "refused", code: primitive ? "invalid" : "no-such-object", message });
+    return;
+  }
+  if (!LOOKING.includes(asked.operation)) noteCommand(turn, author, askedCommand(asked));
+  const ticket = turn.takeTicket();
+  turn.update({ runsByHand: { ...turn.state.runsByHand, [ticket]: id } });
+  const { params } = plainOptions(primitive, configuration);
+  turn.emit({ kind: "run-operation", ticket, operation: specOf(turn, primitive, params, asked) });
+}
+
+function noResource({ resource }: Asked): string {
+  return `Resource '${resource}' not found`;
+}
+
+/** What runs here is asked with the parameters that it runs with. */
+function specOf(turn: Turn, primitive: Primitive, params: OperationSpec["params"], asked: Asked): OperationSpec {
+  const { operation, level } = asked;
+  const timeoutMs = asked.timeoutMs ?? timeoutOf(newestRevision(turn.state).configuration, primitive, operation);
+  const active = turn.state.execution.active[primitive.id];
+  const meta = { CRM_meta_timeout: String(timeoutMs), CRM_meta_on_node: turn.self };
+  return {
+    resource: primitive.id,
+    agent: primitive.agent,
+    operation,
+    interval: 0,
+    timeoutMs,
+    params: { ...(active?.params ?? params), ...meta, ...(level === undefined ? {} : { OCF_CHECK_LEVEL: level }) },
+  };
+}
+
+function timeoutOf({ opDefaults, opDefaultSets }: Configuration, { operations }: Primitive, name: string): number {
+  const own = operations.find((each) => each.name === name)?.options;
+  return readOption(OPERATION_OPTIONS, { ...plainValues(opDefaults, opDefaultSets), ...own }, "timeout");
+}
+
+/** False when nobody asked for it. */
+export function ranByHand(turn: Turn, ticket: number, { kind, rc, exitReason }: OperationResult): boolean {
+  const { [ticket]: id, ...others } = turn.state.runsByHand;
+  if (id === undefined) return false;
+  turn.update({ runsByHand: others });
+  turn.reply(id, { kind: "ran", timedOut: kind === "timed-out", rc, reason: exitReason });
+  return true;
+}

@@ -1,0 +1,80 @@
+/**
+ * The end of other nodes' leases: from when on the DC may give leased addresses to somebody else, although the nodes that could hold them
+ * were not reached (lease/lease.ts says why).
+ *
+ * In: when each member last heard each node outside of the view.   Out: `leases` in the status: over, or until when they may run.
+ * Never: over without quorum. With `two_node`, whose quorum both halves of a split have, nobody counts on leases.
+ */
+import type { LeaseWord } from "../../cib/status.js";
+import { runOutAfter } from "../../lease/lease.js";
+import { type NodeName, sortedKeys } from "../../model/names.js";
+import type { LastHeard } from "../../protocol/peer-messages.js";
+import type { DcState, NodeState } from "../context/state.js";
+import type { Turn } from "../context/step-context.js";
+import { want } from "../controller/abort.js";
+import { holdsLeases } from "../executor/address-leases.js";
+import { changeStatus } from "../replication/broadcast.js";
+
+/** By which an end may seem to move because two clocks drift: it is not said anew for that. */
+const DRIFT_MS = 100;
+
+/** For the DC of a new view. Of what it confirmed before its start a daemon knows nothing, so that is when it heard everybody last. */
+export function lastHeard({ state, now }: Turn): readonly LastHeard[] {
+  if (!holdsLeases(state)) return [];
+  const { membership, startedAt } = state;
+  return membership.roster.others.map((node) => {
+    const heardAt = Math.max(startedAt, membership.heardAt[membership.roster.ranks[node] ?? -1] ?? startedAt);
+    return { node, agoMs: Math.max(0, Math.floor(now.mono - heardAt)) };
+  });
+}
+
+export function takeLastHeard(turn: Turn, reports: readonly LastHeard[]): void {
+  if (reports.length === 0) return;
+  const heardAt = { ...turn.dc.heardAt };
+  for (const { node, agoMs } of reports) {
+    heardAt[node] = Math.max(heardAt[node] ?? Number.NEGATIVE_INFINITY, turn.now.mono - agoMs);
+  }
+  turn.updateDc({ heardAt });
+}
+
+/** After every step of a DC whose view is ready. */
+export function tendLeaseEnd(turn: Turn): void {
+  const before = turn.state.table.leases;
+  const word = judge(turn);
+  if (before?.over === word?.over && before?.until === word?.until) return;
+  changeStatus(turn, [{ kind: "leases", ...(word ? { word } : {}) }], { kind: "nothing" });
+  if (word?.over) want(turn, `the leases of ${outsiders(turn.state, turn.dc).join(" and ")} have run out`);
+}
+
+/** Undefined where nobody but the members could hold any. */
+function judge({ state, dc, now }: Turn): LeaseWord | undefined {
+  const end = leaseEnd(state, dc);
+  if (end === Number.NEGATIVE_INFINITY) return undefined;
+  const over = end <= now.mono && dc.quorateSince !== undefined;
+  const until = Math.round(now.wall + end - now.mono);
+  const said = state.table.leases?.until;
+  return { over, until: said !== undefined && Math.abs(said - until) < DRIFT_MS ? said : until };
+}
+
+/** Monotonic time at which a DC has to look again. */
+export function leaseEndDeadline(state: NodeState, dc: DcState): number {
+  const isAwaited = state.table.leases?.over === false && dc.quorateSince !== undefined && dc.phase === "ready";
+  return isAwaited ? leaseEnd(state, dc) : Number.POSITIVE_INFINITY;
+}
+
+/** When the last of those outside of the view has lost its leases for certain. A node that was added since counts as heard until then. */
+function leaseEnd(state: NodeState, dc: DcState): number {
+  if (!holdsLeases(state)) return Number.NEGATIVE_INFINITY;
+  const ends = outsiders(state, dc).map((node) =>
+    runOutAfter(dc.heardAt[node] ?? dc.installedAt, state.settings.tokenMs),
+  );
+  return Math.max(...ends);
+}
+
+/** Whoever is neither a member nor known to be off. */
+function outsiders({ table }: NodeState, { view }: DcState): readonly NodeName[] {
+  return sortedKeys(table.nodes).filter((node) => {
+    const isOff = ["fenced", "left"].includes(table.nodes[node]?.state ?? "unseen");
+    return !isOff && !view.members.some((member) => member.node === node);
+  });
+}

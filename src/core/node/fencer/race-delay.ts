@@ -1,0 +1,76 @@
+/** What a DC waits for before it shoots: what the scheduler asks for, and where two nodes may shoot each other, so that one wins. */
+import type { Configuration } from "../../cib/configuration.js";
+import { clusterProperty } from "../../cib/option-tables.js";
+import type { FencingRecord } from "../../cib/status.js";
+import { deviceDelay } from "../../fencing/delay.js";
+import { fenceDevices, stonithTimeout } from "../../fencing/device.js";
+import { type Delay, type Racer, raceDelay } from "../../fencing/race.js";
+import { memberNames } from "../../membership/view.js";
+import type { Millis } from "../../model/duration.js";
+import type { NodeName } from "../../model/names.js";
+import { type ClusterView, instanceViews } from "../../scheduler/current.js";
+import { nodePriority } from "../../scheduler/diff/fencing.js";
+import type { FenceAction } from "../../scheduler/graph.js";
+import { tryView } from "../context/resource-view.js";
+import type { NodeState } from "../context/state.js";
+import type { Turn } from "../context/step-context.js";
+import { scheduleInput } from "../controller/scheduler-input.js";
+
+/** So many of the last ones count. */
+const SHOTS = 10;
+
+export function fenceDelays(turn: Turn, { node: target, action, delayMs = 0 }: FenceAction): readonly Delay[] {
+  const asked = delayMs > 0 ? [{ ms: delayMs, why: "priority-fencing-delay" }] : [];
+  return action === "on" || !mayShootBack(turn, target) ? asked : [...asked, ...inRace(turn, target)];
+}
+
+/** Both halves of a cluster of two can act, and the target is not in this one. */
+function mayShootBack(turn: Turn, target: NodeName): boolean {
+  const { layout } = turn.state;
+  if (Object.keys(layout.nodes).length !== 2 || memberNames(turn.dc.view).includes(target)) return false;
+  const noQuorumPolicy = clusterProperty(turn.dc.revision.configuration, "no-quorum-policy");
+  return layout.quorum.twoNode || noQuorumPolicy === "ignore";
+}
+
+function inRace(turn: Turn, target: NodeName): readonly Delay[] {
+  const { configuration } = turn.dc.revision;
+  const view = tryView(scheduleInput(turn));
+  return raceDelay({
+    own: racer(turn, view, turn.self),
+    other: racer(turn, view, target),
+    blind: isBlind(turn.state),
+    configured: hasDelays(configuration, [turn.self, target]),
+    tokenMs: turn.state.settings.tokenMs,
+    shotMs: longestShot(turn.state.table.fencing),
+    timeoutMs: stonithTimeout(configuration),
+  });
+}
+
+/** Both nodes know the same of the time before they lost each other. */
+function longestShot(history: readonly FencingRecord[]): Millis | undefined {
+  const times = history.flatMap(({ tookMs }) => tookMs ?? []).slice(-SHOTS);
+  return times.length === 0 ? undefined : Math.max(...times);
+}
+
+function racer(turn: Turn, view: ClusterView | undefined, node: NodeName): Racer {
+  const running = (view?.resources ?? []).flatMap(instanceViews).filter((one) => one.agent.class !== "stonith");
+  return {
+    id: turn.state.nodeIds[node] ?? 0,
+    priority: view ? nodePriority(view.observation, view.settings.nodesByName.get(node)?.index ?? -1) : 0,
+    running: running.filter(({ on }) => on.some((active) => active.node === node)).length,
+  };
+}
+
+/** A delay of 0 is the default and decides no race, so it must not turn off the automatic delay. */
+function hasDelays(configuration: Configuration, nodes: readonly NodeName[]): boolean {
+  return (
+    clusterProperty(configuration, "priority-fencing-delay") > 0 ||
+    fenceDevices(configuration).some(({ params }) => nodes.some((node) => deviceDelay(params, node, 0.5) > 0))
+  );
+}
+
+/** None of its own links has a carrier: it is this node that is cut off. */
+export function isBlind({ layout, settings, noCarrier }: NodeState): boolean {
+  const links = layout.nodes[settings.self]?.addresses.length ?? 0;
+  return links > 0 && noCarrier.length >= links;
+}

@@ -1,0 +1,264 @@
+/**
+ * A node's watchdog: when it is started and fed (fencing/watchdog.ts says why that is safe, quorum/membership-lease.ts who is wanted).
+ *
+ * In: who vouches for this node, the time, whether the device could be opened.   Out: open, feed, disarm; a word to the DC that this node is guarded.
+ * - The device is opened when this node is wanted for the first time, never before: a node that boots alone is not reset for it,
+ *   and a daemon that was started again does not feed what the last one left running before it is wanted itself.
+ * - Who is not wanted any more and has nothing running starts its daemon anew instead of being reset: that changes as much.
+ * - Where the option is turned off the DC releases the guarded members, in two steps: when that revision is on every disk, all learn that nobody counts
+ *   on the device (0 in place of its timeout); when all know it, the node learns that they do (nothing there), and stops its device. So whoever
+ *   could turn the option on again does not take this node for guarded before it says so anew.
+ */
+import type { Configuration } from "../../cib/configuration.js";
+import type { Revision } from "../../cib/revision.js";
+import type { OperationRecord } from "../../cib/status.js";
+import { countsOnWatchdogs, leaseMs, watchdogTimeout, whyNotRelied } from "../../fencing/watchdog.js";
+import { actingView } from "../../membership/membership.js";
+import { memberNames, type View } from "../../membership/view.js";
+import type { Millis } from "../../model/duration.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
+import { OcfRc } from "../../model/ocf.js";
+import type { NodeState } from "../context/state.js";
+import { newestRevision, type Turn } from "../context/step-context.js";
+import { isEmptied } from "../executor/operations.js";
+import { isQuorateToDc, vouchedSince } from "../quorum/membership-lease.js";
+import { isQuorate } from "../quorum/quorum-status.js";
+import { changeStatus } from "../replication/broadcast.js";
+import { hasOnDisk } from "../replication/history-sync.js";
+
+/** Feedings within one timeout of the device. */
+const FEEDINGS = 5;
+/** Part of the device's timeout after which a node that is not wanted and runs nothing starts anew. */
+const GIVES_UP = 0.5;
+
+export interface WatchdogState {
+  /** `stonith-watchdog-timeout` of that revision. */
+  readonly timeoutMs: Millis;
+  readonly of: Revision | undefined;
+  readonly device: "closed" | "opening" | "fed" | "broken";
+  readonly fedAt: number;
+  /** When it was last known to be wanted. */
+  readonly wantedAt: number;
+  /** When the DC was last told, and why the device is left alone, as last said. */
+  readonly toldAt: number;
+  readonly complaint: string;
+  /** This node has read that nobody counts on its device. */
+  readonly releasing: boolean;
+}
+
+export const NO_WATCHDOG: WatchdogState = {
+  timeoutMs: 0,
+  of: undefined,
+  device: "closed",
+  fedAt: Number.NEGATIVE_INFINITY,
+  wantedAt: Number.NEGATIVE_INFINITY,
+  toldAt: Number.NEGATIVE_INFINITY,
+  complaint: "",
+  releasing: false,
+};
+
+// --- who is wanted ----------------------------------------------------------------------------------------------------
+
+/** This node is guarded, or a peer is, or they are to be: heartbeats say who is wanted. */
+export function isWatching({ watchdog, vouching }: Pick<NodeState, "watchdog" | "vouching">): boolean {
+  const { timeoutMs, device } = watchdog;
+  return timeoutMs > 0 || device === "fed" || Object.values(vouching.peers).some(({ fed }) => fed);
+}
+
+/** Every member of its view vouches for it, and the view is quorate; or nobody is left who could count on its reset. */
+function isWanted(turn: Turn): boolean {
+  const view = actingView(turn.state.membership);
+  if (view === undefined || vouchedSince(turn, view) < turn.now.mono - leaseMs(turn.state.settings.tokenMs))
+    return false;
+  return isQuorateToDc(turn, view) || isLeftAlone(turn, view);
+}
+
+/**
+ * Everybody outside of the view has taken leave: no daemon is left there that knows this node as guarded. Only for who runs nothing, so
+ * that it does no harm if one has not gone after all.
+ */
+function isLeftAlone(turn: Turn, view: View): boolean {
+  const members = memberNames(view);
+  const others = Object.entries(turn.state.table.nodes).filter(([node]) => !members.includes(node));
+  return others.every(([, { state }]) => state === "left") && isIdle(turn);
+}
+
+// --- the device -----------------------------------------------------------------------------------------------------
+
+/** After every step. */
+export function tendWatchdog(turn: Turn): void {
+  followTimeout(turn);
+  releaseMembers(turn);
+  followRelease(turn);
+  const { watchdog, settings, stopping, fenced } = turn.state;
+  if (!settings.watchdog || fenced) return;
+  if (watchdog.device === "fed") keepFed(turn, settings.watchdog.timeoutMs);
+  else if (
+    watchdog.device === "closed" &&
+    watchdog.timeoutMs > 0 &&
+    !stopping &&
+    isQuorate(turn.state) &&
+    isWanted(turn)
+  ) {
+    open(turn, settings.watchdog.timeoutMs);
+  }
+}
+
+function followTimeout(turn: Turn): void {
+  const revision = newestRevision(turn.state);
+  if (turn.state.watchdog.of !== revision) {
+    const { tokenMs, watchdog } = turn.state.settings;
+    const timeoutMs = watchdogTimeout(revision.configuration, watchdog?.timeoutMs ?? 0, tokenMs);
+    set(turn, { of: revision, timeoutMs, complaint: "" });
+  }
+}
+
+function open(turn: Turn, deviceMs: Millis): void {
+  const { watchdog, settings, layout } = turn.state;
+  const { twoNode } = layout.quorum;
+  const why = whyNotRelied({ deviceMs, tokenMs: settings.tokenMs, timeoutMs: watchdog.timeoutMs, twoNode });
+  if (why === undefined) {
+    set(turn, { device: "opening" });
+    turn.emit({ kind: "watchdog", act: "open" });
+  } else if (why !== watchdog.complaint) {
+    set(turn, { complaint: why });
+    turn.trace("fencing", "error", `the watchdog is not used, so nobody will count on it: ${why}`);
+  }
+}
+
+export function watchdogOpened(turn: Turn, error: string | undefined): void {
+  if (error !== undefined) {
+    set(turn, { device: "broken" });
+    turn.trace("fencing", "error", `the watchdog is not used, so nobody will count on it: ${error}`);
+    return;
+  }
+  const { mono } = turn.now;
+  set(turn, { device: "fed", fedAt: mono, wantedAt: mono });
+  turn.trace("fencing", "info", "guarded by its watchdog from now on");
+}
+
+function keepFed(turn: Turn, timeoutMs: Millis): void {
+  const { watchdog } = turn.state;
+  const { mono } = turn.now;
+  if (!isWanted(turn)) {
+    if (mono - watchdog.wantedAt >= GIVES_UP * timeoutMs) giveUp(turn);
+    return;
+  }
+  set(turn, { wantedAt: mono, complaint: "" });
+  if (mono - watchdog.fedAt >= timeoutMs / FEEDINGS) {
+    set(turn, { fedAt: mono });
+    turn.emit({ kind: "watchdog", act: "feed" });
+  }
+  tellGuarded(turn, timeoutMs);
+}
+
+function giveUp(turn: Turn): void {
+  if (isIdle(turn)) {
+    disarm(turn);
+    turn.emit({ kind: "exit", why: "nobody vouches for this node, and nothing runs on it: it starts anew, unguarded" });
+  } else if (turn.state.watchdog.complaint === "") {
+    const complaint = "nobody vouches for this node: it is not fed, and its watchdog is about to reset it";
+    set(turn, { complaint });
+    turn.trace("fencing", "error", complaint);
+  }
+}
+
+/** Again and again, until this node reads it in the table. */
+function tellGuarded(turn: Turn, watchdogMs: Millis): void {
+  const { watchdog, settings, table, membership } = turn.state;
+  const view = actingView(membership);
+  const known = table.nodes[turn.self]?.watchdogMs === watchdogMs;
+  if (!view || known || watchdog.timeoutMs === 0 || turn.now.mono - watchdog.toldAt < settings.tokenMs) return;
+  set(turn, { toldAt: turn.now.mono });
+  turn.send([view.id.node], { kind: "guarded", view: view.id, watchdogMs });
+}
+
+/** Its last step is taken when every member has taken the first. */
+function followRelease(turn: Turn): void {
+  const { watchdog, table } = turn.state;
+  if (watchdog.device !== "fed") return;
+  const word = table.nodes[turn.self]?.watchdogMs;
+  if (watchdog.releasing && word === undefined && watchdog.timeoutMs === 0) {
+    set(turn, { device: "closed", releasing: false });
+    turn.emit({ kind: "watchdog", act: "disarm" });
+    turn.trace("fencing", "info", "nobody counts on its watchdog any more: it is stopped");
+  } else if (watchdog.releasing !== (word === RELEASED)) set(turn, { releasing: word === RELEASED });
+}
+
+export function isGuarded({ watchdog }: Pick<NodeState, "watchdog">): boolean {
+  return watchdog.device === "fed";
+}
+
+/** For the report to a new DC. */
+export function ownWatchdog(state: NodeState): { readonly watchdogMs?: Millis } {
+  return isGuarded(state) && state.settings.watchdog ? { watchdogMs: state.settings.watchdog.timeoutMs } : {};
+}
+
+/** This daemon ends, and is not to answer for what runs here: the machine may live without being fed. */
+export function disarm(turn: Turn): void {
+  if (!turn.state.settings.watchdog) return;
+  set(turn, { device: "closed" });
+  turn.emit({ kind: "watchdog", act: "disarm", ...(isIdle(turn) ? { empty: true as const } : {}) });
+}
+
+/** Nothing was left running here by an earlier daemon, and what this one began has been stopped, or was found not to run. */
+function isIdle(turn: Turn): boolean {
+  if (!turn.state.settings.watchdog?.emptyAtStart) return false;
+  const runs = Object.values(turn.state.execution.active).some(({ agent }) => agent.class !== "stonith");
+  if (!isEmptied(turn) || runs) return false;
+  const last = new Map<ResourceId, OperationRecord>();
+  for (const record of Object.values(turn.state.table.nodes[turn.self]?.operations ?? {})) {
+    if (record.interval > 0 || record.agent.class === "stonith") continue;
+    if (record.callId < (last.get(record.resource)?.callId ?? 0)) continue;
+    last.set(record.resource, record);
+  }
+  return [...last.values()].every(({ outcome, operation, rc }) => {
+    return outcome === "complete" && rc === (operation === "stop" ? OcfRc.ok : OcfRc.notRunning);
+  });
+}
+
+// --- at the DC ------------------------------------------------------------------------------------------------------
+
+export function takeGuarded(turn: Turn, node: NodeName, watchdogMs: Millis): void {
+  if (turn.dc.phase !== "ready" || turn.state.table.nodes[node]?.watchdogMs === watchdogMs) return;
+  if (!countsOnWatchdogs(turn.dc.revision.configuration)) return;
+  changeStatus(turn, [{ kind: "watchdog", node, watchdogMs }], { kind: "nothing" });
+}
+
+/** In place of the device's timeout: nobody counts on it. */
+const RELEASED = 0;
+
+function releaseMembers(turn: Turn): void {
+  const { dc, watchdog, table } = turn.state;
+  if (dc?.phase !== "ready" || watchdog.timeoutMs > 0 || !isQuorate(turn.state)) return;
+  const members = memberNames(dc.view);
+  const guarded = members.filter((node) => (table.nodes[node]?.watchdogMs ?? RELEASED) !== RELEASED);
+  if (guarded.length === 0 || countsOnWatchdogs(dc.revision.configuration)) return;
+  if (!members.every((node) => hasOnDisk(turn, node, dc.revision.version))) return;
+  for (const node of guarded)
+    changeStatus(turn, [{ kind: "watchdog", node, watchdogMs: RELEASED }], { kind: "released", node });
+}
+
+/** Every member knows it. Turned on again meanwhile, the option leaves the node guarded. */
+export function released(turn: Turn, node: NodeName): void {
+  const row = turn.state.table.nodes[node];
+  if (row?.watchdogMs !== RELEASED || countsOnWatchdogs(turn.dc.revision.configuration)) return;
+  const { watchdogMs: _released, ...status } = row;
+  changeStatus(turn, [{ kind: "node", node, status }], { kind: "nothing" });
+}
+
+/** A time for which no watchdog would be used. Of a device that has never been started only its own node knows. */
+export function watchdogObstacle(turn: Turn, configuration: Configuration): string | undefined {
+  const { settings, layout, table } = turn.state;
+  const { tokenMs, watchdog } = settings;
+  const known = Object.values(table.nodes).flatMap(({ watchdogMs }) => watchdogMs ?? []);
+  const deviceMs = Math.max(0, watchdog?.timeoutMs ?? 0, ...known);
+  const timeoutMs = watchdogTimeout(configuration, deviceMs, tokenMs);
+  const isNew = timeoutMs !== watchdogTimeout(turn.dc.revision.configuration, deviceMs, tokenMs);
+  if (deviceMs === 0 || timeoutMs === 0 || !isNew) return undefined;
+  return whyNotRelied({ deviceMs, tokenMs, timeoutMs, twoNode: layout.quorum.twoNode });
+}
+
+function set(turn: Turn, changes: Partial<WatchdogState>): void {
+  turn.update({ watchdog: { ...turn.state.watchdog, ...changes } });
+}

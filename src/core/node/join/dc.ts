@@ -1,0 +1,242 @@
+/**
+ * The DC's first duty: bring a new view to one configuration and one status.
+ *
+ * In: a report of each member.   Out: the newest revision on every disk, one status table at every member.
+ * Never: a decision before every member has both; a node that fell out of the view is anything but `lost`, unless it
+ * took leave or was fenced.
+ * A disk that lacks the newest revision is waited for only a moment: others have it, and nobody may stop everybody.
+ * Of its own operations a member's own word counts; of any other node the word of whoever saw it last. How far a table goes
+ * is counted in quorate views: what a part without quorum wishes or remembers of fencing does not count.
+ */
+import { findRevision, isEmpty } from "../../cib/history.js";
+import { compareVersions, type Revision } from "../../cib/revision.js";
+import { type ClusterStatus, NEW_NODE_STATUS, type NodeStatus } from "../../cib/status.js";
+import { applyChanges } from "../../cib/status-changes.js";
+import { NEW_DESK } from "../../journal/state.js";
+import { compareViewIds, memberNames, type View, type ViewId, viewKey } from "../../membership/view.js";
+import { invariant } from "../../model/invariant.js";
+import { type NodeName, sortedKeys } from "../../model/names.js";
+import type { MemberReport, StatusChange } from "../../protocol/peer-messages.js";
+import { EMPTY_STATUS, layoutToFollow, newestRevision, type Turn } from "../context/step-context.js";
+import { NO_BACKOFF } from "../controller/backoff.js";
+import { arrivalsBefore, arrivalsFrom, lookAgain, untoldArrivals } from "../controller/interrupted-migrations.js";
+import { mergedFencing } from "../fencer/history.js";
+import { takeLastHeard } from "../fencer/lease-expiry.js";
+import { takeEndingReports, withGrace } from "../fencer/restart-grace.js";
+import { judge } from "../quorum/quorum-status.js";
+import { awaitsWitness } from "../quorum/witness-client.js";
+import { changeStatus, replicate } from "../replication/broadcast.js";
+import { exchange, hasOnDisk } from "../replication/history-sync.js";
+import { noteDamage } from "../replication/state-recovery.js";
+import { awaitsNewcomers } from "./new-node-wait.js";
+import { withDoubts } from "./stale-down-state.js";
+
+export function becomeDc(turn: Turn, view: View): void {
+  turn.update({
+    dc: {
+      view,
+      phase: "gathering",
+      reports: {},
+      tables: {},
+      asked: false,
+      revision: newestRevision(turn.state),
+      nextNumber: 1,
+      waiting: {},
+      walk: undefined,
+      nextWalk: 1,
+      backoff: NO_BACKOFF,
+      schedulerFailures: 0,
+      warnings: [],
+      wanted: undefined,
+      thinking: undefined,
+      basis: undefined,
+      passedOver: [],
+      secondThought: undefined,
+      moves: {},
+      journal: NEW_DESK,
+      calls: {},
+      leftBehind: {},
+      patienceEnds: turn.now.mono,
+      endedMeanwhile: undefined,
+      nextCallId: undefined,
+      clockOffset: turn.now.wall - turn.now.mono,
+      recheckAt: Number.POSITIVE_INFINITY,
+      heardAt: {},
+      graceEnds: Number.POSITIVE_INFINITY,
+      lastProposed: 0,
+      judged: undefined,
+      quorateSince: undefined,
+      halfDone: undefined,
+      fetching: undefined,
+      writing: false,
+      writesInDoubt: [],
+      unremembered: undefined,
+      installedAt: turn.now.mono,
+      layoutRests: turn.now.mono,
+      resting: {},
+      early: [],
+      dampened: {},
+      queue: [],
+      leaving: [],
+    },
+  });
+  turn.trace("dc", "info", `this node is the DC of ${memberNames(view).join(" ")}`);
+}
+
+export function takeReport(turn: Turn, from: NodeName, report: MemberReport): void {
+  turn.updateDc({ reports: { ...turn.dc.reports, [from]: report } });
+  noteDamage(turn, from, report);
+  takeEndingReports(turn, report.endings);
+  takeLastHeard(turn, report.lastHeard);
+}
+
+/** A revision that was asked for, from a member that has it. */
+export function takeRevision(turn: Turn, revision: Revision): void {
+  if (findRevision(turn.state.revisions, revision.version)) return;
+  turn.persist({ kind: "revision", revision }, { kind: "fetched", view: turn.dc.view.id, revision });
+}
+
+export function takeTable(turn: Turn, from: NodeName, table: ClusterStatus): void {
+  turn.updateDc({ tables: { ...turn.dc.tables, [from]: table } });
+}
+
+/**
+ * Asked after every step. Goes on as soon as all reports, the newest revision and the tables are here, and a witness on
+ * which all hangs has answered; asks for what is missing, once.
+ */
+export function gather(turn: Turn): void {
+  const { view, reports, phase } = turn.dc;
+  if (phase !== "gathering" || memberNames(view).some((node) => !reports[node])) return;
+  const newest = newestReport(reports);
+  const holders = tableHolders(reports);
+  if (!turn.dc.asked) ask(turn, newest, holders);
+
+  const { tables } = turn.dc;
+  const behind = compareVersions(newest.report.revision, newestRevision(turn.state).version) > 0;
+  if (behind || holders.some((node) => !tables[node]) || awaitsWitness(turn)) return;
+  const newestFirst = holders.flatMap((node) => tables[node] ?? []);
+  if (awaitsNewcomers(turn, turn.dc, newestFirst)) return;
+  const nodes = knownNodes(turn, newestFirst);
+  synchronise(turn, mergeTables(turn, nodes, newestFirst), inDoubt(turn, nodes, newestFirst));
+}
+
+function ask(turn: Turn, newest: { node: NodeName; report: MemberReport }, holders: readonly NodeName[]): void {
+  const { view } = turn.dc;
+  const others = holders.filter((node) => node !== turn.self);
+  const own = holders.includes(turn.self) ? { [turn.self]: turn.state.table } : {};
+  turn.updateDc({ asked: true, tables: own });
+  const { revision } = newest.report;
+  if (compareVersions(revision, newestRevision(turn.state).version) > 0) {
+    turn.send([newest.node], { kind: "fetch-revision", view: view.id, version: revision });
+  }
+  if (others.length > 0) turn.send(others, { kind: "fetch-table", view: view.id });
+}
+
+function newestReport(reports: Readonly<Record<NodeName, MemberReport>>): { node: NodeName; report: MemberReport } {
+  const entries = sortedKeys(reports).flatMap((node) => {
+    const report = reports[node];
+    return report ? [{ node, report }] : [];
+  });
+  const newest = entries.reduce((best, entry) =>
+    compareVersions(entry.report.revision, best.report.revision) > 0 ? entry : best,
+  );
+  return newest;
+}
+
+/**
+ * Members that followed the same DC have the same table, but for the last changes: one of them is enough, who followed
+ * longest. After a merge there are several such tables, newest first: each knows most of who was on its side.
+ */
+function tableHolders(reports: Readonly<Record<NodeName, MemberReport>>): readonly NodeName[] {
+  const holders = new Map<string, { node: NodeName; view: ViewId; number: number }>();
+  for (const node of sortedKeys(reports)) {
+    const { tableView: view, tableNumber: number = 0 } = reports[node] ?? {};
+    if (!view) continue;
+    const known = holders.get(viewKey(view));
+    if (!known || number > known.number) holders.set(viewKey(view), { node, view, number });
+  }
+  const newestFirst = [...holders.values()].sort((a, b) => compareViewIds(b.view, a.view));
+  return newestFirst.map(({ node }) => node);
+}
+
+/**
+ * `doubts`: what is to be forgotten of its targets, so that they are looked at again. They learn of it before they get the table, in which nobody has sent them
+ * anything any more: who is cut off between the two is asked again in the next view.
+ */
+function synchronise(turn: Turn, table: ClusterStatus, doubts: readonly StatusChange[]): void {
+  const members = memberNames(turn.dc.view);
+  const revision = newestRevision(turn.state);
+  turn.updateDc({ phase: "syncing", revision });
+  const behind = isEmpty(revision.version) ? [] : members.filter((node) => !hasOnDisk(turn, node, revision.version));
+  if (behind.length > 0) replicate(turn, behind, { kind: "write-revision", revision }, { kind: "synced" });
+  const quorum = judge(turn);
+  if (quorum.quorate) turn.updateDc({ quorateSince: turn.now.mono });
+  if (doubts.length > 0) changeStatus(turn, doubts, { kind: "synced" });
+  const snapshot = { ...applyChanges(table, doubts, turn.self), quorum };
+  replicate(turn, members, { kind: "snapshot", table: snapshot }, { kind: "synced" });
+}
+
+/**
+ * Of a member its own word; of any other node the word of whoever saw it last. `tables`: newest first. The nodes are those of the newest
+ * revision, which this node may have got a moment ago: of who was added meanwhile it is to know what runs there.
+ */
+function knownNodes(turn: Turn, tables: readonly ClusterStatus[]): ClusterStatus["nodes"] {
+  const names = sortedKeys(layoutToFollow(turn.state).nodes);
+  return Object.fromEntries(
+    names.map((node) => [node, turn.dc.reports[node]?.own ?? withoutReport(lastWord(tables, node))]),
+  );
+}
+
+function mergeTables(turn: Turn, nodes: ClusterStatus["nodes"], tables: readonly ClusterStatus[]): ClusterStatus {
+  return {
+    nodes: withGrace(turn, withDoubts(turn, nodes)),
+    fencing: mergedFencing(tables, turn.state.journal.entries, ownAttempts(turn)),
+    wishes: (tables[0] ?? EMPTY_STATUS).wishes,
+    ...(tables[0]?.requestIds && { requestIds: tables[0].requestIds }),
+  };
+}
+
+function lastWord(tables: readonly ClusterStatus[], node: NodeName): NodeStatus | undefined {
+  return tables.flatMap((table) => table.nodes[node] ?? []).reduce(laterWord, undefined);
+}
+
+/** Where something may have arrived of which nobody knows any more that it was sent (controller/interrupted-migrations.ts). */
+function inDoubt(turn: Turn, nodes: ClusterStatus["nodes"], tables: readonly ClusterStatus[]): readonly StatusChange[] {
+  const names = sortedKeys(nodes);
+  // Daemons that have started anew know nothing of what their last ones did.
+  const lost = names.flatMap((node) => {
+    const before = lastWord(tables, node);
+    return before && before.incarnation !== nodes[node]?.incarnation ? arrivalsFrom(nodes, before) : [];
+  });
+  const untold = names.flatMap((node) => untoldArrivals(nodes, node, turn.dc.reports[node]?.sentHere ?? []));
+  return [...lost, ...arrivalsBefore(nodes), ...untold].flatMap(lookAgain);
+}
+
+function ownAttempts(turn: Turn): readonly string[] {
+  return Object.values(turn.state.fencer.attempts).map(({ id }) => id);
+}
+
+/** It was seen in a later view; or in the same one, and somebody knows how it went on: it was fenced, or took leave. */
+function laterWord(known: NodeStatus | undefined, other: NodeStatus): NodeStatus {
+  if (!known || other.epoch > known.epoch) return other;
+  const settled = other.state === "fenced" || other.state === "left";
+  return other.epoch === known.epoch && settled && known.state === "lost" ? other : known;
+}
+
+function withoutReport(known: NodeStatus | undefined): NodeStatus {
+  if (!known) return NEW_NODE_STATUS;
+  return known.state === "member" ? { ...known, state: "lost" } : known;
+}
+
+/** A part of the synchronisation has reached everybody. */
+export function synchronised(turn: Turn, error: string): void {
+  invariant(turn.dc.phase !== "gathering", "a view is synchronised after it was gathered", { view: turn.dc.view.id });
+  if (error) {
+    turn.trace("config", "warn", `the newest configuration is not on every disk yet: ${error}`);
+  }
+  const pending = Object.values(turn.dc.waiting).some((waiting) => waiting.then.kind === "synced");
+  if (pending || turn.dc.phase === "ready") return;
+  turn.updateDc({ phase: "ready", wanted: `view ${turn.dc.view.id.epoch}` });
+  turn.trace("dc", "info", "every member has the same configuration and status");
+  exchange(turn);
+}

@@ -1,0 +1,57 @@
+/**
+ * Which node tells of what, as its members see it happen.
+ *
+ * - Nodes and fencing: every member, from the entries that the DC writes into the journal.
+ * - Operations: the node that ran them, at first hand. Probes and first monitors that found what was expected are no news.
+ * - Attributes that last until a restart: the node that has them.
+ *
+ * What others missed while they were away they are not told later: a node that comes back would begin with a flood.
+ * Never: anything waits for an alert, or rests on what became of it.
+ */
+import { type AlertEvent, alertRuns, describeEvent } from "../../alerts/alert-runs.js";
+import type { OperationRecord } from "../../cib/status.js";
+import type { JournalEntry } from "../../journal/entry.js";
+import type { StatusChange } from "../../protocol/peer-messages.js";
+import { newestRevision, type Turn } from "../context/step-context.js";
+
+/** Entries of the view that have just been written. */
+export function tellEntries(turn: Turn, entries: readonly JournalEntry[]): void {
+  for (const { event, time } of entries) {
+    const once = turn.state.dc !== undefined;
+    if (event.kind === "fencing" && event.record.state !== "pending") tell(turn, event, { time, once });
+    if (event.kind !== "view") continue;
+    const tellOf = (state: "member" | "lost") => (node: string) =>
+      tell(turn, { kind: "node", node, nodeId: turn.state.nodeIds[node], state }, { time, once });
+    [...event.lost, ...event.left].forEach(tellOf("lost"));
+    event.joined.forEach(tellOf("member"));
+  }
+}
+
+/** `first`: it has not been looked at before, or was ordered anew. */
+export function tellOperation(turn: Turn, record: OperationRecord, first: boolean): void {
+  const { operation, outcome, rc, expectedRc } = record;
+  const expected = outcome === "complete" && rc === expectedRc;
+  if (operation === "notify" || (operation === "monitor" && first && expected)) return;
+  tell(turn, { kind: "resource", node: turn.self, record }, { time: turn.now.wall, once: true });
+}
+
+export function tellAttributes(turn: Turn, changes: readonly StatusChange[]): void {
+  for (const change of changes) {
+    if (change.kind !== "attributes" || change.node !== turn.self) continue;
+    const removed = change.remove.map((name) => [name, ""] as const);
+    for (const [name, value] of [...removed, ...Object.entries(change.set)])
+      tell(turn, { kind: "attribute", node: turn.self, name, value }, { time: turn.now.wall, once: true });
+  }
+}
+
+function tell(turn: Turn, event: AlertEvent, when: { readonly time: number; readonly once: boolean }): void {
+  const { alerts } = newestRevision(turn.state).configuration;
+  if (!alerts) return;
+  const { settings, alertsTold: sequence } = turn.state;
+  const runs = alertRuns(alerts, event, { ...when, version: settings.version, sequence });
+  if (runs.length === 0) return;
+  turn.update({ alertsTold: sequence + runs.length });
+  const told = [...new Set(runs.map(({ alert }) => alert))].join(", ");
+  turn.trace("alert", "info", `tells ${told}: ${describeEvent(event)}`);
+  for (const run of runs) turn.emit({ kind: "alert", run });
+}

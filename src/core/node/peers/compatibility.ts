@@ -1,0 +1,65 @@
+/**
+ * Clusters whose nodes run different versions.
+ *
+ * Heartbeats carry the sender's feature level and the level that its newest revision requires. The DC refuses a change
+ * above the level of any member, and a node below the required level does not join. As a second line of defence, the
+ * codec reports a revision or request that it cannot decode completely, instead of dropping the unknown fields.
+ *
+ * Never: a node stores, acknowledges or builds on a revision that it has decoded only in part.
+ */
+import { BASE_FEATURE_LEVEL, newestFeatureUsed, supportedLevel } from "../../cib/feature-level.js";
+import { compareVersions, formatVersion, type RevisionVersion } from "../../cib/revision.js";
+import { memberNames } from "../../membership/view.js";
+import type { NodeName } from "../../model/names.js";
+import type { Heartbeat, PeerMessage } from "../../protocol/peer-messages.js";
+import { newestRevision, type Turn } from "../context/step-context.js";
+
+/** Why the DC must refuse this draft of a revision, or undefined if every member can store it. */
+export function featureObstacle(turn: Turn, draft: object): string | undefined {
+  const feature = newestFeatureUsed(draft, turn.state.settings.features);
+  if (!feature) return undefined;
+  const levelOf = (node: NodeName) => turn.state.machines[node]?.featureLevel ?? BASE_FEATURE_LEVEL;
+  const older = memberNames(turn.dc.view).filter((node) => node !== turn.self && levelOf(node) < feature.level);
+  if (older.length === 0) return undefined;
+  return `the change uses ${feature.name} (feature level ${feature.level}): upgrade Quorate on ${older.join(", ")} first`;
+}
+
+/** Why this node is too old for the configuration of a heartbeat's sender, or undefined if it is not. */
+export function checkRequiredLevel(turn: Turn, { machine, revision }: Heartbeat): string | undefined {
+  const own = supportedLevel(turn.state.settings.features);
+  const required = machine?.requiredLevel ?? BASE_FEATURE_LEVEL;
+  if (required <= own || !isNewer(turn, revision)) return undefined;
+  return upgradeAdvice(turn, revision, `it requires feature level ${required}, and this node has level ${own}`);
+}
+
+type UnreadableRevision = Extract<PeerMessage, { kind: "unreadable-revision" }>;
+
+/**
+ * Answers the DC if it asked this node to write the revision. Returns why this node must leave the cluster if the
+ * revision is the cluster's current one. A new proposal is only rejected, and a superseded revision is skipped.
+ */
+export function rejectRevision(turn: Turn, { view, number, version, reason }: UnreadableRevision): string | undefined {
+  if (view && !turn.actsIn(view)) return undefined;
+  const advice = isNewer(turn, version) ? upgradeAdvice(turn, version, reason) : undefined;
+  if (view && number !== undefined) turn.send([view.node], { kind: "acknowledge", view, number, error: advice ?? "" });
+  const isProposal = version.epoch === view?.epoch;
+  return isProposal ? undefined : advice;
+}
+
+/** Refuses a request that a newer member has forwarded to this DC. */
+export function rejectRequest(
+  turn: Turn,
+  from: NodeName,
+  { view, id, reason }: Extract<PeerMessage, { kind: "unreadable-request" }>,
+): void {
+  const message = `the DC cannot decode this request (${reason}): upgrade Quorate on ${turn.self} first`;
+  turn.send([from], { kind: "response", view, id, response: { kind: "refused", code: "invalid", message } });
+}
+
+function isNewer(turn: Turn, version: RevisionVersion): boolean {
+  return compareVersions(version, newestRevision(turn.state).version) > 0;
+}
+
+function upgradeAdvice(turn: Turn, version: RevisionVersion, reason: string): string {
+  return `cannot store revision ${formatVersion(version)} (${reason}): upgrade Quorate on ${turn.self}`;
+}

@@ -1,0 +1,79 @@
+/** Partial failures: faults of a node that still sends heartbeats. progress.ts detects them; this module reports them. */
+import type { ClusterStatus } from "../../cib/status.js";
+import type { NodeName } from "../../model/names.js";
+import { OcfRc } from "../../model/ocf.js";
+
+/**
+ * What a node announces in its heartbeats.
+ * - `connection`: no data arrives over TCP from the peer `subject`
+ * - `unresponsive`: the peer `subject` did not answer this node, its DC
+ * - `disk`, `executor`: a write or an agent run does not complete; `subject` is empty
+ * - `storage`: the newest revision is not on the node's disk, which may be full; `subject` is empty
+ * - `lease`: the lease of the resource `subject` has expired, and its address is down
+ */
+export interface NodeFault {
+  readonly kind: "connection" | "unresponsive" | "disk" | "executor" | "lease" | "storage";
+  readonly subject: string;
+}
+
+/** A fault as status shows it. `message` is a full sentence and names no resource, so every reader may see it. */
+export interface FaultReport {
+  /** The node that detected it. */
+  readonly node: NodeName;
+  readonly message: string;
+}
+
+export function isLocalFault({ kind }: NodeFault): boolean {
+  return kind === "disk" || kind === "executor";
+}
+
+export function isPeerFault({ kind }: NodeFault): boolean {
+  return kind === "connection" || kind === "unresponsive";
+}
+
+/** The faults in `faults` that are not in `others`. */
+export function faultsExcept(faults: readonly NodeFault[], others: readonly NodeFault[]): readonly NodeFault[] {
+  return faults.filter(
+    (fault) => !others.some(({ kind, subject }) => kind === fault.kind && subject === fault.subject),
+  );
+}
+
+/** `diagnosis` is the host's explanation of a connection fault, which only `node` itself has. */
+export function describeFault(
+  node: NodeName,
+  { kind, subject }: NodeFault,
+  diagnosis = "the TCP connection carries no data; check the firewall and the MTU",
+): string {
+  switch (kind) {
+    case "connection":
+      return `${node} cannot reach ${subject}: heartbeats arrive but ${diagnosis}`;
+    case "unresponsive":
+      return `${subject} is connected but does not answer its DC ${node}; check the logs of both daemons`;
+    case "disk":
+      return `writes to the state directory of ${node} do not complete; check its disk`;
+    case "executor":
+      return `an agent on ${node} has not returned long after its timeout; check for processes that cannot be killed`;
+    case "storage":
+      return `${node} has not stored the current configuration, so changes may be refused; check whether its disk is full`;
+    case "lease":
+      return `a leased address on ${node} is down because its lease was not renewed; check quorum, latency and the token`;
+  }
+}
+
+/** The status without the successful operations of resources whose lease has expired, so that they show as stopped. */
+export function withoutExpiredLeases(
+  status: ClusterStatus,
+  faults: Readonly<Record<NodeName, readonly NodeFault[]>>,
+): ClusterStatus {
+  let { nodes } = status;
+  for (const [node, announced] of Object.entries(faults)) {
+    const expired = announced.filter(({ kind }) => kind === "lease").map(({ subject }) => subject);
+    const row = nodes[node];
+    if (!row || expired.length === 0) continue;
+    const kept = Object.entries(row.operations).filter(
+      ([, { resource, outcome, rc }]) => !expired.includes(resource) || outcome !== "complete" || rc !== OcfRc.ok,
+    );
+    nodes = { ...nodes, [node]: { ...row, operations: Object.fromEntries(kept) } };
+  }
+  return nodes === status.nodes ? status : { ...status, nodes };
+}

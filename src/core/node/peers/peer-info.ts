@@ -1,0 +1,61 @@
+/**
+ * What the nodes' machines are like: the version of the program, and whether their clocks agree.
+ *
+ * In: each heartbeat, with its sender's version and clock.   Out: a report, and feature levels for compatibility.ts.
+ * A heartbeat that was long under way looks like a clock that is behind. So clocks are said to be apart only when every heartbeat
+ * of some time has said so: one that comes in time ends it.
+ */
+import { BASE_FEATURE_LEVEL, supportedLevel } from "../../cib/feature-level.js";
+import type { Millis } from "../../model/duration.js";
+import { type NodeName, sortedKeys } from "../../model/names.js";
+import type { MachineReport } from "../../protocol/client-api.js";
+import type { Heartbeat, MachineWord } from "../../protocol/peer-messages.js";
+import type { NodeState } from "../context/state.js";
+import { newestRevision, type Turn } from "../context/step-context.js";
+
+/** Logs of two nodes that are further apart are read in the wrong order. */
+const APART_MS: Millis = 1000;
+const LASTS_MS: Millis = 10_000;
+
+export interface Machine {
+  readonly version: string;
+  readonly featureLevel: number;
+  readonly apart?: {
+    readonly aheadMs: Millis;
+    /** Monotonic. */
+    readonly since: number;
+  };
+}
+
+export function machineWord({ state, now }: Turn): MachineWord {
+  return {
+    version: state.settings.version,
+    clock: Math.max(0, Math.round(now.wall)),
+    featureLevel: supportedLevel(state.settings.features),
+    requiredLevel: newestRevision(state).featureLevel ?? BASE_FEATURE_LEVEL,
+  };
+}
+
+export function hearMachine(turn: Turn, from: NodeName, { machine }: Heartbeat): void {
+  const { machines } = turn.state;
+  const known = machines[from];
+  if (!machine) return;
+  const aheadMs = machine.clock - turn.now.wall;
+  const isApart = Math.abs(aheadMs) >= APART_MS;
+  const isNews = known?.apart ? Math.abs(known.apart.aheadMs - aheadMs) >= APART_MS : isApart;
+  const { version, featureLevel = BASE_FEATURE_LEVEL } = machine;
+  const sameBuild = known?.version === version && known.featureLevel === featureLevel;
+  if (sameBuild && isApart === (known.apart !== undefined) && !isNews) return;
+  const apart = isApart ? { apart: { aheadMs, since: known?.apart?.since ?? turn.now.mono } } : {};
+  turn.update({ machines: { ...machines, [from]: { version, featureLevel, ...apart } } });
+}
+
+/** Of the peers that were heard, by name. */
+export function machineReports(state: Pick<NodeState, "machines" | "nodeIds" | "steppedAt">): MachineReport[] {
+  const heard = sortedKeys(state.machines).filter((node) => Object.hasOwn(state.nodeIds, node));
+  return heard.map((node) => {
+    const { version = "", apart } = state.machines[node] ?? {};
+    const lasts = apart !== undefined && state.steppedAt - apart.since >= LASTS_MS;
+    return { node, version, clockAheadMs: lasts ? Math.round(apart.aheadMs) : 0 };
+  });
+}

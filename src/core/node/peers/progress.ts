@@ -1,0 +1,367 @@
+/**
+ * Detects nodes that send heartbeats but make no progress, and takes them out of the view.
+ *
+ * A node never evicts a peer on its own judgement. It only stops counting the peer as heard, and membership picks the
+ * largest set of nodes that all hear each other. A node that blames everybody, even the DC, thus isolates only itself.
+ *
+ * - Connection: no byte arrives over TCP. Bytes count rather than messages, so a large transfer is progress. The peer
+ *   stays excluded, across its restarts, until data arrives again.
+ * - Unresponsive: a member does not answer its DC, whatever the reason.
+ * - Disk and executor: the node notices these itself and withdraws, provided that the others can go on without it.
+ *
+ * Time in which this process did not run counts towards no timeout.
+ */
+
+import { monitorRun } from "../../fencing/device.js";
+import { BEATS, type Exclusions, NEVER, overdueAfter, silenceOf } from "../../membership/state.js";
+import { memberNames } from "../../membership/view.js";
+import { sameData } from "../../model/deep-equal.js";
+import type { Millis } from "../../model/duration.js";
+import { type NodeName, sortedKeys } from "../../model/names.js";
+import type { ConnectionSample, NodeInput } from "../../protocol/host-io.js";
+import type { Heartbeat } from "../../protocol/peer-messages.js";
+import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
+import type { NodeState } from "../context/state.js";
+import { newestRevision, type Turn } from "../context/step-context.js";
+import { note } from "../journal/replication.js";
+import { includesVersion } from "../replication/revision-store.js";
+import { describeFault, type FaultReport, faultsExcept, isLocalFault, isPeerFault, type NodeFault } from "./faults.js";
+
+/** The host replaces a silent connection within four tokens; the fifth is for the new one. */
+const TIMEOUT_TOKENS = 5;
+/** Lower bounds of the timeouts: TCP retransmissions and disks are no faster with a short token. */
+const CONNECTION_TIMEOUT_MS: Millis = 2000;
+const DISK_TIMEOUT_MS: Millis = 12_000;
+/** Longer than the other timeouts, which name the cause more precisely. */
+const ANSWER_TIMEOUT_MS: Millis = 30_000;
+/** For starting an agent and killing it, in addition to its own timeout. */
+const AGENT_GRACE_MS: Millis = 15_000;
+/** How long each concurrent agent run can keep another one waiting for a slot. */
+const AGENT_QUEUE_MS: Millis = 200;
+/** Connections that break together time out up to a keepalive interval and two heartbeats apart. */
+const SKEW_TOKENS = 1.4;
+
+export interface ProgressState {
+  readonly connections: Readonly<Record<NodeName, Connection>>;
+  /** Agent runs that the host has not answered, by ticket. */
+  readonly runs: Readonly<Record<number, { readonly queue: string; readonly timeoutMs: Millis }>>;
+  /** How long each `Wait` has lasted, by its key. */
+  readonly waitedMs: Readonly<Record<string, Millis>>;
+  /** Unresponsive peers are excluded until these monotonic times. */
+  readonly excludedUntil: Readonly<Record<NodeName, number>>;
+  /** This node's faults, and those that each peer announced last. */
+  readonly faults: Readonly<Record<NodeName, readonly NodeFault[]>>;
+  /** The peers with faults, or named in faults, whose heartbeats have stopped. */
+  readonly silent: readonly NodeName[];
+  /** Monotonic times of the last new connection fault of any node, and of the last check. */
+  readonly alertedAt: number;
+  readonly checkedAt: number;
+  /** When a node last recovered from a local fault. If the cause was shared, this node is about to recover too. */
+  readonly recoveredAt: number;
+}
+
+interface Connection extends ConnectionSample {
+  readonly incarnation: number;
+  readonly idleMs: Millis;
+  readonly broken: boolean;
+}
+
+/** Something that must complete. A local fault is announced after `warnMs`, and acted on after `timeoutMs`. */
+interface Wait {
+  readonly key: string;
+  readonly fault: NodeFault;
+  readonly warnMs: Millis;
+  readonly timeoutMs: Millis;
+}
+
+export const INITIAL_PROGRESS: ProgressState = {
+  connections: {},
+  runs: {},
+  waitedMs: {},
+  excludedUntil: {},
+  faults: {},
+  silent: [],
+  alertedAt: NEVER,
+  checkedAt: NEVER,
+  recoveredAt: NEVER,
+};
+
+const NONE: readonly never[] = [];
+
+/** Takes a heartbeat, before membership does. Returns true if `checkProgress` must run first. */
+export function observePeer(turn: Turn, input: Extract<NodeInput, { kind: "heartbeat" }>): boolean {
+  const { from, heartbeat, connection } = input;
+  const peer = turn.state.membership.peers[from];
+  if (turn.state.membership.left || (peer && heartbeat.incarnation < peer.incarnation)) return false;
+  if (heartbeat.faults) logPeerFaults(turn, from, heartbeat);
+  if (peer?.incarnation !== heartbeat.incarnation) inheritConnectionFault(turn, from);
+  setFaults(turn, from, heartbeat.faults ?? NONE);
+  const { [from]: excluded, ...excludedUntil } = turn.state.progress.excludedUntil;
+  // A restarted daemon gets a new chance.
+  if (excluded !== undefined && peer?.incarnation !== heartbeat.incarnation) set(turn, { excludedUntil });
+  return connection !== undefined && sampleConnection(turn, from, heartbeat, connection);
+}
+
+/** A restarted peer has forgotten the fault that only it had detected. Without this it would be admitted and fenced again. */
+function inheritConnectionFault(turn: Turn, peer: NodeName): void {
+  const { connections } = turn.state.progress;
+  const known = connections[peer];
+  if (!known || !isMutual(turn.state, turn.self, { kind: "connection", subject: peer })) return;
+  set(turn, { connections: { ...connections, [peer]: { ...known, broken: true } } });
+}
+
+/** The peer may be fenced before its own journal entries reach anybody. */
+function logPeerFaults(turn: Turn, from: NodeName, { fit, faults = NONE }: Heartbeat): void {
+  const { membership, progress } = turn.state;
+  const hasWithdrawn = !fit && membership.peers[from]?.fit !== false;
+  const aboutUs = faultsExcept(faults, progress.faults[from] ?? NONE).filter(
+    (fault) => isPeerFault(fault) && fault.subject === turn.self && !isMutual(turn.state, from, fault),
+  );
+  for (const fault of [...aboutUs, ...(hasWithdrawn ? faults.filter(isLocalFault) : NONE)]) logFault(turn, from, fault);
+}
+
+function sampleConnection(turn: Turn, from: NodeName, heartbeat: Heartbeat, sample: ConnectionSample): boolean {
+  const { progress, membership } = turn.state;
+  const { incarnation } = heartbeat;
+  const { receivedBytes, diagnosis } = sample;
+  const known = progress.connections[from];
+  const same = known?.incarnation === incarnation ? known : undefined;
+  const advanced = receivedBytes > 0 && receivedBytes !== same?.receivedBytes;
+  const elapsed = Math.min(silenceOf(membership, from, turn.now.mono), overdueAfter(membership));
+  const idleMs = same && !advanced && receivesHeartbeatsOf(turn.self, heartbeat) ? same.idleMs + elapsed : 0;
+  const broken = !advanced && (known?.broken === true || idleMs >= connectionTimeout(turn));
+  const connection: Connection = { incarnation, receivedBytes, diagnosis, idleMs, broken };
+  set(turn, { connections: { ...progress.connections, [from]: connection } });
+  return broken !== (known?.broken ?? false) || (receivedBytes === 0) !== (known?.receivedBytes === 0);
+}
+
+/** If not, the whole path is down in one direction, and TCP is not the cause. */
+function receivesHeartbeatsOf(self: NodeName, { heard, faults = NONE }: Heartbeat): boolean {
+  return heard.some(({ node }) => node === self) || faults.some((each) => isPeerFault(each) && each.subject === self);
+}
+
+/** Shorter just after another connection has timed out, so that membership sees the whole fault at once. */
+function connectionTimeout({ state, now }: Turn): Millis {
+  const { tokenMs } = state.settings;
+  const timeoutMs = connectionBound(state);
+  return now.mono - state.progress.alertedAt < tokenMs ? timeoutMs - SKEW_TOKENS * tokenMs : timeoutMs;
+}
+
+/** Each further link gets a token in which to take over. */
+function connectionBound(state: NodeState): Millis {
+  return atLeast(CONNECTION_TIMEOUT_MS, state) + (state.links.count - 1) * state.settings.tokenMs;
+}
+
+function atLeast(floorMs: Millis, { settings }: NodeState): Millis {
+  return Math.max(floorMs, TIMEOUT_TOKENS * settings.tokenMs);
+}
+
+/** Records the agent runs that this step has started or finished. */
+export function trackAgentRuns(turn: Turn, input: NodeInput): void {
+  const finished = input.kind === "operation-finished" || input.kind === "fence-agent-finished";
+  if (!finished && !turn.effects.some(({ kind }) => kind === "run-operation" || kind === "run-fence-agent")) return;
+  const runs = { ...turn.state.progress.runs };
+  if (finished) delete runs[input.ticket];
+  const queueMs = AGENT_QUEUE_MS * (Object.keys(runs).length + turn.effects.length);
+  for (const effect of turn.effects) {
+    if (effect.kind === "run-fence-agent") {
+      runs[effect.ticket] = { queue: `fence ${effect.ticket}`, timeoutMs: effect.run.timeoutMs };
+    } else if (effect.kind === "run-operation") {
+      const { operation } = effect;
+      const deviceMs = operation.agent.class === "stonith" ? monitorRun(operation).run.timeoutMs : 0;
+      runs[effect.ticket] = { queue: operation.resource, timeoutMs: Math.max(operation.timeoutMs, deviceMs) + queueMs };
+    }
+  }
+  set(turn, { runs });
+}
+
+/** True about once per heartbeat interval. */
+export function isCheckDue({ state, now }: Turn): boolean {
+  return now.mono - state.progress.checkedAt >= state.settings.tokenMs / (2 * BEATS);
+}
+
+/** Updates this node's faults. Returns the exclusions for membership if they have changed. */
+export function checkProgress(turn: Turn): Exclusions | undefined {
+  const { warned, expired } = advanceWaits(turn);
+  const { progress, membership, leases } = turn.state;
+  const { others } = membership.roster;
+  const unresponsive = excludeUnresponsive(turn, expired);
+  const faults: NodeFault[] = [
+    ...faultsOf(
+      "connection",
+      others.filter((node) => progress.connections[node]?.broken),
+    ),
+    ...faultsOf("unresponsive", unresponsive),
+    ...warned.filter((fault, at) => isLocalFault(fault) && at === warned.findIndex(({ kind }) => kind === fault.kind)),
+    ...faultsOf("lease", leases.lapsed),
+    ...faultsOf("storage", includesVersion(turn.state.unwritten, newestRevision(turn.state).version) ? [""] : NONE),
+  ];
+  logChanges(turn, progress.faults[turn.self] ?? NONE, faults);
+  setFaults(turn, turn.self, faults);
+  updateSilent(turn);
+  const exclusions: Exclusions = {
+    unreachable: faults.filter(isPeerFault).map(({ subject }) => subject),
+    unconnected: others.filter((node) => progress.connections[node]?.receivedBytes === 0),
+    withdrawal: expired.some(isLocalFault) ? chooseWithdrawal(turn) : "none",
+  };
+  return sameData(exclusions, membership.exclusions) ? undefined : exclusions;
+}
+
+function faultsOf(kind: NodeFault["kind"], subjects: readonly string[]): readonly NodeFault[] {
+  return subjects.map((subject) => ({ kind, subject }));
+}
+
+function advanceWaits(turn: Turn): Record<"warned" | "expired", readonly NodeFault[]> {
+  const { state, now } = turn;
+  const elapsed = Math.min(now.mono - state.progress.checkedAt, overdueAfter(state.membership));
+  const waitedMs: Record<string, Millis> = {};
+  const warned: NodeFault[] = [];
+  const expired: NodeFault[] = [];
+  for (const { key, fault, warnMs, timeoutMs } of [...diskWaits(state), ...agentWaits(state), ...answerWaits(state)]) {
+    const before = state.progress.waitedMs[key];
+    const waited = before === undefined ? 0 : before + elapsed;
+    waitedMs[key] = waited;
+    if (waited >= warnMs) warned.push(fault);
+    if (waited >= timeoutMs) expired.push(fault);
+  }
+  set(turn, { waitedMs, checkedAt: now.mono });
+  return { warned, expired };
+}
+
+/** Only the oldest write is timed, so a backlog is no fault. Nothing waits for the journal, which only gives a warning. */
+function diskWaits(state: NodeState): readonly Wait[] {
+  const limit = atLeast(DISK_TIMEOUT_MS, state);
+  return [false, true].flatMap((journal): Wait[] => {
+    const [key] = Object.entries(state.writes).find(([, { kind }]) => (kind === "journal") === journal) ?? [];
+    const timeoutMs = journal ? Number.POSITIVE_INFINITY : limit;
+    return key === undefined ? [] : [{ key, fault: { kind: "disk", subject: "" }, warnMs: limit / 2, timeoutMs }];
+  });
+}
+
+/** The operations of a resource run one after another, so only the first is timed. */
+function agentWaits(state: NodeState): readonly Wait[] {
+  const graceMs = atLeast(AGENT_GRACE_MS, state);
+  const first = new Map<string, Wait>();
+  for (const [key, { queue, timeoutMs }] of Object.entries(state.progress.runs)) {
+    if (first.has(queue)) continue;
+    const fault: NodeFault = { kind: "executor", subject: "" };
+    first.set(queue, { key, fault, warnMs: timeoutMs + graceMs / 2, timeoutMs: timeoutMs + graceMs });
+  }
+  return [...first.values()];
+}
+
+/** The oldest answer that each member owes its DC. */
+function answerWaits(state: NodeState): readonly Wait[] {
+  const { dc, progress, settings } = state;
+  if (!dc) return NONE;
+  const timeoutMs = Math.max(ANSWER_TIMEOUT_MS, 2 * connectionBound(state));
+  const waiting = Object.entries(dc.waiting);
+  return memberNames(dc.view).flatMap((node): Wait[] => {
+    // A member that knows of its own fault decides by itself whether to withdraw.
+    if (node === settings.self || progress.faults[node]?.some(isLocalFault)) return [];
+    const owed = dc.reports[node] ? waiting.find(([, { members }]) => members.includes(node))?.[0] : "report";
+    if (owed === undefined) return [];
+    const key = `${dc.view.id.epoch} ${node} ${owed}`;
+    return [{ key, fault: { kind: "unresponsive", subject: node }, warnMs: timeoutMs, timeoutMs }];
+  });
+}
+
+/** Nothing shows that such a peer has recovered, so it is tried again after a while. */
+function excludeUnresponsive(turn: Turn, expired: readonly NodeFault[]): readonly NodeName[] {
+  const { state, now } = turn;
+  for (const { subject } of expired.filter(isPeerFault)) {
+    const until = now.mono + 4 * atLeast(ANSWER_TIMEOUT_MS, state);
+    set(turn, { excludedUntil: { ...state.progress.excludedUntil, [subject]: until } });
+  }
+  return state.membership.roster.others.filter((node) => (state.progress.excludedUntil[node] ?? NEVER) > now.mono);
+}
+
+/**
+ * A stuck node stays if the healthy nodes would have no quorum: when shared storage hangs for all of them, leaving would
+ * only stop the services. It forms a view of its own, to apply `no-quorum-policy`, unless that view could fence the
+ * healthy nodes. In that case it forms none and relies on being fenced.
+ */
+function chooseWithdrawal({ state, now }: Turn): Exclusions["withdrawal"] {
+  const { layout, membership, progress } = state;
+  if (membership.exclusions.withdrawal !== "none") return membership.exclusions.withdrawal;
+  if (now.mono - progress.recoveredAt < DISK_TIMEOUT_MS / 2) return "none";
+  const votes = (nodes: readonly NodeName[]) => nodes.reduce((sum, node) => sum + (layout.nodes[node]?.votes ?? 0), 0);
+  const healthy = membership.heard.map(({ node }) => node).filter((node) => !progress.faults[node]?.some(isLocalFault));
+  const margin = 2 * votes(healthy) - votes(membership.roster.nodes);
+  const halfSuffices = layout.quorum.twoNode || layout.quorum.witness !== undefined;
+  if (margin < 0 || (margin === 0 && !halfSuffices)) return "none";
+  const options = clusterOptions(newestRevision(state).configuration, now.wall);
+  if (!halfSuffices && options["no-quorum-policy"] !== "ignore") return "alone";
+  return options["stonith-enabled"] ? "passive" : "none";
+}
+
+function setFaults(turn: Turn, node: NodeName, faults: readonly NodeFault[]): void {
+  const { progress } = turn.state;
+  const before = progress.faults[node] ?? NONE;
+  if (sameData(before, faults)) return;
+  const alerted = faultsExcept(faults, before).some(({ kind }) => kind === "connection");
+  const alertedAt = alerted ? turn.now.mono : progress.alertedAt;
+  const recoveredAt = faultsExcept(before, faults).some(isLocalFault) ? turn.now.mono : progress.recoveredAt;
+  turn.update({ progress: { ...progress, alertedAt, recoveredAt, faults: { ...progress.faults, [node]: faults } } });
+}
+
+function updateSilent(turn: Turn): void {
+  const { progress, membership, settings } = turn.state;
+  const involved = Object.entries(progress.faults).flatMap(([node, faults]) =>
+    faults.flatMap(({ subject }) => [node, subject]),
+  );
+  const silent = membership.roster.others.filter(
+    (node) => involved.includes(node) && silenceOf(membership, node, turn.now.mono) > settings.tokenMs,
+  );
+  if (!sameData(silent, progress.silent)) set(turn, { silent });
+}
+
+function logChanges(turn: Turn, before: readonly NodeFault[], after: readonly NodeFault[]): void {
+  // executor/address-leases.ts and replication/revision-store.ts log their own.
+  for (const fault of faultsExcept(after, before))
+    if (isPeerFault(fault) || isLocalFault(fault)) logFault(turn, turn.self, fault);
+  for (const { kind, subject } of faultsExcept(before, after)) {
+    if (kind === "connection" && Object.hasOwn(turn.state.nodeIds, subject)) {
+      turn.trace("node", "info", `the connection with ${subject} works again`);
+    }
+  }
+}
+
+function logFault(turn: Turn, node: NodeName, fault: NodeFault): void {
+  const message = messageFor(turn.state, node, fault);
+  turn.trace("node", "error", message);
+  note(turn, { kind: "fault", peer: node === turn.self && isPeerFault(fault) ? fault.subject : node, message });
+}
+
+function messageFor({ settings, progress }: NodeState, node: NodeName, fault: NodeFault): string {
+  const peer = node === settings.self ? fault.subject : node;
+  const isOwnConnection = node === settings.self || fault.subject === settings.self;
+  return describeFault(node, fault, isOwnConnection ? progress.connections[peer]?.diagnosis : undefined);
+}
+
+/** Whether the other end of the connection reports the fault too. */
+function isMutual({ progress }: NodeState, node: NodeName, fault: NodeFault): boolean {
+  return progress.faults[fault.subject]?.some(({ kind, subject }) => kind === fault.kind && subject === node) ?? false;
+}
+
+/** The faults for status, by node. Those of a node that has since gone down stay: they explain why it was fenced. */
+export function faultReports(state: NodeState): readonly FaultReport[] {
+  const { faults, silent } = state.progress;
+  const nodes = sortedKeys(faults).filter((node) => Object.hasOwn(state.nodeIds, node));
+  return nodes.flatMap((node) => {
+    const shown = (faults[node] ?? NONE).filter(
+      (fault) =>
+        !silent.includes(node) || (!["lease", "storage"].includes(fault.kind) && !isMutual(state, node, fault)),
+    );
+    const messages = shown.map((fault) => {
+      const down = silent.find((each) => each === node || (isPeerFault(fault) && each === fault.subject));
+      return `${down === undefined ? "" : `before ${down} went down: `}${messageFor(state, node, fault)}`;
+    });
+    return [...new Set(messages)].map((message) => ({ node, message }));
+  });
+}
+
+/** Bookkeeping does not mark the turn as changed: most heartbeats must stay cheap. */
+function set(turn: Turn, changes: Partial<ProgressState>): void {
+  turn.state.progress = { ...turn.state.progress, ...changes };
+}

@@ -1,0 +1,43 @@
+/**
+ * Which peer may send which message. The links only prove that a sender has the cluster key. A node that was evicted,
+ * or an earlier incarnation of a member, has the key too and must not change anything.
+ */
+import { actingView } from "../../membership/membership.js";
+import type { Member, View } from "../../membership/view.js";
+import type { PeerMessage } from "../../protocol/peer-messages.js";
+import type { NodeState } from "../context/state.js";
+import { isQuorate } from "../quorum/quorum-status.js";
+
+export function isPermittedSender(state: NodeState, sender: Member, message: PeerMessage): boolean {
+  if (!Object.hasOwn(state.nodeIds, sender.node)) return false;
+  const isMember = includes(actingView(state.membership), sender);
+  switch (message.kind) {
+    // These form views, so they have to come from outside. Membership checks them itself.
+    case "propose":
+    case "promise":
+    case "refuse":
+    case "install":
+    case "leave":
+      return true;
+    // A quorate partition informs the nodes outside it, never the reverse.
+    case "tell-revision":
+    case "unreadable-revision":
+      return isMember || !isQuorate(state);
+    case "tell-fenced":
+      // With two_node, both sides of a partition are quorate.
+      return isMember || !isQuorate(state) || state.layout.quorum.twoNode;
+    case "bequest": {
+      // The sender may have installed the next view a moment before this node.
+      const { view, attempt } = state.membership;
+      return includes(view, sender) || ("view" in attempt && includes(attempt.view, sender));
+    }
+    case "response":
+      return isMember && sender.node === message.view.node;
+    default:
+      return isMember;
+  }
+}
+
+function includes(view: View | undefined, { node, incarnation }: Member): boolean {
+  return view?.members.some((member) => member.node === node && member.incarnation === incarnation) ?? false;
+}

@@ -1,0 +1,141 @@
+/**
+ * Vouching: a node proves to itself that it is wanted, by what the members of its view say in their heartbeats.
+ *
+ * In: heartbeats.   Out: since when, by this node's own clock, every member of its quorate view confirms it.
+ * A heartbeat says of each peer the highest number of a heartbeat that came from it. What counts is when this node *sent* that one, so it
+ * does not matter how long the answer was on its way; and only the word of a member that acts in the same view. From its promise of another
+ * view on nobody vouches for anybody in this one.
+ * What rests on it: watchdogs (fencer/watchdog.ts) and leases of addresses (executor/address-leases.ts). Where there is neither, heartbeats say nothing of it.
+ */
+import { actingView } from "../../membership/membership.js";
+import { sameViewId, type View, type ViewId } from "../../membership/view.js";
+import type { Millis } from "../../model/duration.js";
+import type { NodeName } from "../../model/names.js";
+import type { Heartbeat, Watch } from "../../protocol/peer-messages.js";
+import type { NodeState } from "../context/state.js";
+import type { Turn } from "../context/step-context.js";
+import { holdsLeases } from "../executor/address-leases.js";
+import { isGuarded, isWatching } from "../fencer/watchdog.js";
+import { isQuorate } from "./quorum-status.js";
+import { votesLeft } from "./witness-client.js";
+
+/** Tokens for which a heartbeat is remembered: longer than any proof counts. */
+const REMEMBERED = 3;
+
+export interface VouchingState {
+  /** This node's heartbeats of late, oldest first. Monotonic times. */
+  readonly sent: readonly { readonly number: number; readonly at: number }[];
+  readonly peers: Readonly<Record<NodeName, Voucher>>;
+}
+
+export interface Voucher {
+  readonly incarnation: number;
+  /** The highest of its heartbeats that came. */
+  readonly number: number;
+  /** It is guarded by a watchdog. */
+  readonly fed: boolean;
+  /** What it said in its last heartbeat, if it acts in a view. */
+  readonly view: ViewId | undefined;
+  readonly quorate: boolean;
+  /** From then on it will be quorate for so long at least; undefined: nothing limits it. */
+  readonly quorateMs: Millis | undefined;
+  /** When this node sent the heartbeat that it had heard then. */
+  readonly provesAt: number;
+}
+
+export const NO_VOUCHERS: VouchingState = { sent: [], peers: {} };
+
+/** What the heartbeat of that number says; undefined where nothing rests on it. */
+export function watchWord(turn: Turn, number: number): Watch | undefined {
+  const { vouching, membership, settings } = turn.state;
+  if (!isNeeded(turn.state)) return undefined;
+  const since = turn.now.mono - REMEMBERED * settings.tokenMs;
+  set(turn, { sent: [...vouching.sent.filter(({ at }) => at >= since), { number, at: turn.now.mono }] });
+  const numbers = membership.heard.map(({ node, incarnation }) => {
+    const peer = vouching.peers[node];
+    return peer?.incarnation === incarnation ? peer.number : 0;
+  });
+  const quorateMs = votesLeft(turn);
+  return {
+    fed: isGuarded(turn.state),
+    quorate: isQuorate(turn.state),
+    numbers,
+    ...(quorateMs === undefined ? {} : { quorateMs }),
+  };
+}
+
+function isNeeded(state: NodeState): boolean {
+  return isWatching(state) || holdsLeases(state);
+}
+
+export function hearWatch(turn: Turn, from: NodeName, heartbeat: Heartbeat): void {
+  const { vouching } = turn.state;
+  const { watch, incarnation, number } = heartbeat;
+  if (!watch && !isNeeded(turn.state)) return;
+  const known = vouching.peers[from];
+  if (known && (incarnation < known.incarnation || (incarnation === known.incarnation && number <= known.number)))
+    return;
+  const peer: Voucher = {
+    incarnation,
+    number,
+    fed: watch?.fed ?? false,
+    view: heartbeat.acting ? heartbeat.view : undefined,
+    quorate: watch?.quorate ?? false,
+    quorateMs: watch?.quorateMs,
+    provesAt: provenBy(turn.state, heartbeat),
+  };
+  const heard = { ...vouching, peers: { ...vouching.peers, [from]: peer } };
+  if (known && saysTheSame(known, peer)) turn.state.vouching = heard;
+  else turn.update({ vouching: heard });
+}
+
+/** Only the time of the proof is another: who acts on that does so with this node's own next heartbeat, if not before. */
+function saysTheSame(before: Voucher, now: Voucher): boolean {
+  return (
+    before.incarnation === now.incarnation &&
+    before.fed === now.fed &&
+    before.quorate === now.quorate &&
+    sameViewId(before.view, now.view)
+  );
+}
+
+function provenBy({ settings, vouching }: NodeState, { heard, watch }: Heartbeat): number {
+  const place = heard.findIndex(({ node, incarnation }) => {
+    return node === settings.self && incarnation === settings.incarnation;
+  });
+  const number = watch?.numbers[place] ?? 0;
+  return vouching.sent.findLast((sent) => sent.number === number)?.at ?? Number.NEGATIVE_INFINITY;
+}
+
+/** Since when every member of the view confirms this node: the sending of the oldest heartbeat that one of them has heard last. */
+export function vouchedSince({ state, now }: Turn, view: View): number {
+  let since = now.mono;
+  for (const { node, incarnation } of view.members) {
+    if (node === state.settings.self) continue;
+    const peer = state.vouching.peers[node];
+    const vouches = peer?.incarnation === incarnation && sameViewId(peer.view, view.id);
+    since = Math.min(since, vouches ? peer.provesAt : Number.NEGATIVE_INFINITY);
+  }
+  return since;
+}
+
+/** The DC's word goes to all as a change of the status, which may be late: what its heartbeats say is not. */
+export function isQuorateToDc({ state, self }: Turn, { id }: View): boolean {
+  return isQuorate(state) && (id.node === self || state.vouching.peers[id.node]?.quorate === true);
+}
+
+/**
+ * Until when the view is quorate for certain, by this node's clock: a witness lends its votes for a while only. Infinity where the
+ * members alone have the quorum.
+ */
+export function quorateUntil(turn: Turn): number {
+  const view = actingView(turn.state.membership);
+  if (!view || !isQuorateToDc(turn, view)) return Number.NEGATIVE_INFINITY;
+  if (view.id.node === turn.self) return turn.now.mono + (votesLeft(turn) ?? Number.POSITIVE_INFINITY);
+  const { provesAt = Number.NEGATIVE_INFINITY, quorateMs } = turn.state.vouching.peers[view.id.node] ?? {};
+  return quorateMs === undefined ? Number.POSITIVE_INFINITY : provesAt + quorateMs;
+}
+
+function set(turn: Turn, changes: Partial<VouchingState>): void {
+  turn.update({ vouching: { ...turn.state.vouching, ...changes } });
+}

@@ -1,0 +1,63 @@
+/**
+ * Members that a later quorum might not know of: what took them in, or keeps them, is not on enough disks yet.
+ *
+ * In: the newest revision, what each member has on its disk.   Out: who gets nothing to run yet (controller/scheduler-input.ts).
+ * Why: a quorum that does not know a node neither asks nor fences it, and starts elsewhere what runs there.
+ * - Who is being removed and was started again: somebody who is not here may have the last step of the removal on disk.
+ * - Who was added and has no vote that counts yet: its vote counts when every member has written that it is there
+ *   (config/reconfiguration.ts). Before, a member with a slow disk may know of it from the others only.
+ * Stories: test/scenario/quorum-remove-node-back-and-forgotten.scn, quorum-add-node-forgotten.scn
+ */
+import { findRevision } from "../../cib/history.js";
+import type { Layout } from "../../cib/layout.js";
+import { compareVersions, type Revision } from "../../cib/revision.js";
+import { memberNames } from "../../membership/view.js";
+import type { NodeName } from "../../model/names.js";
+import { votesOf } from "../../quorum/quorum.js";
+import { layoutInForce, nodesToRemove, type Turn } from "../context/step-context.js";
+import { want } from "../controller/abort.js";
+import { diskOf } from "../replication/history-sync.js";
+
+/** Before a decision. */
+export function passOver(turn: Turn): void {
+  const passedOver = forgettableNodes(turn);
+  const news = passedOver.filter((node) => !turn.dc.passedOver.includes(node));
+  if (news.length > 0) turn.trace("dc", "warn", `${news.join(" ")} gets nothing to run yet: not every disk knows it`);
+  turn.updateDc({ passedOver });
+}
+
+export function forgettableNodes(turn: Turn): readonly NodeName[] {
+  const { revision, view } = turn.dc;
+  const leaving = nodesToRemove(revision).map(([node]) => node);
+  const settled = revision.layoutBefore ?? layoutOf(turn, revision);
+  return memberNames(view).filter((node) => {
+    return leaving.includes(node) || (votesOf([node], settled) === 0 && !isOnEveryDisk(turn, node));
+  });
+}
+
+function isOnEveryDisk(turn: Turn, node: NodeName): boolean {
+  return memberNames(turn.dc.view).every((member) => layoutOnDisk(turn, member)?.nodes[node]);
+}
+
+/** What that member would go by after a power cut; undefined while this node does not know it. */
+function layoutOnDisk(turn: Turn, member: NodeName): Layout | undefined {
+  const newest = [...diskOf(turn, member)].sort(compareVersions).at(-1);
+  if (!newest) return turn.state.settings.layout;
+  const revision = findRevision(turn.state.revisions, newest);
+  return revision && layoutOf(turn, revision);
+}
+
+function layoutOf({ state }: Turn, revision: Revision): Layout {
+  return layoutInForce({ revisions: [revision], settings: state.settings });
+}
+
+/** After each step: who was passed over by the last decision may be safe by now. */
+export function tendForgettable(turn: Turn): void {
+  const { passedOver } = turn.dc;
+  if (passedOver.length === 0) return;
+  const forgettable = forgettableNodes(turn);
+  const safe = passedOver.filter((node) => !forgettable.includes(node));
+  if (safe.length === 0) return;
+  turn.updateDc({ passedOver: passedOver.filter((node) => !safe.includes(node)) });
+  want(turn, `every disk knows ${safe.join(" ")} now`);
+}

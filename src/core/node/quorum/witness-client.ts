@@ -1,0 +1,148 @@
+/**
+ * A node and its witness: every node says that it is there, the DC asks for the votes of its view and counts them.
+ *
+ * Never: votes count after their lease. It is looked at before anything else in a step, so a node that was not run for a
+ * while acts on no votes that it had before; and while the witness of the cluster changes, neither of the two counts, since
+ * two witnesses could lend to two parts.
+ * A view that is quorate only with the votes waits a moment for the first answer, with its first decision: it would stop
+ * everything, to start it again when the answer comes.
+ */
+import type { Layout, WitnessOptions } from "../../cib/layout.js";
+import { memberNames } from "../../membership/view.js";
+import type { Millis } from "../../model/duration.js";
+import type { WitnessStatus } from "../../protocol/client-api.js";
+import type { AskOutcome } from "../../protocol/host-io.js";
+import { judgeQuorum, mostWitnessVotes, votesOf } from "../../quorum/quorum.js";
+import {
+  type AskingFacts,
+  type AskingInput,
+  askingDeadline,
+  awaitsVotes,
+  holdsVotes,
+  NOT_ASKING,
+  stepAsking,
+} from "../../witness/asking.js";
+import type { NodeState } from "../context/state.js";
+import { layoutInForce, newestRevision, type Turn } from "../context/step-context.js";
+import { quorumWord } from "./quorum-status.js";
+
+export function followWitness(turn: Turn, input: AskingInput = { kind: "look" }): void {
+  const { witness: before } = turn.state;
+  if (!whomToAsk(turn.state) && before === NOT_ASKING) return;
+  const facts = factsOf(turn.state);
+  const { state, effects } = stepAsking(before, input, facts, turn.now.mono);
+  if (state !== before) turn.update({ witness: state });
+  for (const effect of effects) turn.emit(effect.kind === "ask" ? { ...effect, kind: "ask-witness" } : effect);
+}
+
+export function takeOutcome(turn: Turn, number: number, outcome: AskOutcome): void {
+  followWitness(turn, outcome.kind === "answered" ? outcome : { kind: "failed", number, why: outcome.why });
+}
+
+/** What the witness lends to the view of which this node is the DC: as many votes as a layout allows it, or none. */
+export function lentVotes(turn: Turn): number {
+  if (!turn.state.witness.lease) return 0;
+  const { view, change, strict } = factsOf(turn.state);
+  const needed = strict ? change : undefined;
+  if (witnessChanges(turn.state) || !holdsVotes(turn.state.witness, view, needed, turn.now.mono)) return 0;
+  return Number.POSITIVE_INFINITY;
+}
+
+/** For how long the votes are lent on which the quorum of this DC's view hangs; undefined where it hangs on none. */
+export function votesLeft({ state, now }: Turn): Millis | undefined {
+  const { lease } = state.witness;
+  return lease && hangsOnVotes(state) ? Math.max(0, Math.floor(lease.until - now.mono)) : undefined;
+}
+
+/** The first answer is still to come, and the verdict on the view hangs on it. */
+export function awaitsWitness(turn: Turn): boolean {
+  const facts = factsOf(turn.state);
+  if (!facts.witness || !awaitsVotes(turn.state.witness, facts, turn.now.mono)) return false;
+  return hangsOnVotes(turn.state);
+}
+
+/** The view of this DC has quorum with the votes, and without them it has none. */
+function hangsOnVotes(state: NodeState): boolean {
+  const { dc, membership } = state;
+  if (!dc) return false;
+  const { layoutBefore } = newestRevision(state);
+  const facts = { members: memberNames(dc.view), layout: layoutInForce(state), layoutBefore };
+  const quorateWith = (witnessVotes: number) => {
+    return judgeQuorum({ ...facts, allSeen: membership.allSeen, witnessVotes }).quorate;
+  };
+  return !quorateWith(0) && quorateWith(Number.POSITIVE_INFINITY);
+}
+
+/** What was written last would not be forgotten: it does not rest on the votes, or the witness remembers it. */
+export function isRemembered(turn: Turn): boolean {
+  const { view, change } = factsOf(turn.state);
+  return !hangsOnVotes(turn.state) || holdsVotes(turn.state.witness, view, change, turn.now.mono);
+}
+
+/** The layout changes, and the votes do not count for that before the witness has said so; until then all is as it was. */
+export function awaitsRenewal(turn: Turn): boolean {
+  const { view, strict } = factsOf(turn.state);
+  return strict && holdsVotes(turn.state.witness, view, undefined, turn.now.mono) && awaitsWitness(turn);
+}
+
+export function witnessDeadline(state: NodeState, now: Millis): Millis {
+  if (!whomToAsk(state)) return Number.POSITIVE_INFINITY;
+  return askingDeadline(state.witness, factsOf(state), now);
+}
+
+/** Undefined for a cluster without a witness. */
+export function witnessStatus(state: NodeState): WitnessStatus | undefined {
+  const { witness: asking, layout, membership, steppedAt } = state;
+  const { witness } = layout.quorum;
+  if (!witness) return undefined;
+  const word = quorumWord(state);
+  const own = votesOf(memberNames(membership.view), layout);
+  const { address, port, algorithm } = witness;
+  return {
+    address,
+    port,
+    algorithm,
+    contact: asking.trouble === undefined ? "none" : asking.trouble === "" ? "answers" : "silent",
+    lent: word ? Math.max(0, word.votes - own) : 0,
+    most: mostWitnessVotes(layout),
+    why: asking.trouble || (asking.lease ? "" : (asking.heard?.why ?? "")),
+    leaseLeftMs: asking.lease ? Math.max(0, Math.round(asking.lease.until - steppedAt)) : 0,
+  };
+}
+
+export function sameWitnessStatus(a: NodeState, b: NodeState): boolean {
+  const [one, other] = [a.witness, b.witness];
+  if (one === other) return true;
+  return one.trouble === other.trouble && one.heard === other.heard && !one.lease === !other.lease;
+}
+
+function factsOf(state: NodeState): AskingFacts {
+  const { settings, nodeIds, dc } = state;
+  const { incarnation, tokenMs } = settings;
+  const { version, layoutBefore } = newestRevision(state);
+  const strict = layoutBefore !== undefined;
+  const witness = whomToAsk(state);
+  const changes = strict || (witness !== undefined && hangsOnVotes(state));
+  const about = { revision: version, ...(changes ? { change: version } : {}), strict, view: dc?.view };
+  return { witness, incarnation, tokenMs, nodeIds, ...about };
+}
+
+/** Also one that is being removed: until that is done the quorum of the layout before, with its votes, is needed. */
+function whomToAsk(state: NodeState): WitnessOptions | undefined {
+  return state.layout.quorum.witness ?? newestRevision(state).layoutBefore?.quorum.witness;
+}
+
+function witnessChanges(state: NodeState): boolean {
+  const { layoutBefore } = newestRevision(state);
+  return layoutBefore !== undefined && replacesWitness(layoutBefore, layoutInForce(state));
+}
+
+/** While one layout follows the other, the votes of neither witness count. */
+export function replacesWitness(before: Layout, now: Layout): boolean {
+  const [old, next] = [before.quorum.witness, now.quorum.witness];
+  return old !== undefined && next !== undefined && !sameWitness(old, next);
+}
+
+function sameWitness(a: WitnessOptions, b: WitnessOptions): boolean {
+  return a.address === b.address && a.port === b.port;
+}

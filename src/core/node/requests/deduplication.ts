@@ -1,0 +1,64 @@
+/**
+ * How the DC relates a request to what is already stored: retries of a write, and reads that a client wants confirmed.
+ *
+ * A request id is stored in the same record as its change (the revision, or the status), so that both survive a change of
+ * the view or neither does.
+ */
+import { chainOf, findRevision, isSameVersion, NO_REVISION } from "../../cib/history.js";
+import { compareVersions, formatVersion, type Revision } from "../../cib/revision.js";
+import { sameData } from "../../model/deep-equal.js";
+import { REQUEST_CLASSES, type Request } from "../../protocol/client-api.js";
+import type { StatusChange } from "../../protocol/peer-messages.js";
+import type { Refusal } from "../context/reply.js";
+import { nodesToRemove, type Turn } from "../context/step-context.js";
+
+/** What became of the earlier attempts of a request: `none` took effect, one was `applied`, or why it must be refused. */
+export function findEarlierAttempt(turn: Turn, request: Request): "none" | "applied" | Refusal {
+  if (!request.attempt?.retrySince) return "none";
+  const { id, retrySince } = request.attempt;
+  if (REQUEST_CLASSES[request.kind] !== "revision") {
+    const { table } = turn.state;
+    const status = request.kind === "set-status-attributes" ? table.nodes[request.node] : table;
+    return status?.requestIds?.includes(id) ? "applied" : "none";
+  }
+  const chain = chainOf(turn.state.revisions, turn.dc.revision);
+  const index = chain.findIndex(({ requestId }) => requestId === id);
+  const found = chain[index];
+  if (found) return resultOf(found, chain.slice(0, index));
+  const firstMissing = chain.at(-1)?.parent ?? NO_REVISION.version;
+  if (compareVersions(firstMissing, retrySince) <= 0) return "none";
+  return { code: "outcome-unknown", message: "the DC's history does not reach back to the first attempt" };
+}
+
+/** `later`: the descendants of the revision, newest first. */
+function resultOf(revision: Revision, later: readonly Revision[]): "applied" | Refusal {
+  const reverted: Refusal = { code: "failed", message: `revision ${formatVersion(revision.version)} was reverted` };
+  if (later.at(-1)?.revertsParent) return reverted;
+  if (!revision.layoutBefore) return "applied";
+  const completion = later.findLast(({ layoutBefore }, index) => !layoutBefore && !later[index - 1]?.revertsParent);
+  if (!completion) return { code: "outcome-unknown", message: "the change of the nodes or votes is not complete yet" };
+  return nodesToRemove(revision).some(([node]) => completion.layout?.nodes[node]) ? reverted : "applied";
+}
+
+/** The status change that records the id of a request of the class `status`. */
+export function recordRequest(request: Request): readonly StatusChange[] {
+  if (!request.attempt) return [];
+  const owner = request.kind === "set-status-attributes" ? { node: request.node } : {};
+  return [{ kind: "request-applied", id: request.attempt.id, ...owner }];
+}
+
+/**
+ * Whether a client read a configuration that took effect and was not stale. Newer revisions from the reader's own view
+ * do not make it stale: they cannot have been acknowledged before the reader's node had them.
+ */
+export function isValidRead(
+  turn: Turn,
+  { version, epoch }: Extract<Request, { kind: "confirm-configuration" }>,
+): boolean {
+  const { revision: current } = turn.dc;
+  const read = findRevision([NO_REVISION, ...turn.state.revisions], version);
+  if (read && sameData(read.configuration, current.configuration)) return true;
+  const chain = chainOf(turn.state.revisions, current);
+  const child = chain.find(({ parent }) => parent && isSameVersion(parent, version));
+  return child?.version.epoch === epoch && !child.revertsParent;
+}

@@ -1,0 +1,22 @@
+/** Keeps a request from taking down the node that receives it or the DC that carries it out. */
+import { sizeError } from "../../cib/limits.js";
+import { errorSummary } from "../../model/invariant.js";
+import type { Request } from "../../protocol/client-api.js";
+import type { Refusal } from "../context/reply.js";
+import type { Turn } from "../context/step-context.js";
+
+/** Runs `handle` unless the request is too large. If it throws, all that it did is undone and the request is refused. */
+export function guardRequest(turn: Turn, request: Request, handle: () => void): Refusal | undefined {
+  const tooLarge = sizeError("the request", request);
+  if (tooLarge) return { code: "invalid", message: tooLarge };
+  const rollBack = turn.savepoint();
+  try {
+    handle();
+    return undefined;
+  } catch (error) {
+    rollBack();
+    const message = `the ${request.kind} request could not be processed and changed nothing: ${errorSummary(error)}`;
+    turn.trace("node", "error", message);
+    return { code: "failed", message };
+  }
+}

@@ -1,0 +1,73 @@
+/**
+ * Thinking: what takes long when a cluster is large, apart from everything that must not wait for it.
+ *
+ * A DC asks a question, with all the facts in it, and goes on hearing and answering its peers; its host works the answer out with
+ * `think`, on another thread, and hands it in. What changes meanwhile makes the DC ask again.
+ */
+import type { Wish } from "../cib/status.js";
+import { assertNever } from "../model/invariant.js";
+import type { NodeName, ResourceId } from "../model/names.js";
+import type { Refusal } from "../node/context/reply.js";
+import { assertWithinLimits } from "../node/context/resource-view.js";
+import { inputView, placesOf } from "../scheduler/current.js";
+import { placementReasons } from "../scheduler/explain/explain.js";
+import type { ScheduleInput } from "../scheduler/input.js";
+import { runScheduler } from "../scheduler/pipeline.js";
+import { type Schedule, schedule, verificationError } from "../scheduler/schedule.js";
+import { type TableFacts, tableInput } from "../scheduler/table-input.js";
+import { applyGraph } from "./apply-graph.js";
+
+export type Move = Extract<Wish, { kind: "move" }>;
+
+export type Question =
+  /** What is to be done now? */
+  | { readonly kind: "decide"; readonly input: TableFacts }
+  /** Would this move do anything that lasts? */
+  | { readonly kind: "judge-move"; readonly input: TableFacts; readonly wish: Move };
+
+export type Answer =
+  /** The scheduler threw, timed out or ran out of memory. */
+  | { readonly kind: "failed"; readonly error: string }
+  | { readonly kind: "decided"; readonly decision: Decision }
+  | { readonly kind: "move-judged"; readonly refusal?: Refusal };
+
+export type Decision = Omit<Schedule, "placements">;
+
+/** May throw. The daemon turns that into a `failed` answer; in the simulator it fails the test. */
+export function think(question: Question): Answer {
+  assertWithinLimits(question.input);
+  switch (question.kind) {
+    case "decide": {
+      const { placements: _, ...decision } = schedule(question.input);
+      return { kind: "decided", decision };
+    }
+    case "judge-move": {
+      const refusal = judgeMove(tableInput(question.input), question.wish);
+      return { kind: "move-judged", ...(refusal ? { refusal } : {}) };
+    }
+    default:
+      return assertNever(question);
+  }
+}
+
+/** Refused when nothing would move, or when it would go straight back: then only a pin does what was meant. */
+function judgeMove(before: ScheduleInput, wish: Move): Refusal | undefined {
+  const id = wish.resource;
+  const run = runScheduler({ ...before, wishes: [...before.wishes, wish] });
+  const moved = { ...applyGraph(run.input, run.graph).input, wishes: before.wishes };
+  const places = activeNodes(moved, id);
+  if (wish.to !== undefined ? !places.includes(wish.to) : wish.from !== undefined && places.includes(wish.from)) {
+    const where = wish.to === undefined ? `leave ${wish.from}` : `run on ${wish.to}`;
+    const why = verificationError(run) ?? (placementReasons(run, id, wish.to).join("; ") || "no node is better");
+    return { code: "unsafe", message: `${id} cannot ${where} now: ${why}` };
+  }
+  const after = activeNodes(applyGraph(moved, runScheduler(moved).graph).input, id);
+  if (after.join(" ") === places.join(" ")) return undefined;
+  const message = `${id} would go straight back to ${after.join(" ")}, which the configuration prefers: use --pin to keep it there`;
+  return { code: "unsafe", message };
+}
+
+function activeNodes(input: ScheduleInput, id: ResourceId): NodeName[] {
+  const view = inputView(input).resources.find((resource) => resource.id === id);
+  return view ? placesOf(view) : [];
+}

@@ -1,0 +1,128 @@
+/**
+ * The member's side of `crm cluster join`.
+ *
+ * The joining machine (the guest) connects to the message port, with the secret of a join token as the TLS pre-shared
+ * key, and sends its name and addresses. The DC decides (core/node/config/credentials.ts). The guest receives the
+ * cluster key only after the use of the token is on every member's disk.
+ */
+import { randomBytes } from "node:crypto";
+import type { TLSSocket } from "node:tls";
+import { type Credentials, type Keyring, knownKeys } from "../core/cib/credentials.js";
+import type { Layout } from "../core/cib/layout.js";
+import type { Guest } from "../core/joining/admission.js";
+import { unexpiredTokens } from "../core/joining/tokens.js";
+import type { NodeName } from "../core/model/names.js";
+import type { Request, Response } from "../core/protocol/client-api.js";
+import { isNodeName } from "../core/quorum/layout-checks.js";
+import { joinFrameCodec } from "../wire/codec.js";
+import { firstFrame } from "../wire/first-frame.js";
+import { type ProtocolVersion, versionRefusal } from "../wire/frames.js";
+import { frame } from "../wire/framing.js";
+import type { JoinFrame, Welcome } from "../wire/join-shapes.js";
+import { printJoinToken } from "../wire/join-token.js";
+import { keyId, type PskIdentity } from "../wire/psk.js";
+import { FailureBudget } from "./failure-budget.js";
+import type { ListenerHost } from "./links/psk-listener.js";
+import { type Logger, RateLimitedLog } from "./log.js";
+
+const QUESTION = { sizeBytes: 1024, withinMs: 10_000 };
+const MAX_GUESTS_PER_TOKEN = 8;
+/** Refusals are journalled, and a used token must not be a way to flood the journal. */
+const MAX_REFUSALS_PER_MINUTE = 10;
+const SECRET_BYTES = 16;
+
+export interface DeskSettings extends Pick<Welcome, "cluster" | "tokenMs" | "port" | "linkMode"> {
+  readonly self: NodeName;
+}
+
+export interface DeskHost {
+  readonly layout: () => Layout;
+  readonly credentials: () => Credentials;
+  readonly keyring: () => Keyring;
+  readonly request: (author: string, request: Request) => Promise<Response>;
+}
+
+type Answer = Exclude<JoinFrame, { kind: "question" }>;
+
+/** A random token that points to this node. It is valid only after the cluster has recorded it. */
+export function newToken(
+  { cluster, self, port }: Pick<DeskSettings, "cluster" | "self" | "port">,
+  { nodes }: Layout,
+): string {
+  return printJoinToken({ cluster, secret: randomBytes(SECRET_BYTES), addresses: nodes[self]?.addresses ?? [], port });
+}
+
+export class GuestDesk implements ListenerHost {
+  /** By token id, so that abuse of one token does not affect the others. */
+  private readonly quotas = new Map<string, { guests: number; readonly refusals: FailureBudget }>();
+  private readonly rare: RateLimitedLog;
+
+  constructor(
+    private readonly settings: DeskSettings,
+    private readonly host: DeskHost,
+    private readonly logger: Logger,
+  ) {
+    this.rare = new RateLimitedLog(logger);
+  }
+
+  keyFor(identity: Pick<PskIdentity, "keyId">): Buffer | undefined {
+    const token = unexpiredTokens(this.host.credentials().tokens, Date.now()).find(({ id }) => id === identity.keyId);
+    return token && Buffer.from(token.secret, "hex");
+  }
+
+  /** The guest has proved the token's secret. Never rejects. */
+  async accept(socket: TLSSocket, { keyId: id }: PskIdentity): Promise<void> {
+    const from = socket.remoteAddress ?? "";
+    const quota = this.quotaOf(id);
+    quota.guests += 1;
+    try {
+      if (quota.guests > MAX_GUESTS_PER_TOKEN) throw new Error(`too many connections with join token ${id}`);
+      const asked = joinFrameCodec.decode(await firstFrame(socket, QUESTION));
+      if (!asked.ok) throw new Error(asked.reason);
+      if (asked.value.kind !== "question") throw new Error(`unexpected ${asked.value.kind} frame`);
+      const answer: Answer = quota.refusals.isExhausted
+        ? { kind: "refused", code: "failed", message: "too many failed attempts with this token: wait a minute" }
+        : await this.redeem(id, asked.value, from);
+      if (answer.kind === "refused" && !["try-again", "not-connected"].includes(answer.code))
+        quota.refusals.recordFailure();
+      socket.write(frame(joinFrameCodec.encode(answer)));
+      socket.destroySoon();
+    } catch (error) {
+      this.rare.warn(from, { from }, `dropped a join request from ${from}: ${(error as Error).message}`);
+      socket.destroy();
+    } finally {
+      quota.guests -= 1;
+    }
+  }
+
+  private quotaOf(id: string) {
+    for (const other of this.quotas.keys()) if (!this.keyFor({ keyId: other })) this.quotas.delete(other);
+    const quota = this.quotas.get(id) ?? { guests: 0, refusals: new FailureBudget(MAX_REFUSALS_PER_MINUTE, 60_000) };
+    this.quotas.set(id, quota);
+    return quota;
+  }
+
+  private async redeem(id: string, guest: Guest & ProtocolVersion, from: string): Promise<Answer> {
+    const invalid = versionRefusal(guest) ?? checkGuest(guest, from);
+    if (invalid !== undefined) return { kind: "refused", code: "invalid", message: invalid };
+    const { node, addresses } = guest;
+    const response = await this.host.request(`${node}@${from}`, {
+      kind: "change-credentials",
+      change: { kind: "redeem-token", id, node, addresses },
+      comment: `crm cluster join (token ${id})`,
+    });
+    if (response.kind === "refused") return response;
+    if (response.kind !== "done") throw new Error(`unexpected ${response.kind} response`);
+    this.logger.info({ node, from }, `sent the cluster key to ${node} at ${from} (join token ${id})`);
+    const { cluster, tokenMs, port, linkMode } = this.settings;
+    const key = Buffer.from(this.host.keyring().current, "hex");
+    const knownKeyIds = knownKeys(this.host.credentials().keys).map((known) => keyId(Buffer.from(known, "hex")));
+    return { kind: "welcome", cluster, key, knownKeyIds, tokenMs, port, linkMode, layout: this.host.layout() };
+  }
+}
+
+function checkGuest({ node, addresses }: Guest, from: string): string | undefined {
+  if (!isNodeName(node)) return `${JSON.stringify(node)} is not a valid node name: change the host name`;
+  if (addresses.includes(from)) return undefined;
+  return `${node} claims the address ${addresses.join(", ")} but connects from ${from}: nodes must reach each other directly`;
+}

@@ -1,0 +1,92 @@
+/**
+ * Runs the scheduler on a worker thread, one question at a time, with limits on time and memory.
+ *
+ * An exception, a timeout or the death of the thread becomes a `failed` answer. There is no fallback to the main
+ * thread, where the same input would stop heartbeats. Every node starts the thread with the daemon, so that a new DC
+ * does not load the scheduler during a failover.
+ */
+import { totalmem } from "node:os";
+import { Worker } from "node:worker_threads";
+import { formatDuration } from "../core/model/duration.js";
+import { errorSummary } from "../core/model/invariant.js";
+import type { Answer, Question } from "../core/planner/scheduler-job.js";
+import type { WorkerLogger } from "./log.js";
+import type { Reply } from "./scheduler-thread.js";
+
+const DEFAULTS = {
+  timeoutMs: 30_000,
+  /** Low enough that the thread hits this limit before the kernel kills the daemon. */
+  heapMiB: Math.min(2048, Math.floor(Math.min(totalmem(), process.constrainedMemory() || totalmem()) / 2 ** 21)),
+  script: new URL("./scheduler-thread.js", import.meta.url),
+};
+
+export class Thinker {
+  private readonly settings: typeof DEFAULTS;
+  private worker: Worker | undefined;
+  /** The first entry is running. */
+  private readonly queue: { readonly question: Question; readonly resolve: (answer: Answer) => void }[] = [];
+  private timer: NodeJS.Timeout | undefined;
+
+  constructor(
+    private readonly logger: WorkerLogger,
+    settings: Partial<typeof DEFAULTS> = {},
+  ) {
+    this.settings = { ...DEFAULTS, ...settings };
+    this.worker = this.startWorker();
+  }
+
+  /** Never rejects. */
+  think(question: Question): Promise<Answer> {
+    return new Promise((resolve) => {
+      if (this.queue.push({ question, resolve }) === 1) this.run(question);
+    });
+  }
+
+  /** Pending questions are never answered. */
+  async close(): Promise<void> {
+    this.queue.length = 0;
+    clearTimeout(this.timer);
+    await this.stopWorker();
+  }
+
+  private run(question: Question): void {
+    const { timeoutMs } = this.settings;
+    this.timer = setTimeout(() => this.abort(new Error(`timed out after ${formatDuration(timeoutMs)}`)), timeoutMs);
+    try {
+      this.worker ??= this.startWorker();
+      this.worker.postMessage(question);
+    } catch (error) {
+      this.abort(error);
+    }
+  }
+
+  private finish(reply: Reply): void {
+    clearTimeout(this.timer);
+    if ("error" in reply) this.logger.error({ err: reply.error }, "error in the scheduler thread");
+    this.queue.shift()?.resolve("error" in reply ? { kind: "failed", error: errorSummary(reply.error) } : reply.answer);
+    if (this.queue[0]) this.run(this.queue[0].question);
+  }
+
+  /** Fails the running question. The next one gets a new thread. */
+  private abort(error: unknown): void {
+    void this.stopWorker();
+    this.finish({ error });
+  }
+
+  private startWorker(): Worker {
+    const { script, heapMiB } = this.settings;
+    const worker = new Worker(script, { resourceLimits: { maxOldGenerationSizeMb: heapMiB } });
+    const failed = (error: Error) => this.worker === worker && this.abort(error);
+    worker.on("message", (reply: Reply) => this.worker === worker && this.finish(reply));
+    worker.on("error", failed).on("messageerror", failed);
+    worker.on("exit", (code) => failed(new Error(`its thread exited with code ${code}`)));
+    worker.unref();
+    return worker;
+  }
+
+  private async stopWorker(): Promise<void> {
+    const { worker } = this;
+    this.worker = undefined;
+    await worker?.terminate();
+  }
+}

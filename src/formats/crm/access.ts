@@ -1,0 +1,48 @@
+/**
+ * Access control lists in crm lines.
+ *
+ *     role operator write meta:vip:target-role read cib
+ *     acl_target joe operator
+ */
+import { PERMISSION_KINDS } from "../../core/access/permission.js";
+import type { AclRole, AclTarget } from "../../core/cib/configuration.js";
+import type { Position, Report } from "../common/problem.js";
+import { isThere, isWord } from "./pairs.js";
+import { printedValue, type Word } from "./words.js";
+
+/** With the place of each permission. */
+export function readRole(
+  first: Word,
+  words: readonly Word[],
+  report: Report,
+): { readonly role: AclRole; readonly places: readonly Position[] } | undefined {
+  const [id, ...rest] = words;
+  if (!isThere(id, first, "an id", report) || !isThere(rest[0], id, "read, write or deny", report)) return undefined;
+  const permissions: { at: Position; words: string[] }[] = [];
+  for (const word of rest) {
+    const begins = PERMISSION_KINDS.some((kind) => isWord(word, kind));
+    if (begins || permissions.length === 0) permissions.push({ at: word.at, words: [] });
+    permissions.at(-1)?.words.push(word.text);
+  }
+  const role = { id: id.text, permissions: permissions.map((each) => each.words.join(" ")) };
+  return { role, places: permissions.map(({ at }) => at) };
+}
+
+export function readTarget(first: Word, [id, ...roles]: readonly Word[], report: Report): AclTarget | undefined {
+  if (!isThere(id, first, "the name of a user", report)) return undefined;
+  return { id: id.text, roles: roles.map(({ text }) => text) };
+}
+
+export function roleLines({ id, permissions }: AclRole): readonly string[] {
+  return [`role ${id}`, ...permissions.map(permissionWords)];
+}
+
+export function targetLines({ id, roles }: AclTarget): readonly string[] {
+  return [["acl_target", id, ...roles].join(" ")];
+}
+
+/** Quoted where a shell would read it otherwise. */
+function permissionWords(text: string): string {
+  const [, before = "", xpath] = /^(.*? xpath:)(.*)$/s.exec(text) ?? [];
+  return xpath === undefined ? text : `${before}${printedValue(xpath)}`;
+}

@@ -1,0 +1,143 @@
+/**
+ * Alerts in crm lines.
+ *
+ *     alert ID PATH [description=T] [attributes NAME=VALUE...] [meta NAME=VALUE...]
+ *       [select nodes fencing resources attributes { NAME... }]
+ *       [to RECIPIENT | to { RECIPIENT [description=T] [attributes NAME=VALUE...] [meta NAME=VALUE...] }]...
+ *
+ * `attributes` is a section of its own, and after `select` something to be told of.
+ */
+import { ALERT_SUBJECTS, type Alert, type AlertRecipient, type AlertSubject } from "../../core/cib/configuration.js";
+import type { Path } from "../../core/cib/path.js";
+import { nearestName } from "../../core/model/nearest-name.js";
+import { defined } from "../common/defined.js";
+import { quoted, type Report } from "../common/problem.js";
+import type { Note } from "./draft.js";
+import { notesOf } from "./options.js";
+import { isThere, isWord, type Pair, readPairs, readSections, readValues, sectionsOf } from "./pairs.js";
+import { printedValues } from "./rule-words.js";
+import { printedValue, type Word } from "./words.js";
+
+export interface ReadAlert {
+  readonly alert: Alert;
+  /** Below the alert. */
+  readonly notes: readonly Note[];
+}
+
+export function readAlert(first: Word, words: readonly Word[], report: Report): ReadAlert | undefined {
+  const [id, program, ...rest] = words;
+  if (!isThere(id, first, "an id", report) || !isThere(program, id, "the path of a program", report)) return undefined;
+  const [own = [], ...others] = splitAt(rest, "to");
+  const selection = readSelection(own, report);
+  const options = readAlertOptions(selection.others, [], report);
+  const recipients = others.map((each, index) => readRecipient(first, each, ["recipients", String(index)], report));
+  const alert = {
+    id: id.text,
+    path: program.text,
+    ...options.parts,
+    ...selection.parts,
+    recipients: recipients.flatMap((each) => each?.recipient ?? []),
+  };
+  const notes = [{ path: ["path"], key: program.at, value: program.at }, ...options.notes];
+  return { alert, notes: [...notes, ...recipients.flatMap((each) => each?.notes ?? [])] };
+}
+
+/** The words between those that are the keyword. */
+function splitAt(words: readonly Word[], keyword: string): readonly Word[][] {
+  const parts: Word[][] = [[]];
+  for (const word of words) {
+    if (isWord(word, keyword)) parts.push([]);
+    else parts.at(-1)?.push(word);
+  }
+  return parts;
+}
+
+function readRecipient(first: Word, words: readonly Word[], path: Path, report: Report) {
+  const braced = isWord(words[0], "{");
+  const closed = braced && isWord(words.at(-1), "}");
+  const [value, ...rest] = braced ? words.slice(1, closed ? -1 : undefined) : words;
+  if (!isThere(value, first, "a recipient after to", report)) return undefined;
+  if (braced && !closed) report(value.at, `the recipient ${quoted(value.text)} has no } at its end`);
+  const { parts, notes } = readAlertOptions(rest, path, report);
+  const recipient: AlertRecipient = { value: value.text, ...parts };
+  return { recipient, notes: [{ path, key: value.at, value: value.at }, ...notes] };
+}
+
+function readSelection(words: readonly Word[], report: Report) {
+  const start = words.findIndex((word) => isWord(word, "select"));
+  if (start < 0) return { parts: {}, others: words };
+  const select: AlertSubject[] = [];
+  let names: readonly string[] | undefined;
+  let at = start + 1;
+  for (; at < words.length; at++) {
+    const subject = ALERT_SUBJECTS.find((name) => isWord(words[at], name));
+    if (!subject) break;
+    select.push(subject);
+    if (subject !== "attributes" || !isWord(words[at + 1], "{")) continue;
+    const length = words.slice(at + 2).findIndex((word) => isWord(word, "}"));
+    if (length < 0) report((words[at + 1] as Word).at, "this { is not closed");
+    const end = length < 0 ? words.length : at + 2 + length;
+    names = words.slice(at + 2, end).map(({ text }) => text);
+    at = end;
+  }
+  const next = words[at];
+  const before = words.slice(0, start);
+  const parts = { select, ...defined({ selectAttributes: names }) };
+  if (select.length > 0 && (!next || isWord(next, "meta"))) return { parts, others: [...before, ...words.slice(at)] };
+  const { text, at: place } = next ?? (words[start] as Word);
+  const message = `${quoted(text)}: select takes ${ALERT_SUBJECTS.join(", ")}`;
+  report(place, message, nearestName(text, ALERT_SUBJECTS));
+  return { parts, others: before };
+}
+
+function readAlertOptions(words: readonly Word[], path: Path, report: Report) {
+  const sections = readSections(words, "description", ["attributes", "meta"]);
+  const pairs = (keyword: string): readonly Pair[] =>
+    sectionsOf(sections, keyword).flatMap((section) => readPairs(section.words, report));
+  const [attributes, meta, described] = [pairs("attributes"), pairs("meta"), pairs("description")];
+  const other = described.find(({ name }) => name !== "description");
+  if (other) report(other.at, `${other.name} stands after neither attributes nor meta`);
+  return {
+    parts: {
+      attributes: readValues(attributes, report),
+      meta: readValues(meta, report),
+      ...defined({ description: readValues(described, report).description }),
+    },
+    notes: [...notesOf([...path, "attributes"], attributes), ...notesOf([...path, "meta"], meta)],
+  };
+}
+
+// ---- printed ----
+
+export function alertLines(alert: Alert): readonly string[] {
+  const [description, ...options] = optionWords(alert);
+  return [
+    ["alert", alert.id, printedValue(alert.path), ...(description ?? [])].join(" "),
+    ...options.map((words) => words.join(" ")).filter((line) => line !== ""),
+    ...selectionLines(alert),
+    ...alert.recipients.map(recipientLine),
+  ];
+}
+
+function selectionLines({ select, selectAttributes }: Alert): string[] {
+  if (!select) return [];
+  const names = selectAttributes ? ["{", ...selectAttributes.map(printedValue), "}"] : [];
+  const words = select.flatMap((subject) => (subject === "attributes" ? [subject, ...names] : [subject]));
+  return [["select", ...words].join(" ")];
+}
+
+function recipientLine(recipient: AlertRecipient): string {
+  const { value } = recipient;
+  const name = ["to", "attributes", "meta"].includes(value) ? `"${value}"` : printedValue(value);
+  const options = optionWords(recipient).flat();
+  return ["to", ...(options.length > 0 ? ["{", name, ...options, "}"] : [name])].join(" ");
+}
+
+function optionWords({ description, attributes, meta }: Alert | AlertRecipient): readonly (readonly string[])[] {
+  const section = (keyword: string, words: readonly string[]) => (words.length > 0 ? [keyword, ...words] : []);
+  return [
+    description === undefined ? [] : printedValues({ description }),
+    section("attributes", printedValues(attributes)),
+    section("meta", printedValues(meta)),
+  ];
+}

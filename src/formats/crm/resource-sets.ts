@@ -1,0 +1,163 @@
+/**
+ * Sets of resources in crm lines: `a b c` one after the other, `( a b )` without an order, `[ a b ]` any of them, and
+ * `{ a b }` with whatever stands inside: `sequential=`, `require-all=`, `role=`, `action=`, `score=`, `kind=`, `ordering=`.
+ *
+ * `:ROLE` or `:ACTION` applies only to the resource that carries it. A set has a single role or action, so a new set starts
+ * wherever the suffix changes, and inherits the options seen so far in the same brackets. This matches the XML that
+ * crmsh 4.4 produces.
+ */
+
+import type { OrderAction, ResourceSet } from "../../core/cib/configuration.js";
+import { parseBoolean } from "../../core/model/boolean.js";
+import { nearestName } from "../../core/model/nearest-name.js";
+import { parseRole } from "../../core/model/role.js";
+import { parseScore } from "../../core/model/score.js";
+import { defined } from "../common/defined.js";
+import { type Position, quoted, type Report } from "../common/problem.js";
+import { isPair, type Pair, readPair } from "./pairs.js";
+import type { Word } from "./words.js";
+
+const CLOSING: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}" };
+const ACTIONS: readonly OrderAction[] = ["start", "stop", "promote", "demote"];
+const KINDS = ["Mandatory", "Optional", "Serialize"] as const;
+const OPTIONS = ["sequential", "require-all", "ordering", "action", "role", "score", "kind"];
+
+export interface ReadSets {
+  readonly sets: readonly ResourceSet[];
+  /** Of each member of each set. */
+  readonly places: readonly (readonly Position[])[];
+}
+
+type Mutable<T> = { -readonly [K in keyof T]: T[K] };
+type Options = Partial<Mutable<Omit<ResourceSet, "members">>>;
+
+/** Splits `(a` and `b)` into two words each: crmsh does not require spaces inside brackets. */
+export function detachBrackets(word: Word): readonly Word[] {
+  const { text, at, equals } = word;
+  if (word.quoted) return [word];
+  const start = /^[([]/.test(text) ? 1 : 0;
+  const end = text.length - (/[)\]]$/.test(text) ? 1 : 0);
+  const slice = (from: number, to: number): Word => ({
+    ...word,
+    text: text.slice(from, to),
+    at: { ...at, column: at.column + from },
+    equals: equals > from && equals < to ? equals - from : -1,
+  });
+  return [slice(0, start), slice(start, end), slice(end, text.length)].filter((piece) => piece.text !== "");
+}
+
+type SuffixKind = "role" | "action";
+
+/** Reads all sets of one constraint. `suffixKind` says what may follow the colon of a member. */
+export function readSets(words: readonly Word[], suffixKind: SuffixKind, report: Report): ReadSets {
+  const drafts = splitGroups(words, report).flatMap((group) => splitBySuffix(group, suffixKind, report));
+  return {
+    sets: drafts.map(({ members, options, suffix }) => ({ id: "", members, ...options, ...suffix })),
+    places: drafts.map(({ places }) => places),
+  };
+}
+
+/** The members and options within one pair of brackets, or between two such pairs. */
+interface Group {
+  readonly bracket: string;
+  readonly words: Word[];
+}
+
+interface SetDraft {
+  readonly members: string[];
+  readonly places: Position[];
+  readonly options: Options;
+  suffix: Pick<Options, SuffixKind>;
+}
+
+function splitBySuffix({ bracket, words }: Group, kind: SuffixKind, report: Report): readonly SetDraft[] {
+  let set: SetDraft = { members: [], places: [], options: shorthand(bracket), suffix: {} };
+  const sets = [set];
+  for (const word of words) {
+    if (isPair(word)) {
+      const pair = readPair(word, report);
+      if (pair) readOption(pair, set.options, report);
+      continue;
+    }
+    const { id, ...suffix } = readMember(word, kind, report);
+    if (set.members.length > 0 && suffix[kind] !== set.suffix[kind]) {
+      set = { members: [], places: [], options: { ...set.options, id: "" }, suffix };
+      sets.push(set);
+    }
+    set.suffix = suffix;
+    set.members.push(id);
+    set.places.push(word.at);
+  }
+  const suffixAt = sets.find(({ suffix }) => suffix[kind])?.places[0];
+  if (suffixAt && set.options[kind])
+    report(suffixAt, `write either ${kind}= or RESOURCE:${kind.toUpperCase()} in a set, not both`);
+  return sets;
+}
+
+function splitGroups(words: readonly Word[], report: Report): readonly Group[] {
+  const groups: Group[] = [];
+  let open: { readonly group: Group; readonly closing: string; readonly at: Position } | undefined;
+  for (const word of words) {
+    const closing = word.quoted ? undefined : CLOSING[word.text];
+    if (open && !word.quoted && word.text === open.closing) open = undefined;
+    else if (closing && !open) {
+      const group = { bracket: word.text, words: [] };
+      groups.push(group);
+      open = { group, closing, at: word.at };
+    } else if (!word.quoted && /^[()[\]{}]$/.test(word.text)) {
+      report(word.at, open ? "sets cannot be in sets" : `${word.text} without its beginning`);
+    } else addWord(groups, open?.group, word);
+  }
+  if (open) report(open.at, `${open.closing} is missing`);
+  return groups;
+}
+
+function addWord(groups: Group[], open: Group | undefined, word: Word): void {
+  const last = groups.at(-1);
+  const into = open ?? (last?.bracket === "" ? last : undefined) ?? { bracket: "", words: [] };
+  if (into !== open && into !== last) groups.push(into);
+  into.words.push(word);
+}
+
+function shorthand(bracket: string): Options {
+  if (bracket === "(") return { sequential: false };
+  return bracket === "[" ? { sequential: false, requireAll: false } : {};
+}
+
+function readOption({ name, value, at }: Pair, into: Options, report: Report): void {
+  const read = <T>(parsed: T | undefined, expected: string): T | undefined => {
+    if (parsed === undefined) report(at, `${name} is ${quoted(value)}, but must be ${expected}`);
+    return parsed;
+  };
+  const word = <T extends string>(words: readonly T[]): T | undefined =>
+    read(
+      words.find((each) => each === value),
+      `one of ${words.join(", ")}`,
+    );
+  const flag = () => read(parseBoolean(value), "true or false");
+  const found: Options = {};
+  if (name === "$id") found.id = value;
+  else if (name === "sequential") assign(found, "sequential", flag());
+  else if (name === "require-all") assign(found, "requireAll", flag());
+  else if (name === "ordering") assign(found, "ordering", word(["group", "listed"]));
+  else if (name === "action") assign(found, "action", word(ACTIONS));
+  else if (name === "role") assign(found, "role", read(parseRole(value), "a role"));
+  else if (name === "score") assign(found, "score", read(parseScore(value), "a score"));
+  else if (name === "kind") assign(found, "kind", word(KINDS));
+  else report(at, `unknown option ${quoted(name)} of a set`, nearestName(name, OPTIONS));
+  Object.assign(into, found);
+}
+
+function assign<K extends keyof Options>(into: Options, key: K, value: Options[K] | undefined): void {
+  if (value !== undefined) into[key] = value;
+}
+
+function readMember(member: Word, kind: SuffixKind, report: Report): { id: string } & SetDraft["suffix"] {
+  const [id = "", word, ...more] = member.text.split(":");
+  if (word === undefined) return { id };
+  const role = kind === "role" ? parseRole(word) : undefined;
+  const action = kind === "action" ? ACTIONS.find((each) => each === word.toLowerCase()) : undefined;
+  if (more.length > 0 || (role === undefined && action === undefined))
+    report(member.at, `${quoted(member.text)} must be RESOURCE or RESOURCE:${kind.toUpperCase()}`);
+  return { id, ...defined({ role, action }) };
+}

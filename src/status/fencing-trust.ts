@@ -1,0 +1,85 @@
+/**
+ * How far the fencing of a cluster can be trusted: off, without a device, never tested, or tested, and how long ago.
+ *
+ * A device that was never made to shoot is a hope, and passwords, cables and firmware change, so a proof grows old. What counts is the
+ * node that was proved last of all. A watchdog proves itself by being fed. Nobody need be shot where addresses are leased (core/lease), and
+ * of everything else somebody has said that it does no harm twice.
+ */
+import { fencingPlan, lastProof } from "../core/fencing/facts.js";
+import { countsOnWatchdogs } from "../core/fencing/watchdog.js";
+import { type NodeName, sortedKeys } from "../core/model/names.js";
+import type { ClusterState } from "../core/protocol/client-api.js";
+import type { PrimitiveSettings, Settings } from "../core/scheduler/resolve/settings.js";
+import type { StatusPicture } from "./model.js";
+
+export interface FencingTrust {
+  /** `warning`: it may work. `bad`: it cannot. */
+  readonly style: "good" | "warning" | "bad";
+  readonly text: string;
+}
+
+const DAY_MS = 86_400_000;
+const OLD_MS = 180 * DAY_MS;
+
+export const ADD_DEVICE =
+  "no device (nothing is started or recovered); add one: crm configure primitive fence-NODE stonith:AGENT params ...";
+
+/** Undefined where there is nothing to protect, or nothing to prove. */
+export function fencingTrust({ state, view, now }: StatusPicture): FencingTrust | undefined {
+  if (!view.settings.options["stonith-enabled"]) {
+    return isSafeWithout(view.settings)
+      ? { style: "good", text: "off; leases do without" }
+      : { style: "bad", text: "off (unsafe)" };
+  }
+  if (view.resources.length === 0) return undefined;
+  if (!view.settings.hasFenceDevice) return { style: "bad", text: ADD_DEVICE };
+  const byDevice = sortedKeys(state.layout.nodes).filter((node) => !isGuarded(node, state));
+  const bare = byDevice.filter((node) => !hasDevice(node, state));
+  if (bare.length > 0) return { style: "bad", text: `no device for ${bare.join(" ")}` };
+  const proofs = byDevice.map((node) => ({ node, time: lastProof(state.status.fencing, node)?.time }));
+  const untested = proofs.flatMap(({ node, time }) => (time === undefined ? [node] : []));
+  if (untested.length > 0) return { style: "warning", text: `never tested on ${untested.join(" ")}${howTo(untested)}` };
+  const oldest = proofs.sort((a, b) => (a.time ?? 0) - (b.time ?? 0))[0];
+  if (oldest?.time === undefined) return undefined;
+  const age = now - oldest.time;
+  if (age < OLD_MS) return { style: "good", text: `tested ${formatAge(age)} ago` };
+  return { style: "warning", text: `tested ${formatAge(age)} ago on ${oldest.node}${howTo([oldest.node])}` };
+}
+
+function isSafeWithout({ primitives }: Settings): boolean {
+  const isLeased = ({ requires }: PrimitiveSettings) => requires === "lease";
+  const mayRunTwice = ({ meta }: PrimitiveSettings) =>
+    ["quorum", "nothing"].includes(meta.requires?.toLowerCase() ?? "");
+  return primitives.some(isLeased) && primitives.every((each) => isLeased(each) || mayRunTwice(each));
+}
+
+/** Of one node, in few words. */
+export function nodeTrust(node: NodeName, { state, view, now }: StatusPicture): FencingTrust | undefined {
+  if (!view.settings.options["stonith-enabled"] || !view.settings.hasFenceDevice) return undefined;
+  if (isGuarded(node, state)) return { style: "good", text: "watchdog fed" };
+  if (!hasDevice(node, state)) return { style: "bad", text: "no fence device" };
+  const proof = lastProof(state.status.fencing, node);
+  if (!proof) return { style: "warning", text: "fencing never tested" };
+  const age = now - proof.time;
+  return { style: age < OLD_MS ? "good" : "warning", text: `fencing tested ${formatAge(age)} ago` };
+}
+
+function howTo([node]: readonly NodeName[]): string {
+  return ` (crm fence test ${node})`;
+}
+
+function isGuarded(node: NodeName, { status, revision }: ClusterState): boolean {
+  return status.nodes[node]?.watchdogMs !== undefined && countsOnWatchdogs(revision.configuration);
+}
+
+function hasDevice(node: NodeName, { revision }: ClusterState): boolean {
+  const { levels, asked } = fencingPlan(revision.configuration, node);
+  return levels.length + asked.length > 0;
+}
+
+/** By two clocks, the DC's and this machine's: never less than nothing. */
+function formatAge(ms: number): string {
+  const minutes = Math.max(0, Math.floor(ms / 60_000));
+  if (minutes < 120) return `${minutes} min`;
+  return minutes < 2880 ? `${Math.floor(minutes / 60)} h` : `${Math.floor(ms / DAY_MS)} d`;
+}

@@ -1,0 +1,61 @@
+/**
+ * What `--node` and `--resource` leave of a status display: one object, or all that bear a tag of that name.
+ *
+ * A group or a clone is shown with those members and copies that were named, or that are on those nodes; what runs elsewhere only is
+ * left out whole. What runs nowhere belongs to every node.
+ */
+import type { Configuration } from "../core/cib/configuration.js";
+import { type InstanceView, instanceViews, type ResourceView } from "../core/scheduler/current.js";
+import type { DisplayOptions } from "./display-options.js";
+import type { ViewPicture } from "./model.js";
+
+export function showsNode(node: string, { state }: ViewPicture, { onlyNode }: DisplayOptions): boolean {
+  return onlyNode === undefined || namedBy(onlyNode, state?.revision.configuration).includes(node);
+}
+
+export function focusedResources(picture: ViewPicture, options: DisplayOptions): readonly ResourceView[] {
+  const { onlyNode, onlyResource } = options;
+  const all = picture.view.resources;
+  const names = onlyResource === undefined ? undefined : namedBy(onlyResource, picture.state?.revision.configuration);
+  const named = names ? all.flatMap((resource) => namedPart(resource, names)) : all;
+  if (onlyNode === undefined) return named;
+  return named.flatMap((resource) => partOn(resource, (node) => showsNode(node, picture, options)));
+}
+
+/** Whether records of a node are about something that is shown. */
+export function showsHistory(historyId: string, picture: ViewPicture, options: DisplayOptions): boolean {
+  if (options.onlyResource === undefined) return true;
+  const { onlyNode: _, ...ofAllNodes } = options;
+  const shown = focusedResources(picture, ofAllNodes);
+  return shown.flatMap(instanceViews).some((instance) => instance.historyId === historyId);
+}
+
+function namedBy(name: string, configuration: Configuration | undefined): readonly string[] {
+  return configuration?.tags?.find(({ id }) => id === name)?.members ?? [name];
+}
+
+function namedPart(resource: ResourceView, names: readonly string[]): ResourceView[] {
+  if (names.includes(resource.id)) return [resource];
+  switch (resource.kind) {
+    case "primitive":
+      return names.includes(resource.historyId) ? [resource] : [];
+    case "group": {
+      const members = resource.members.filter(({ id, historyId }) => names.includes(id) || names.includes(historyId));
+      return members.length > 0 ? [{ ...resource, members }] : [];
+    }
+    case "clone": {
+      if (names.includes(resource.child)) return [resource];
+      const copies = resource.copies.flatMap((copy) => namedPart(copy, names)) as typeof resource.copies;
+      return copies.length > 0 ? [{ ...resource, copies }] : [];
+    }
+  }
+}
+
+function partOn(resource: ResourceView, isShown: (node: string) => boolean): ResourceView[] {
+  const instances = instanceViews(resource);
+  const isHere = ({ on }: InstanceView) => on.some(({ node }) => isShown(node));
+  if (!instances.some(({ on }) => on.length > 0)) return [resource];
+  if (!instances.some(isHere)) return [];
+  if (resource.kind !== "clone") return [resource];
+  return [{ ...resource, copies: resource.copies.filter((copy) => instanceViews(copy).some(isHere)) }];
+}

@@ -1,0 +1,114 @@
+/**
+ * What happened on the nodes, as facts for every form of display: operations with their results, fail counts, actions that failed,
+ * and where a resource may not run because of them.
+ */
+import { isDegraded, isFailedOperation, isProbe } from "../core/cib/operation-result.js";
+import type { OperationRecord } from "../core/cib/status.js";
+import { compareNames, type NodeName, sortedKeys } from "../core/model/names.js";
+import { OcfRc, ocfWord } from "../core/model/ocf.js";
+import { formatScore, INFINITY } from "../core/model/score.js";
+import type { FailureBan as ObservedBan, ObservedInstance } from "../core/scheduler/observe/observation.js";
+import type { DisplayOptions } from "./display-options.js";
+import { showsHistory, showsNode } from "./focus.js";
+import type { StatusPicture, ViewPicture } from "./model.js";
+
+/** The field's words for how an operation ended. */
+export const OUTCOMES = {
+  complete: "complete",
+  pending: "pending",
+  "timed-out": "Timed Out",
+  "not-run": "Not run",
+} as const;
+
+/** Of one resource on one node. */
+export interface ResourceRecords {
+  readonly instance: ObservedInstance;
+  /** `lastFailure` is in seconds since the epoch, or 0 if unknown. */
+  readonly failures: { readonly count: number; readonly lastFailure: number };
+  readonly records: readonly OperationRecord[];
+}
+
+/** Sorted by resource. */
+export function historyOn(name: NodeName, picture: ViewPicture, options: DisplayOptions): ResourceRecords[] {
+  const { settings, observation } = picture.view;
+  const node = settings.nodesByName.get(name)?.index;
+  const records = recordsByResource(name, picture);
+  return observation.instances
+    .filter((instance) => (instance.node ?? node) === node && showsHistory(instance.historyId, picture, options))
+    .sort((a, b) => compareNames(a.historyId, b.historyId))
+    .map((instance) => ({
+      instance,
+      failures: instance.failCounts.find((each) => each.node === node) ?? { count: 0, lastFailure: 0 },
+      records: records.get(instance.historyId) ?? [],
+    }));
+}
+
+/** Leaves out probes that found the resource stopped. */
+function recordsByResource(node: NodeName, { state }: ViewPicture): Map<string, OperationRecord[]> {
+  const records = new Map<string, OperationRecord[]>();
+  for (const record of finishedRecords(state?.status.nodes[node]?.operations ?? {})) {
+    if (isProbe(record) && record.rc === OcfRc.notRunning) continue;
+    records.set(record.resource, [...(records.get(record.resource) ?? []), record]);
+  }
+  return records;
+}
+
+/** Each call once: the record of a failure is kept a second time until it is cleaned up. */
+function finishedRecords(operations: Readonly<Record<string, OperationRecord>>): OperationRecord[] {
+  const calls = new Map<string, OperationRecord>();
+  for (const key of sortedKeys(operations)) {
+    const record = operations[key];
+    if (record && record.outcome !== "pending") {
+      calls.set(JSON.stringify([record.resource, record.operation, record.interval, record.callId]), record);
+    }
+  }
+  return [...calls.values()].sort((a, b) => a.callId - b.callId);
+}
+
+export interface FailedAction {
+  readonly node: NodeName;
+  readonly record: OperationRecord;
+}
+
+/** Also those that found something degraded, as the field's tools list them. Sorted by resource. */
+export function failedActions(picture: StatusPicture, options: DisplayOptions): FailedAction[] {
+  const { nodes } = picture.state.status;
+  const failed = sortedKeys(nodes).flatMap((node) =>
+    finishedRecords(nodes[node]?.operations ?? {})
+      .filter((record) => isFailedOperation(record) || isDegraded(record))
+      .map((record) => ({ node, record })),
+  );
+  const shown = failed.filter(
+    ({ node, record }) => showsNode(node, picture, options) && showsHistory(record.resource, picture, options),
+  );
+  return shown.sort((a, b) => compareNames(a.record.resource, b.record.resource) || compareNames(a.node, b.node));
+}
+
+export interface FailureBan {
+  readonly resource: string;
+  readonly node: NodeName;
+  readonly why: string;
+  /** Wall clock at which it ends by itself; 0 for never. */
+  readonly until: number;
+}
+
+/** The bans that fail counts and hard errors cause: at most one per resource and node, sorted by node. */
+export function failureBans({ view }: ViewPicture): FailureBan[] {
+  const { nodes, instances } = view.observation;
+  const banned = instances.filter(({ bans }) => bans.length > 0);
+  return nodes.flatMap(({ index, name }) =>
+    banned.flatMap(({ historyId, bans, failCounts, node = index }) => {
+      const here = bans.filter((ban) => node === index && ban.node === index && ban.kind !== "on-fail-stop");
+      const ban = here.find(({ kind }) => kind === "threshold") ?? here[0];
+      const until = failCounts.find((count) => count.node === index)?.expiresAt ?? 0;
+      return ban ? [{ resource: historyId, node: name, why: describeBan(ban), until }] : [];
+    }),
+  );
+}
+
+function describeBan(ban: ObservedBan): string {
+  if (ban.kind !== "threshold")
+    return `${isProbe(ban.record) ? "probe" : ban.record.operation}: ${ocfWord(ban.record.rc)}`;
+  const limit = ban.threshold < INFINITY ? ` migration-threshold=${ban.threshold}` : "";
+  return `fail-count=${formatScore(ban.count)}${limit}`;
+}

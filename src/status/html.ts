@@ -1,0 +1,89 @@
+/**
+ * The status of a cluster as a page of its own: the lines of the text display as nested lists, the verdict above them.
+ *
+ * It needs no other file, and asks for itself again after a while. All text is escaped: names and reasons come from agents and peers.
+ */
+import { type Line, plainText, type Span } from "./text/lines.js";
+import type { Verdict } from "./text/simple-status.js";
+
+export interface PageOptions {
+  readonly title: string;
+  /** Linked after our own, so that it wins. */
+  readonly stylesheet?: string;
+  /** With the header that a web server wants of a CGI program. */
+  readonly cgi: boolean;
+}
+
+export const PLAIN_PAGE: PageOptions = { title: "Cluster Status", cgi: false };
+
+const STYLE = `
+:root { color-scheme: light dark; font: 15px/1.5 system-ui, sans-serif; }
+body { max-width: 60em; margin: 2em auto; padding: 0 1em; }
+h1 { font-size: 1.2em; padding: .5em .8em; border-left: .4em solid; }
+h2 { font-size: 1.05em; margin: 1.4em 0 .2em; }
+ul { margin: 0; padding-left: 1.4em; }
+.ok, .good { color: light-dark(#17692f, #6fd08c); }
+.warn, .warning { color: light-dark(#8a5300, #f0b54a); }
+.crit, .bad { color: light-dark(#b3261e, #ff8a80); font-weight: 600; }
+.quiet { opacity: .7; }`;
+
+const VERDICTS = { 0: "ok", 1: "warn", 2: "crit" } as const;
+
+export function statusHtml(lines: readonly Line[], verdict: Verdict, page: PageOptions, refreshMs: number): string {
+  const { title, stylesheet, cgi } = page;
+  return [
+    ...(cgi ? ["Content-Type: text/html; charset=utf-8", ""] : []),
+    "<!DOCTYPE html>",
+    '<html lang="en">',
+    "<head>",
+    '<meta charset="utf-8">',
+    `<meta http-equiv="refresh" content="${Math.max(1, Math.round(refreshMs / 1000))}">`,
+    '<meta name="viewport" content="width=device-width">',
+    `<title>${escaped(title)}</title>`,
+    `<style>${STYLE}\n</style>`,
+    ...(stylesheet === undefined ? [] : [`<link rel="stylesheet" href="${escaped(stylesheet)}">`]),
+    "</head>",
+    "<body>",
+    `<h1 class="${VERDICTS[verdict.exitCode]}">${escaped(verdict.text)}</h1>`,
+    ...body(lines),
+    "</body>",
+    "</html>",
+  ].join("\n");
+}
+
+/** A list is as deep as its items are indented. */
+function body(lines: readonly Line[]): string[] {
+  const html: string[] = [];
+  let depth = 0;
+  const goTo = (wanted: number) => {
+    for (; depth < wanted; depth++) html.push("<ul>");
+    for (; depth > wanted; depth--) html.push("</ul>");
+  };
+  for (const line of lines) {
+    const [, indent] = /^( *)\* /.exec(plainText(line)) ?? [];
+    goTo(indent === undefined ? 0 : indent.length / 2);
+    const text = line
+      .map(spanHtml)
+      .join("")
+      .replace(/^ *\* /, "")
+      .trim();
+    if (text !== "") html.push(indent === undefined ? titleHtml(line, text) : `<li>${text}</li>`);
+  }
+  goTo(0);
+  return html;
+}
+
+function titleHtml([first]: Line, text: string): string {
+  return first?.style === "heading" ? `<h2>${text}</h2>` : `<p>${text}</p>`;
+}
+
+function spanHtml(span: Span): string {
+  const text = escaped(plainText([span]));
+  return span.style === undefined || span.style === "heading" ? text : `<span class="${span.style}">${text}</span>`;
+}
+
+const ENTITIES: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;" };
+
+export function escaped(text: string): string {
+  return text.replace(/[&<>"]/g, (letter) => ENTITIES[letter] ?? letter);
+}

@@ -1,0 +1,75 @@
+/** The status of a cluster in one of the forms that scripts and people ask for, all at once. */
+
+import { type CommandError, noSuchObject } from "../cli/common/command-error.js";
+import { allResources } from "../core/cib/configuration.js";
+import { sortedKeys } from "../core/model/names.js";
+import { nearestName } from "../core/model/nearest-name.js";
+import type { ClusterState } from "../core/protocol/client-api.js";
+import { DEFAULT_DISPLAY, type DisplayOptions } from "./display-options.js";
+import { focusedResources, showsNode } from "./focus.js";
+import { type PageOptions, PLAIN_PAGE, statusHtml } from "./html.js";
+import { statusJson } from "./json.js";
+import { type StatusPicture, takePicture } from "./model.js";
+import { colouredText, plainText } from "./text/lines.js";
+import { simpleStatus } from "./text/simple-status.js";
+import { statusScreen } from "./text/status-screen.js";
+import { statusXml } from "./xml/status-xml.js";
+
+const REFRESH_MS = 5000;
+
+export type StatusForm = "text" | "html" | "json" | "xml" | "simple" | "none";
+
+export interface StatusRequest {
+  readonly display: DisplayOptions;
+  readonly form: StatusForm;
+  readonly colour: boolean;
+  readonly page?: PageOptions;
+  /** After this long a page asks for itself again. */
+  readonly refreshMs?: number;
+}
+
+export interface StatusOutput {
+  readonly lines: readonly string[];
+  readonly exitCode: number;
+}
+
+/** `now`: wall clock. The exit code is 0 but for `simple`, where it is the verdict. */
+export function statusOutput(state: ClusterState, now: number, request: StatusRequest): StatusOutput {
+  const picture = takePicture(state, now);
+  checkFocus(picture, request.display);
+  if (request.form !== "simple") return { lines: statusLines(picture, request), exitCode: 0 };
+  const { text, exitCode } = simpleStatus(picture);
+  return { lines: [text], exitCode };
+}
+
+function statusLines(picture: StatusPicture, request: StatusRequest): readonly string[] {
+  const { display, form, colour, page = PLAIN_PAGE, refreshMs = REFRESH_MS } = request;
+  switch (form) {
+    case "json":
+      return [JSON.stringify(statusJson(picture), undefined, 2)];
+    case "xml":
+      return [statusXml(picture, display)];
+    case "html":
+      return [statusHtml(statusScreen(picture, display), simpleStatus(picture), page, refreshMs)];
+    case "text":
+      return statusScreen(picture, display).map(colour ? colouredText : plainText);
+    default:
+      return [];
+  }
+}
+
+/** A misspelt name would pass for a node without trouble. */
+function checkFocus(picture: StatusPicture, options: DisplayOptions): void {
+  const { onlyNode, onlyResource } = options;
+  const { layout, revision } = picture.state;
+  const tags = (revision.configuration.tags ?? []).map(({ id }) => id);
+  if (onlyNode !== undefined && !picture.view.nodes.some(({ name }) => showsNode(name, picture, options)))
+    throw unknownName("node", onlyNode, [...sortedKeys(layout.nodes), ...tags]);
+  if (onlyResource !== undefined && focusedResources(picture, { ...DEFAULT_DISPLAY, onlyResource }).length === 0)
+    throw unknownName("resource", onlyResource, [...allResources(revision.configuration).map(({ id }) => id), ...tags]);
+}
+
+function unknownName(kind: string, name: string, known: readonly string[]): CommandError {
+  const nearest = nearestName(name, known);
+  return noSuchObject(`no ${kind} and no tag is called '${name}'${nearest ? `, nearest: ${nearest}` : ""}`);
+}

@@ -1,0 +1,115 @@
+/** What happened on the nodes, in lines. */
+import { isDegraded, isProbe } from "../../core/cib/operation-result.js";
+import type { OperationRecord } from "../../core/cib/status.js";
+import { formatDuration } from "../../core/model/duration.js";
+import { ocfWord } from "../../core/model/ocf.js";
+import type { DisplayOptions } from "../display-options.js";
+import { showsHistory, showsNode } from "../focus.js";
+import {
+  type FailedAction,
+  type FailureBan,
+  failedActions,
+  failureBans,
+  historyOn,
+  OUTCOMES,
+  type ResourceRecords,
+} from "../history.js";
+import type { StatusPicture, ViewPicture } from "../model.js";
+import { formatDate } from "./date.js";
+import { heading, item, type Line, type Style, styled } from "./lines.js";
+import { shownNodes } from "./node-lines.js";
+
+/** `Operations:` with what was done, else `Migration Summary:` with the failures alone. */
+export function historyLines(picture: ViewPicture, options: DisplayOptions): Line[] {
+  const operations = options.sections.has("operations");
+  const failcounts = options.sections.has("failcounts");
+  if (!operations && !failcounts) return [];
+  const below = shownNodes(picture, options).flatMap(({ name, online }) => {
+    const lines = online ? historyOn(name, picture, options).flatMap((one) => resourceHistory(one, options)) : [];
+    return lines.length > 0 ? [item(1, `Node: ${name}:`), ...lines] : [];
+  });
+  return [heading(operations ? "Operations:" : "Migration Summary:"), ...below];
+}
+
+function resourceHistory({ instance, failures, records }: ResourceRecords, options: DisplayOptions): Line[] {
+  const operations = options.sections.has("operations");
+  if (operations ? records.length + failures.count === 0 : failures.count === 0) return [];
+  const counted = failures.count > 0 ? failCountText(failures) : "";
+  const threshold = `${instance.historyId}: migration-threshold=${instance.resource.migrationThreshold}`;
+  if (!operations) return [item(2, `${threshold}${counted}`)];
+  return [
+    item(2, `${threshold}${counted}:`),
+    ...records.map((record) => item(3, operationText(record, options.timing))),
+  ];
+}
+
+function failCountText({ count, lastFailure }: ResourceRecords["failures"]): string {
+  return ` fail-count=${count}${lastFailure > 0 ? ` last-failure='${formatDate(lastFailure * 1000)}'` : ""}`;
+}
+
+function operationText(record: OperationRecord, timing: boolean): string {
+  const interval = record.interval > 0 ? ` interval="${record.interval}ms"` : "";
+  const details = timing ? timingText(record) : "";
+  const colon = interval || details ? ":" : "";
+  return `(${record.callId}) ${operationName(record)}${colon}${interval}${details}`;
+}
+
+function timingText(record: OperationRecord): string {
+  const times = `exec-time="${record.execMs}ms" queue-time="${record.queueMs}ms"`;
+  return ` last-rc-change="${formatDate(record.lastRcChange)}" ${times} rc=${record.rc} (${ocfWord(record.rc)})`;
+}
+
+function operationName(record: OperationRecord): string {
+  return isProbe(record) ? "probe" : record.operation;
+}
+
+export function failureLines(picture: StatusPicture, options: DisplayOptions): Line[] {
+  if (!options.sections.has("failures")) return [];
+  const mine = failedActions(picture, options);
+  const text = options.detail ? failureDetail : failureSentence;
+  return mine.length > 0
+    ? [heading("Failed Resource Actions:"), ...mine.map((each) => item(1, styled(text(each), styleOf(each))))]
+    : [];
+}
+
+function styleOf({ record }: FailedAction): Style {
+  return isDegraded(record) ? "warning" : "bad";
+}
+
+function failureSentence({ node, record }: FailedAction): string {
+  const interval = record.interval > 0 ? `${formatDuration(record.interval)}-interval ` : "";
+  const start = `${record.resource} ${interval}${operationName(record)} on ${node}`;
+  return `${start} ${whatHappened(record)} at ${formatDate(record.lastRcChange)} after ${formatDuration(record.execMs)}`;
+}
+
+function whatHappened(record: OperationRecord): string {
+  const reason = record.exitReason;
+  switch (record.outcome) {
+    case "timed-out":
+      return `could not be executed (Timed Out${reason ? `: ${reason}` : ""})`;
+    case "not-run":
+      return `could not be executed (${reason || ocfWord(record.rc)})`;
+    default:
+      return `returned '${ocfWord(record.rc)}'${reason ? ` (${reason})` : ""}`;
+  }
+}
+
+function failureDetail({ node, record }: FailedAction): string {
+  const start = `${record.resource}_${record.operation}_${record.interval} on ${node} '${ocfWord(record.rc)}' (${record.rc})`;
+  const end = `last-rc-change='${formatDate(record.lastRcChange)}', queued=${record.queueMs}ms, exec=${record.execMs}ms`;
+  return `${start}: call=${record.callId}, status='${OUTCOMES[record.outcome]}', exitreason='${record.exitReason}', ${end}`;
+}
+
+export function failureBanLines(picture: StatusPicture, options: DisplayOptions): Line[] {
+  if (!options.sections.has("failures")) return [];
+  const bans = failureBans(picture).filter(
+    ({ node, resource }) => showsNode(node, picture, options) && showsHistory(resource, picture, options),
+  );
+  if (bans.length === 0) return [];
+  return [heading("Bans by failures:"), ...bans.map((ban) => item(1, styled(failureBanText(ban), "bad")))];
+}
+
+function failureBanText({ resource, node, why, until }: FailureBan): string {
+  const end = until > 0 ? `${formatDate(until)} or cleanup` : "cleanup";
+  return `${resource} is banned on ${node} until ${end} (${why})`;
+}

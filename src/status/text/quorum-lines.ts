@@ -1,0 +1,138 @@
+/**
+ * The quorum of a cluster for people: as corosync-quorumtool(8) lays it out, and as a list of what can be set.
+ *
+ * Votes are those of the DC's word; while it has not judged, or this node is in no view, nothing is counted.
+ */
+import { type LayoutNode, nodesById } from "../../core/cib/layout.js";
+import { memberNames } from "../../core/membership/view.js";
+import { type NodeName, sortedKeys } from "../../core/model/names.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { QUORUM_OPTION_NAMES, quorumValues } from "../../core/quorum/options.js";
+import { expectedVotes, majority, mostWitnessVotes, votersOf } from "../../core/quorum/quorum.js";
+import { formatDate } from "./date.js";
+
+export interface QuorumFigures {
+  readonly votes: number;
+  readonly expected: number;
+  readonly need: number;
+}
+
+export function quorumFigures({ layout, status, view, quorate }: ClusterState): QuorumFigures {
+  const word = status.quorum;
+  if (
+    view &&
+    word &&
+    word.view.epoch === view.id.epoch &&
+    word.view.node === view.id.node &&
+    word.quorate === quorate
+  ) {
+    return { votes: word.votes, expected: word.expected, need: word.need };
+  }
+  const expected = expectedVotes(layout) + mostWitnessVotes(layout);
+  return { votes: 0, expected, need: layout.quorum.twoNode ? 1 : majority(expected) };
+}
+
+/** As `corosync-quorumtool -s` prints it; `forPrograms`: with `-p`. */
+export function quorumToolLines(state: ClusterState, now: number, forPrograms = false): string[] {
+  const { votes, expected, need } = quorumFigures(state);
+  const members = memberNames(state.view);
+  const { layout, self } = state;
+  return [
+    ...titled("Quorum information"),
+    field("Date", formatDate(now)),
+    field("Quorum provider", "quorate"),
+    field("Nodes", String(members.length)),
+    field("Node ID", String(layout.nodes[self]?.id ?? "")),
+    field("Ring ID", state.view ? `${layout.nodes[state.view.id.node]?.id ?? 0}.${state.view.id.epoch}` : ""),
+    field("Quorate", state.quorate ? "Yes" : "No"),
+    "",
+    ...titled("Votequorum information"),
+    field("Expected votes", String(expected)),
+    field("Highest expected", String(expected)),
+    field("Total votes", String(votes)),
+    field("Quorum", `${need}${state.quorate ? "" : " Activity blocked"}`),
+    field("Flags", quorumFlags(state).join(" ")),
+    "",
+    ...memberLines(state, forPrograms),
+  ];
+}
+
+/** As `corosync-quorumtool -l` prints it; `forPrograms`: with `-p`, which has a column about the witness. */
+export function memberLines(state: ClusterState, forPrograms = false): string[] {
+  const members = memberNames(state.view);
+  const witness = (word: string) => (forPrograms ? ` ${word.padStart(10)}` : "");
+  return [
+    ...titled("Membership information"),
+    `    Nodeid      Votes${witness("Qdevice")} Name`,
+    ...nodesById(state.layout)
+      .filter((node) => members.includes(node))
+      .map((node) => memberLine(state, node, witness(witnessFlags(state)))),
+    ...witnessLine(state, quorumFigures(state).votes, witness("")),
+  ];
+}
+
+/** Registered or not; alive or not, whether it votes for this part, and that it does not win alone (corosync-quorumtool(8)). */
+function witnessFlags({ witness }: ClusterState): string {
+  if (!witness) return "NR";
+  const votes = witness.lent > 0;
+  return `${votes || witness.contact === "answers" ? "A" : "NA"},${votes ? "V" : "NV"},NMW`;
+}
+
+/** What was counted beyond the members' votes is the witness's. */
+function witnessLine({ layout, view }: ClusterState, votes: number, column: string): string[] {
+  if (!layout.quorum.witness) return [];
+  const voters = votersOf(layout);
+  const own = memberNames(view).filter((node) => voters.includes(node));
+  const lent = votes - own.reduce((sum, node) => sum + (layout.nodes[node]?.votes ?? 0), 0);
+  return [`${"0".padStart(10)} ${String(Math.max(0, lent)).padStart(10)}${column} Qdevice`];
+}
+
+function titled(title: string): string[] {
+  return [title, "-".repeat(title.length)];
+}
+
+function field(name: string, value: string): string {
+  return `${`${name}:`.padEnd(18)}${value}`.trimEnd();
+}
+
+function memberLine({ layout, self }: ClusterState, node: NodeName, witness: string): string {
+  const { id, votes } = layout.nodes[node] as LayoutNode;
+  const counted = votersOf(layout).includes(node) ? votes : 0;
+  return `${String(id).padStart(10)} ${String(counted).padStart(10)}${witness} ${node}${node === self ? " (local)" : ""}`;
+}
+
+function quorumFlags({ layout, quorate }: ClusterState): string[] {
+  const { twoNode, waitForAll, lastManStanding, autoTieBreaker, witness } = layout.quorum;
+  return [
+    ...(twoNode ? ["2Node"] : []),
+    ...(quorate ? ["Quorate"] : []),
+    ...(waitForAll ? ["WaitForAll"] : []),
+    ...(lastManStanding ? ["LastManStanding"] : []),
+    ...(autoTieBreaker ? ["AutoTieBreaker"] : []),
+    ...(witness ? ["Qdevice"] : []),
+  ];
+}
+
+/** `crm cluster quorum show`: the verdict, every option, and the votes of each node. */
+export function quorumLines(state: ClusterState): string[] {
+  const { need } = quorumFigures(state);
+  const { layout, revision } = state;
+  const values = quorumValues(layout.quorum);
+  const voters = votersOf(layout);
+  return [
+    `quorum: ${state.quorate ? "yes" : "NO"}, ${state.quorumNote}, ${need} needed`,
+    ...(revision.layoutBefore ? ["a change of nodes or votes is under way: old and new votes both must suffice"] : []),
+    "options:",
+    ...QUORUM_OPTION_NAMES.flatMap((name) => {
+      const value = name === "expected_votes" ? (values[name] ?? "(the nodes' votes)") : values[name];
+      return value === undefined ? [] : [`  ${name.padEnd(26)}${value}`];
+    }),
+    "votes:",
+    ...sortedKeys(layout.nodes).map((node) => {
+      const note = voters.includes(node)
+        ? ""
+        : ` ${layout.quorum.lastManStanding ? "does not count now" : "counts when it joins"}`;
+      return `  ${node.padEnd(26)}${layout.nodes[node]?.votes}${note && ` (${note.trim()})`}`;
+    }),
+  ];
+}

@@ -1,0 +1,171 @@
+/**
+ * What is wrong with a cluster, worst first, and the verdict for a monitoring system: one line and an exit code (0 OK, 1 WARN, 2 CRIT).
+ *
+ * Unlike the tool it is named after it counts what an operator would: resources that failed or should run and do not, proxies that have
+ * nobody to ask, lost quorum, nodes that wait for fencing, fencing that is off or was not tested for long, and what keeps a resource
+ * from moving. Critical is what is down, or would not be recovered.
+ */
+import type { LocationConstraint } from "../../core/cib/configuration.js";
+import { isDegraded } from "../../core/cib/operation-result.js";
+import { endOf } from "../../core/cib/pin-end.js";
+import type { NodeName } from "../../core/model/names.js";
+import { type ClusterView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
+import { DEFAULT_DISPLAY } from "../display-options.js";
+import { fencingTrust } from "../fencing-trust.js";
+import { failedActions, failureBans } from "../history.js";
+import type { StatusPicture } from "../model.js";
+import { backendsOn } from "./backend-lines.js";
+import { pinsInForce } from "./constraint-lines.js";
+import { printable, type Subject } from "./lines.js";
+import { failedLinks } from "./link-lines.js";
+import { counted } from "./summary-lines.js";
+import { witnessTrouble } from "./witness-lines.js";
+
+export interface Verdict {
+  readonly exitCode: 0 | 1 | 2;
+  readonly text: string;
+}
+
+export interface Trouble {
+  readonly critical: boolean;
+  readonly text: string;
+  readonly about?: Subject;
+}
+
+export function simpleStatus(picture: StatusPicture): Verdict {
+  const troubles = troublesOf(picture);
+  if (troubles.length === 0) return { exitCode: 0, text: `CLUSTER OK: ${goodFacts(picture)}` };
+  const text = printable(troubles.map((trouble) => trouble.text).join(", "));
+  return troubles.some(({ critical }) => critical)
+    ? { exitCode: 2, text: `CLUSTER CRIT: ${text}` }
+    : { exitCode: 1, text: `CLUSTER WARN: ${text}` };
+}
+
+export function troublesOf(picture: StatusPicture): Trouble[] {
+  return [...criticalTroubles(picture), ...warnings(picture)];
+}
+
+function criticalTroubles(picture: StatusPicture): Trouble[] {
+  const { state, view } = picture;
+  const instances = view.resources.flatMap(instanceViews);
+  const { schedulerError } = state.status;
+  const unclean = view.nodes.filter((node) => node.unclean !== undefined);
+  const failed = instances.filter(({ on }) => on.some((place) => place.failed));
+  const blocked = instances.filter((instance) => instance.blocked);
+  const doubled = instances.filter(({ on }) => on.length > 1 && on.every(({ pending }) => pending === undefined));
+  return [
+    ...(state.quorate ? [] : [{ critical: true, text: `no quorum (${state.quorumNote})` }]),
+    ...(schedulerError === undefined ? [] : [{ critical: true, text: `scheduler failed: ${schedulerError}` }]),
+    ...unclean.map(({ name }) => aboutNode(`unclean node: ${name}`, name, true)),
+    ...failed.map(({ id, historyId }) => aboutResource(`failed resource: ${id}`, historyId, true)),
+    ...doubled.map(({ id, historyId, on }) => aboutResource(`active on ${on.length} nodes: ${id}`, historyId, true)),
+    ...blocked.map(({ id, historyId }) => aboutResource(`blocked resource: ${id}`, historyId, true)),
+    ...stoppedResources(view).filter(({ critical }) => critical),
+    ...emptyBackends(picture),
+  ];
+}
+
+function warnings(picture: StatusPicture): Trouble[] {
+  const { state, view } = picture;
+  const offline = view.nodes.filter((node) => !node.online && node.unclean === undefined);
+  return [
+    ...(state.dc === undefined ? [plain("No DC")] : []),
+    ...offline.map(({ name, pending }) => aboutNode(`${pending ? "pending" : "offline"} node: ${name}`, name)),
+    ...(state.faults ?? []).map(({ node, message }) => aboutNode(message, node)),
+    ...failedLinks(state).map(({ link, peer }) => aboutNode(`failed link: ${link} to ${peer}`, peer)),
+    ...stoppedResources(view).filter(({ critical }) => !critical),
+    ...handsTied(picture),
+    ...doubts(picture),
+    ...state.stalls.map(({ node, lateMs, tokenMs }) =>
+      aboutNode(`stalled node: ${node} (${lateMs} ms, token ${tokenMs} ms)`, node),
+    ),
+  ];
+}
+
+/** A fence device is used wherever it runs, or does not. */
+function stoppedResources({ resources }: ClusterView): Trouble[] {
+  const isFenceDevice = (resource: ResourceView) =>
+    instanceViews(resource).every(({ agent }) => agent.class === "stonith");
+  return resources
+    .filter(shouldRunAndDoesNot)
+    .map((resource) => aboutResource(`stopped resource: ${resource.id}`, resource.id, !isFenceDevice(resource)));
+}
+
+/** The proxy runs, and serves nothing. */
+function emptyBackends(picture: StatusPicture): Trouble[] {
+  const nodesOf = new Map<string, NodeName[]>();
+  for (const { name } of picture.view.nodes) {
+    const empty = backendsOn(name, picture).filter(({ up, down }) => up === 0 && down > 0);
+    for (const { backend } of empty) nodesOf.set(backend, [...(nodesOf.get(backend) ?? []), name]);
+  }
+  return [...nodesOf].map(([backend, nodes]) =>
+    aboutNode(`no server up: ${backend} on ${nodes.join(" ")}`, nodes[0] ?? "", true),
+  );
+}
+
+/** What the cluster would not do, or not there. */
+function handsTied(picture: StatusPicture): Trouble[] {
+  const listed = failedActions(picture, DEFAULT_DISPLAY);
+  const degraded = listed.filter(({ record }) => isDegraded(record));
+  const failures = listed.length - degraded.length;
+  const pins = pinsInForce(picture).filter(isForgettable);
+  return [
+    ...(failures > 0 ? [plain(counted(failures, "failed resource action"))] : []),
+    ...degraded.map(({ node, record: { resource } }) =>
+      aboutResource(`degraded resource: ${resource} on ${node}`, resource),
+    ),
+    ...(picture.view.settings.options["maintenance-mode"] ? [plain("maintenance mode: nothing is recovered")] : []),
+    ...failureBans(picture).map(({ resource, node }) =>
+      aboutResource(`banned resource: ${resource} on ${node}`, resource),
+    ),
+    ...pins.map(({ resource, node, score }) =>
+      aboutResource(`pinned resource: ${resource} ${score < 0 ? "off" : "on"} ${node}`, resource),
+    ),
+  ];
+}
+
+/** What may not work when it is needed. */
+function doubts(picture: StatusPicture): Trouble[] {
+  const fencing = fencingTrust(picture);
+  const witness = witnessTrouble(picture.state);
+  return [
+    ...(fencing === undefined || fencing.style === "good" ? [] : [plain(`fencing: ${fencing.text}`)]),
+    ...(witness === undefined ? [] : [plain(`witness: ${witness}`)]),
+  ];
+}
+
+function plain(text: string): Trouble {
+  return { critical: false, text };
+}
+
+function aboutNode(text: string, id: string, critical = false): Trouble {
+  return { critical, text, about: { kind: "node", id } };
+}
+
+function aboutResource(text: string, id: string, critical = false): Trouble {
+  return { critical, text, about: { kind: "resource", id } };
+}
+
+/** A pin with an end takes care of itself. */
+function isForgettable(pin: LocationConstraint): boolean {
+  return endOf(pin) === undefined;
+}
+
+/** A clone may have fewer copies than are allowed: it is down when it has none. */
+function shouldRunAndDoesNot(resource: ResourceView): boolean {
+  const missing = ({ on, disabled }: InstanceView) => on.length === 0 && !disabled;
+  const instances = instanceViews(resource);
+  return resource.kind === "clone" ? instances.every(missing) : instances.some(missing);
+}
+
+function goodFacts({ view }: StatusPicture): string {
+  const standby = view.nodes.filter((node) => node.standby).length;
+  const maintenance = view.nodes.filter((node) => node.maintenance).length;
+  const online = view.nodes.filter((node) => node.online && !node.standby && !node.maintenance).length;
+  return [
+    `${counted(online, "node")} online`,
+    ...(standby > 0 ? [counted(standby, "standby node")] : []),
+    ...(maintenance > 0 ? [counted(maintenance, "maintenance node")] : []),
+    `${counted(view.resources.flatMap(instanceViews).length, "resource instance")} configured`,
+  ].join(", ");
+}

@@ -1,0 +1,103 @@
+/** The head of a status display: who leads, whether there is quorum, when all this was so, how much there is of it. */
+
+import { schedulerText } from "../../core/cib/status.js";
+import { instanceViews } from "../../core/scheduler/current.js";
+import type { DisplayOptions, Section } from "../display-options.js";
+import { ADD_DEVICE, fencingTrust } from "../fencing-trust.js";
+import type { StatusPicture, ViewPicture } from "../model.js";
+import { formatDate } from "./date.js";
+import { keyRotationWarnings } from "./key-rotation.js";
+import { heading, item, type Line, line, type Span, styled } from "./lines.js";
+import { stallLines } from "./stall-lines.js";
+import { witnessLines } from "./witness-lines.js";
+
+export function summaryLines(picture: StatusPicture, options: DisplayOptions): Line[] {
+  const shown = (section: Section, lines: () => readonly Line[]) => (options.sections.has(section) ? lines() : []);
+  const items = [
+    ...shown("stack", () => [item(1, "Stack: quorate")]),
+    ...shown("dc", () => dcLines(picture, options)),
+    ...shown("times", () => timeLines(picture)),
+    ...shown("counts", () => countLines(picture)),
+    ...shown("options", () => optionLines(picture)),
+    ...shown("dc", () => warningLines(picture)),
+    ...shown("dc", () => witnessLines(picture, options.detail)),
+  ];
+  return items.length > 0 ? [heading("Cluster Summary:"), ...items] : [];
+}
+
+/** Its own section, behind the summary. */
+export function maintenanceLines({ view }: ViewPicture, options: DisplayOptions): Line[] {
+  if (!options.sections.has("maint-mode") || !view.settings.options["maintenance-mode"]) return [];
+  return [
+    line("              ", styled("*** Resource management is DISABLED ***", "warning")),
+    line("  The cluster will not attempt to start, stop or recover services"),
+  ];
+}
+
+function dcLines({ state }: StatusPicture, options: DisplayOptions): Line[] {
+  if (state.dc === undefined) return [item(1, "Current DC: ", styled("NONE", "bad"))];
+  const id = options.detail ? ` (${state.layout.nodes[state.dc]?.id ?? "?"})` : "";
+  const quorum: Span = state.quorate ? styled("with quorum", "good") : styled("WITHOUT quorum", "bad");
+  return [item(1, `Current DC: ${state.dc}${id} (version ${state.version}) - partition `, quorum)];
+}
+
+function timeLines({ state, now }: StatusPicture): Line[] {
+  const { time, author, comment } = state.revision;
+  const updated = item(1, `Last updated: ${formatDate(now)}`);
+  if (time === 0) return [updated];
+  const via = comment ? ` via ${comment}` : "";
+  return [updated, item(1, `Last change:  ${formatDate(time)} by ${author}${via}`)];
+}
+
+export function resourceCounts({ view }: StatusPicture): { total: number; disabled: number; blocked: number } {
+  const instances = view.resources.flatMap(instanceViews).filter((instance) => !instance.orphan);
+  return {
+    total: instances.length,
+    disabled: instances.filter((instance) => instance.disabled).length,
+    blocked: instances.filter((instance) => instance.blocked).length,
+  };
+}
+
+function countLines(picture: StatusPicture): Line[] {
+  const { total, disabled, blocked } = resourceCounts(picture);
+  const notes = [
+    ...(disabled > 0 ? [`${disabled} DISABLED`] : []),
+    ...(blocked > 0 ? [`${blocked} BLOCKED from further action due to failure`] : []),
+  ];
+  const note = notes.length > 0 ? [styled(` (${notes.join(", ")})`, "warning")] : [];
+  return [
+    item(1, counted(Object.keys(picture.state.layout.nodes).length, "node"), " configured"),
+    item(1, counted(total, "resource instance"), " configured", ...note),
+  ];
+}
+
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+function optionLines({ view }: StatusPicture): Line[] {
+  const { options } = view.settings;
+  return [
+    item(1, `STONITH of failed nodes ${options["stonith-enabled"] ? "enabled" : "disabled"}`),
+    item(1, `Cluster is ${options["symmetric-cluster"] ? "symmetric" : "asymmetric"}`),
+    item(1, `No quorum policy: ${options["no-quorum-policy"]}`),
+  ];
+}
+
+const NO_DEVICE_YET = { style: "warning", text: ADD_DEVICE } as const;
+
+/** What nobody may overlook, and whether fencing would work. */
+function warningLines(picture: StatusPicture): Line[] {
+  const { state, view } = picture;
+  const { schedulerError } = state.status;
+  // Also of a cluster that has nothing to run yet: it is the next thing to do there.
+  const fencing = view.settings.hasFenceDevice ? fencingTrust(picture) : (fencingTrust(picture) ?? NO_DEVICE_YET);
+  return [
+    ...(state.quorate ? [] : [item(1, "Quorum: ", styled(`no, ${state.quorumNote}`, "bad"))]),
+    ...(schedulerError === undefined ? [] : [item(1, styled(schedulerText(schedulerError), "bad"))]),
+    ...(fencing === undefined ? [] : [item(1, "Fencing: ", styled(fencing.text, fencing.style))]),
+    ...stallLines(picture),
+    ...keyRotationWarnings(picture.state).map((warning) => item(1, styled(warning, "warning"))),
+    ...(picture.state.faults ?? []).map(({ message }) => item(1, styled(message, "bad"))),
+  ];
+}

@@ -1,0 +1,91 @@
+/** What happened, as XML: operations by node and resource, those that failed, and fencing. */
+import { isProbe } from "../../core/cib/operation-result.js";
+import { type FencingRecord, type OperationRecord, operationKey } from "../../core/cib/status.js";
+import { shownFencing } from "../../core/fencing/facts.js";
+import { ocfWord } from "../../core/model/ocf.js";
+import type { XmlElement } from "../../formats/cib-xml/xml-element.js";
+import type { DisplayOptions } from "../display-options.js";
+import { showsNode } from "../focus.js";
+import { type FailedAction, failedActions, historyOn, OUTCOMES, type ResourceRecords } from "../history.js";
+import type { StatusPicture } from "../model.js";
+import { formatDate, formatStamp } from "../text/date.js";
+import { shownNodes } from "../text/node-lines.js";
+import { xml } from "./xml.js";
+
+export function historyXml(picture: StatusPicture, options: DisplayOptions): XmlElement {
+  const nodes = shownNodes(picture, options).filter(({ online }) => online);
+  const histories = nodes.flatMap(({ name }) => {
+    const resources = historyOn(name, picture, options).filter(({ records }) => records.length > 0);
+    return resources.length > 0 ? [xml("node", { name }, resources.map(resourceHistory))] : [];
+  });
+  return xml("node_history", {}, histories);
+}
+
+function resourceHistory({ instance, failures, records }: ResourceRecords): XmlElement {
+  const { count, lastFailure } = failures;
+  return xml(
+    "resource_history",
+    {
+      id: instance.historyId,
+      orphan: instance.kind === "orphan",
+      "migration-threshold": instance.resource.migrationThreshold,
+      "fail-count": count > 0 ? count : undefined,
+      "last-failure": lastFailure > 0 ? formatDate(lastFailure * 1000) : undefined,
+    },
+    records.map(operationXml),
+  );
+}
+
+function operationXml(record: OperationRecord): XmlElement {
+  return xml("operation_history", {
+    call: record.callId,
+    task: isProbe(record) ? "probe" : record.operation,
+    rc: record.rc,
+    rc_text: ocfWord(record.rc),
+    interval: record.interval > 0 ? `${record.interval}ms` : undefined,
+    "last-rc-change": formatDate(record.lastRcChange),
+    "exec-time": `${record.execMs}ms`,
+    "queue-time": `${record.queueMs}ms`,
+  });
+}
+
+export function failuresXml(picture: StatusPicture, options: DisplayOptions): XmlElement {
+  return xml("failures", {}, failedActions(picture, options).map(failureXml));
+}
+
+function failureXml({ node, record }: FailedAction): XmlElement {
+  return xml("failure", {
+    op_key: operationKey(record.resource, record.operation, record.interval),
+    node,
+    exitstatus: ocfWord(record.rc),
+    exitreason: record.exitReason,
+    exitcode: record.rc,
+    call: record.callId,
+    status: OUTCOMES[record.outcome],
+    "last-rc-change": formatStamp(record.lastRcChange),
+    queued: record.queueMs,
+    exec: record.execMs,
+    interval: record.interval,
+    task: record.operation,
+  });
+}
+
+/** Newest first. */
+export function fencingXml(picture: StatusPicture, options: DisplayOptions): XmlElement {
+  const records = shownFencing(picture.state.status).filter(({ target }) => showsNode(target, picture, options));
+  return xml("fence_history", { status: 0 }, [...records].reverse().map(fenceEvent));
+}
+
+function fenceEvent({ state, delegate, action, target, origin, time, reason }: FencingRecord): XmlElement {
+  const at = origin.lastIndexOf("@");
+  return xml("fence_event", {
+    status: state === "succeeded" ? "success" : state,
+    "exit-reason": reason || undefined,
+    delegate: delegate || undefined,
+    action,
+    target,
+    client: at < 0 ? origin : origin.slice(0, at),
+    origin: origin.slice(at + 1),
+    completed: state === "pending" ? undefined : formatStamp(time),
+  });
+}

@@ -1,0 +1,73 @@
+/** Resources as XML, with what they are in, and where they are. */
+import { formatAgent } from "../../core/cib/configuration.js";
+import type { Layout } from "../../core/cib/layout.js";
+import { type GroupView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
+import type { XmlElement } from "../../formats/cib-xml/xml-element.js";
+import type { StatusPicture } from "../model.js";
+import { shownRole } from "../text/resource-lines.js";
+import { xml } from "./xml.js";
+
+export function resourcesXml(resources: readonly ResourceView[], picture: StatusPicture): XmlElement {
+  return xml(
+    "resources",
+    {},
+    resources.map((resource) => resourceXml(resource, picture)),
+  );
+}
+
+function resourceXml(resource: ResourceView, picture: StatusPicture, promotable = false): XmlElement {
+  if (resource.kind === "primitive") return instanceXml(resource, picture, promotable);
+  if (resource.kind === "group") return groupXml(resource, picture, promotable);
+  const { id, promotable: multi_state, unique, managed, disabled } = resource;
+  const copies = resource.copies.map((copy) => resourceXml(copy, picture, multi_state));
+  return xml("clone", { id, multi_state, unique, managed, disabled, ...failureOf(resource) }, copies);
+}
+
+export function nodeId(name: string, { nodes }: Layout): number {
+  return nodes[name]?.id ?? 0;
+}
+
+function groupXml({ id, members, managed, disabled }: GroupView, picture: StatusPicture, promotable: boolean) {
+  const parts = members.map((member) => instanceXml(member, picture, promotable));
+  return xml("group", { id, number_resources: members.length, managed, disabled }, parts);
+}
+
+function instanceXml(instance: InstanceView, { state }: StatusPicture, promotable: boolean): XmlElement {
+  const { on, targetRole } = instance;
+  const unsure = new Set(on.flatMap((place) => (place.unclean ? [place.node] : [])));
+  const places = on.map(({ node }) =>
+    xml("node", { name: node, id: nodeId(node, state.layout), cached: !unsure.has(node) }),
+  );
+  return xml(
+    "resource",
+    {
+      id: instance.historyId,
+      resource_agent: formatAgent(instance.agent),
+      role: roleOf(instance, promotable),
+      target_role: targetRole,
+      active: on.length > 0,
+      orphaned: instance.orphan,
+      blocked: instance.blocked,
+      managed: instance.managed,
+      ...failureOf(instance),
+      nodes_running_on: on.length,
+      pending: on[0]?.pending === "Monitoring" ? "Monitoring" : undefined,
+    },
+    places,
+  );
+}
+
+/** An action that is under way is told instead. */
+function roleOf({ on: [main] }: InstanceView, promotable: boolean): string {
+  if (main === undefined) return "Stopped";
+  if (main.pending !== undefined && main.pending !== "Monitoring") return main.pending;
+  return shownRole(main.role, promotable);
+}
+
+function failureOf(resource: ResourceView) {
+  const places = instanceViews(resource).flatMap(({ on }) => on);
+  return {
+    failed: places.some(({ failed }) => failed),
+    failure_ignored: places.some(({ failureIgnored }) => failureIgnored),
+  };
+}

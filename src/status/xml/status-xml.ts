@@ -1,0 +1,141 @@
+/**
+ * The status of a cluster as `crm_mon --output-as=xml` words it: the document that Pacemaker 2.1 describes in its schema
+ * (api-result.rng), so that whoever reads that reads ours. Everything is in it unless sections are left out; of what we know and the schema
+ * does not (leases, links, the witness), `--output-as=json` tells.
+ */
+import type { LocationConstraint, Values } from "../../core/cib/configuration.js";
+import { sortedKeys } from "../../core/model/names.js";
+import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
+import type { XmlElement } from "../../formats/cib-xml/xml-element.js";
+import { printXml } from "../../formats/cib-xml/xml-printer.js";
+import type { DisplayOptions, Section } from "../display-options.js";
+import { focusedResources } from "../focus.js";
+import type { StatusPicture } from "../model.js";
+import { listedAttributes } from "../text/attribute-lines.js";
+import { shownBans } from "../text/constraint-lines.js";
+import { formatDate } from "../text/date.js";
+import { shownNodes } from "../text/node-lines.js";
+import { resourceCounts } from "../text/summary-lines.js";
+import { API_VERSION } from "./envelope.js";
+import { failuresXml, fencingXml, historyXml } from "./history-xml.js";
+import { nodeId, resourcesXml } from "./resource-xml.js";
+import { xml } from "./xml.js";
+
+export function statusXml(picture: StatusPicture, options: DisplayOptions): string {
+  const shown = (section: Section, part: () => XmlElement) => (options.sections.has(section) ? [part()] : []);
+  const nodes = shownNodes(picture, options);
+  const parts = [
+    ...summaryXml(picture, options),
+    ...shown("nodes", () =>
+      xml(
+        "nodes",
+        {},
+        nodes.map((node) => nodeXml(node, picture)),
+      ),
+    ),
+    ...shown("resources", () => resourcesXml(focusedResources(picture, options), picture)),
+    ...shown("attributes", () =>
+      xml(
+        "node_attributes",
+        {},
+        nodes.flatMap((node) => attributesXml(node, picture)),
+      ),
+    ),
+    ...shown("operations", () => historyXml(picture, options)),
+    ...shown("failures", () => failuresXml(picture, options)),
+    ...shown("fencing-succeeded", () => fencingXml(picture, options)),
+    ...shown("bans", () => xml("bans", {}, shownBans(picture, options).map(banXml))),
+  ];
+  const filled = parts.filter(({ tag, children }) => children.length > 0 || REQUIRED.includes(tag));
+  const head = { "api-version": API_VERSION, request: "crm_mon -1 --output-as=xml" };
+  const document = xml("pacemaker-result", head, [...filled, xml("status", { code: 0, message: "OK" })]);
+  return `<?xml version="1.0"?>\n${printXml(document)}`.trimEnd();
+}
+
+/** Readers look for these without asking. */
+const REQUIRED: readonly string[] = ["nodes", "resources"];
+
+function summaryXml(picture: StatusPicture, { sections }: DisplayOptions): XmlElement[] {
+  const parts = [
+    ...(sections.has("stack") ? [xml("stack", { type: "quorate" })] : []),
+    ...(sections.has("dc") ? [dcXml(picture)] : []),
+    ...(sections.has("times") ? timesXml(picture) : []),
+    ...(sections.has("counts") ? countsXml(picture) : []),
+    ...(sections.has("options") ? [optionsXml(picture)] : []),
+  ];
+  return parts.length > 0 ? [xml("summary", {}, parts)] : [];
+}
+
+function dcXml({ state }: StatusPicture): XmlElement {
+  const { dc, version, layout, quorate } = state;
+  if (dc === undefined) return xml("current_dc", { present: false });
+  const id = nodeId(dc, layout);
+  return xml("current_dc", { present: true, version, name: dc, id, with_quorum: quorate, mixed_version: false });
+}
+
+function timesXml({ state, now }: StatusPicture): XmlElement[] {
+  const { time, author, comment } = state.revision;
+  const change = { time: time > 0 ? formatDate(time) : "", user: author, client: comment, origin: "" };
+  return [xml("last_update", { time: formatDate(now) }), xml("last_change", change)];
+}
+
+function countsXml(picture: StatusPicture): XmlElement[] {
+  const { total, disabled, blocked } = resourceCounts(picture);
+  return [
+    xml("nodes_configured", { number: Object.keys(picture.state.layout.nodes).length }),
+    xml("resources_configured", { number: total, disabled, blocked }),
+  ];
+}
+
+function optionsXml({ view }: StatusPicture): XmlElement {
+  const { options } = view.settings;
+  return xml("cluster_options", {
+    "stonith-enabled": options["stonith-enabled"],
+    "symmetric-cluster": options["symmetric-cluster"],
+    "no-quorum-policy": options["no-quorum-policy"],
+    "maintenance-mode": options["maintenance-mode"],
+    "stop-all-resources": options["stop-all-resources"],
+    "stonith-timeout-ms": options["stonith-timeout"],
+    "priority-fencing-delay-ms": options["priority-fencing-delay"],
+  });
+}
+
+function nodeXml(node: NodeView, { state, view }: StatusPicture): XmlElement {
+  const instances = view.resources.flatMap(instanceViews);
+  return xml("node", {
+    name: node.name,
+    id: nodeId(node.name, state.layout),
+    online: node.online,
+    standby: node.standby,
+    standby_onfail: node.standbyOnFail,
+    maintenance: node.maintenance,
+    pending: node.pending,
+    unclean: node.unclean !== undefined,
+    health: healthColor(view.settings.nodesByName.get(node.name)?.attributes ?? {}),
+    shutdown: node.shutdown,
+    expected_up: node.state !== "left",
+    is_dc: node.name === state.dc,
+    resources_running: instances.filter(({ on }) => on.some((place) => place.node === node.name)).length,
+    type: "member",
+  });
+}
+
+/** The worst of a node's health attributes. A negative score counts as red. */
+function healthColor(attributes: Values): string {
+  const values = Object.entries(attributes).flatMap(([name, value]) =>
+    name.startsWith("#health") ? value.toLowerCase() : [],
+  );
+  if (values.some((value) => value === "red" || value.startsWith("-"))) return "red";
+  return values.includes("yellow") ? "yellow" : "green";
+}
+
+function attributesXml({ name }: NodeView, picture: StatusPicture): XmlElement[] {
+  const shown = listedAttributes(name, picture);
+  const attributes = sortedKeys(shown).map((each) => xml("attribute", { name: each, value: shown[each] }));
+  return attributes.length > 0 ? [xml("node", { name }, attributes)] : [];
+}
+
+function banXml({ id, resource, node, score, role }: LocationConstraint): XmlElement {
+  const promoted = role === "Promoted";
+  return xml("ban", { id, resource, node, weight: score, "promoted-only": promoted, master_only: promoted });
+}

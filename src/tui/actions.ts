@@ -1,0 +1,47 @@
+/** What can be done about a selected node or resource: lines of `crm`, so the screen teaches what it does and has no rule of its own. */
+import { isPin } from "../core/cib/pins.js";
+import type { ClusterState } from "../core/protocol/client-api.js";
+import type { StatusPicture } from "../status/model.js";
+import type { Subject } from "../status/text/lines.js";
+import { findResource } from "../status/text/resource-lines.js";
+
+/** The words behind `crm`. */
+export type CrmLine = readonly string[];
+
+export function actionsOn({ kind, id }: Subject, picture: StatusPicture): CrmLine[] {
+  return kind === "node" ? nodeActions(id, picture) : resourceActions(id, picture);
+}
+
+function nodeActions(name: string, { view }: StatusPicture): CrmLine[] {
+  const node = view.nodes.find((each) => each.name === name);
+  if (!node) return [];
+  return [
+    ...(node.unclean === undefined ? [] : [["node", "clearstate", name]]),
+    ["node", node.standby ? "online" : "standby", name],
+    ["node", node.maintenance ? "ready" : "maintenance", name],
+    ["node", "fence", name],
+  ];
+}
+
+function resourceActions(id: string, { state, view }: StatusPicture): CrmLine[] {
+  const resource = findResource(view.resources, id);
+  if (!resource) return [["resource", "cleanup", id]];
+  const places = "on" in resource ? resource.on.map(({ node }) => node) : [];
+  const others = view.nodes.filter(({ name, online, standby }) => online && !standby && !places.includes(name));
+  return [
+    ["resource", "cleanup", id],
+    ["resource", "restart", id],
+    ["resource", resource.disabled ? "start" : "stop", id],
+    ["resource", "maintenance", id, hasMaintenance(resource) ? "off" : "on"],
+    ...(isPinned(id, state) ? [["resource", "clear", id]] : []),
+    ...(resource.kind === "clone" ? [] : others.map(({ name }) => ["resource", "move", id, name])),
+  ].slice(0, 9);
+}
+
+function hasMaintenance(resource: object): boolean {
+  return "maintenance" in resource && resource.maintenance === true;
+}
+
+function isPinned(id: string, { revision }: ClusterState): boolean {
+  return revision.configuration.constraints.some((constraint) => isPin(constraint) && constraint.resource === id);
+}

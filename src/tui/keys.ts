@@ -1,0 +1,194 @@
+/** What keys make of the live screen. What they ask of the cluster is a line of `crm`, handed to the painter to be carried out. */
+import {
+  type DisplayOptions,
+  type FencingLevel,
+  SUMMARY,
+  toggleSections,
+  withFencingLevel,
+  withSections,
+} from "../status/display-options.js";
+import { plainText, type Subject } from "../status/text/lines.js";
+import { statusScreen } from "../status/text/status-screen.js";
+import { actionsOn, type CrmLine } from "./actions.js";
+import { subjectKey } from "./body.js";
+import { bodyRows } from "./frame.js";
+import { type LiveModel, rebuilt } from "./model.js";
+
+export interface Pressed {
+  readonly model: LiveModel;
+  /** To be carried out; what it says is shown. */
+  readonly crm?: CrmLine;
+}
+
+/** `key`: the character, or the name of a key without one (`up`, `pagedown`, `C-c`). */
+export function pressKey(before: LiveModel, key: string, now: number): Pressed | "quit" {
+  const model = { ...before, notice: "" };
+  if (key === "C-c") return "quit";
+  switch (model.mode.kind) {
+    case "search":
+      return { model: typed(model, model.mode.text, key, now) };
+    case "choose": {
+      const action = model.mode.actions[Number(key) - 1];
+      return { model: { ...model, mode: action ? { kind: "confirm", action } : { kind: "browse" } } };
+    }
+    case "confirm": {
+      const { action } = model.mode;
+      const browsing: LiveModel = { ...model, mode: { kind: "browse" } };
+      if (key !== "y") return { model: { ...browsing, notice: "nothing was done" } };
+      return { model: { ...browsing, notice: `crm ${action.join(" ")} ...` }, crm: ["--yes", ...action] };
+    }
+    default:
+      return key === "q" ? "quit" : browse(model, key, now);
+  }
+}
+
+function browse(model: LiveModel, key: string, now: number): Pressed {
+  const display = toggled(model.display, key);
+  if (display) return { model: rebuilt({ ...model, display, mode: { kind: "browse" } }) };
+  const subject = model.body.stops[model.selected]?.about;
+  switch (key) {
+    case "?":
+      return { model: { ...model, mode: { kind: model.mode.kind === "help" ? "browse" : "help" }, top: 0 } };
+    case "/":
+      return { model: { ...model, mode: { kind: "search", text: "" } } };
+    case "J":
+      return { model: { ...model, showsJournal: !model.showsJournal } };
+    case "c":
+      return { model: { ...model, notice: "tickets are not supported" } };
+    case "j":
+      return { model: { ...model, notice: "actions under way are always shown" } };
+    case "escape":
+      return { model: closed(model) };
+    case "enter":
+      return subject ? explained(model, subject) : { model };
+    case "a":
+      return { model: subject ? offered(model, subject) : model };
+    case "space":
+      return { model: subject ? folded(model, subject) : model };
+    default:
+      return { model: moved(model, key, now) };
+  }
+}
+
+function toggled(display: DisplayOptions, key: string): DisplayOptions | undefined {
+  switch (key) {
+    case "n":
+      return { ...display, groupByNode: !display.groupByNode };
+    case "r":
+      return { ...display, inactive: !display.inactive };
+    case "R":
+      return { ...display, detail: !display.detail };
+    case "b":
+      return { ...display, brief: !display.brief };
+    case "f":
+      return toggleSections(display, ["failcounts"]);
+    case "o":
+      return toggleSections(display, ["operations"]);
+    case "t":
+      return display.timing
+        ? { ...display, timing: false }
+        : { ...withSections(display, ["operations"]), timing: true };
+    case "A":
+      return toggleSections(display, ["attributes"]);
+    case "L":
+      return toggleSections(display, ["bans"]);
+    case "D":
+      return toggleSections(display, SUMMARY);
+    case "m":
+      return withFencingLevel(display, ((display.fencingLevel + 1) % 4) as FencingLevel);
+    default:
+      return undefined;
+  }
+}
+
+// ---- what is selected ----
+
+/** Of a node the screen knows all; of a resource the scheduler is asked. */
+function explained(model: LiveModel, { kind, id }: Subject): Pressed {
+  const { picture, display } = model;
+  if (kind === "resource") return { model: { ...model, notice: `crm explain ${id} ...` }, crm: ["explain", id] };
+  if (!picture) return { model };
+  const shown = withSections(display, ["attributes", "failcounts", "links", "fencing-succeeded"]);
+  const lines = statusScreen(picture, { ...shown, groupByNode: true, detail: true, fencingLevel: 3, onlyNode: id });
+  return { model: { ...model, pane: { title: `Node ${id}`, lines, top: 0 } } };
+}
+
+function offered(model: LiveModel, subject: Subject): LiveModel {
+  const actions = model.picture ? actionsOn(subject, model.picture) : [];
+  if (model.connection.kind !== "connected") return { ...model, notice: "not connected: nothing can be done now" };
+  return actions.length > 0 ? { ...model, mode: { kind: "choose", actions } } : model;
+}
+
+function folded(model: LiveModel, subject: Subject): LiveModel {
+  const key = subjectKey(subject);
+  const others = [...model.folded].filter((each) => each !== key);
+  return rebuilt({ ...model, folded: new Set(model.folded.has(key) ? others : [...others, key]) });
+}
+
+function closed({ pane: _, ...model }: LiveModel): LiveModel {
+  return { ...model, mode: { kind: "browse" } };
+}
+
+// ---- going about ----
+
+function moved(model: LiveModel, key: string, now: number): LiveModel {
+  const page = Math.max(1, bodyRows(model, now) - 1);
+  if (model.pane && (key === "pageup" || key === "pagedown")) {
+    const last = Math.max(0, model.pane.lines.length - 1);
+    const top = Math.max(0, Math.min(last, model.pane.top + (key === "pagedown" ? page : -page)));
+    return { ...model, pane: { ...model.pane, top } };
+  }
+  const { stops, lines } = model.body;
+  const here = stops[model.selected]?.line ?? 0;
+  const above = stops.findLastIndex(({ line }) => line < here);
+  const targets: Readonly<Record<string, number>> = {
+    left: model.selected - 1,
+    right: model.selected + 1,
+    up: stops.findIndex(({ line }) => line === stops[above]?.line),
+    down: stops.findIndex(({ line }) => line > here),
+    pageup: stops.findIndex(({ line }) => line >= here - page),
+    pagedown: stops.findLastIndex(({ line }) => line <= here + page),
+    home: 0,
+    end: stops.length - 1,
+  };
+  const target = targets[key];
+  if (target === undefined) return model;
+  // Beyond the last stop the rest of the text can still be reached.
+  if (target < 0 || target >= stops.length)
+    return { ...model, top: key === "down" ? Math.max(0, lines.length - page - 1) : 0 };
+  return select(model, target, now);
+}
+
+function select(model: LiveModel, selected: number, now: number): LiveModel {
+  const at = model.body.stops[selected]?.line ?? 0;
+  const rows = bodyRows(model, now);
+  const isFirst = selected === 0 || at < rows - 1;
+  const top = isFirst && at < rows ? 0 : Math.min(Math.max(model.top, at - rows + 2), at);
+  return { ...model, selected, top };
+}
+
+function typed(model: LiveModel, text: string, key: string, now: number): LiveModel {
+  if (key === "escape") return { ...model, mode: { kind: "browse" } };
+  if (key === "backspace") return { ...model, mode: { kind: "search", text: text.slice(0, -1) } };
+  if (key === "enter") return found({ ...model, mode: { kind: "browse" }, searched: text || model.searched }, now);
+  const letter = key === "space" ? " " : key;
+  return letter.length === 1 ? { ...model, mode: { kind: "search", text: text + letter } } : model;
+}
+
+/** The next stop behind the selected one, and round. */
+function found(model: LiveModel, now: number): LiveModel {
+  const { stops, lines } = model.body;
+  const word = model.searched.toLowerCase();
+  const order = stops.map((_, index) => (model.selected + 1 + index) % stops.length);
+  const isHit = (index: number) => {
+    const stop = stops[index];
+    return (
+      stop !== undefined &&
+      plainText([lines[stop.line]?.[stop.span] ?? { text: "" }])
+        .toLowerCase()
+        .includes(word)
+    );
+  };
+  const hit = word === "" ? undefined : order.find(isHit);
+  return hit === undefined ? { ...model, notice: `'${model.searched}' is not there` } : select(model, hit, now);
+}

@@ -1,0 +1,42 @@
+/**
+ * Leased addresses that a node which is gone may still have (core/lease): for how long, and who takes them then. That is asked of the
+ * scheduler that will decide it.
+ */
+import { sortedNames } from "../core/model/names.js";
+import { factsOf } from "../core/node/controller/scheduler-input.js";
+import type { ClusterState } from "../core/protocol/client-api.js";
+import { instanceViews } from "../core/scheduler/current.js";
+import type { Placement } from "../core/scheduler/schedule.js";
+import { schedule } from "../core/scheduler/schedule.js";
+import type { StatusPicture } from "../status/model.js";
+import { item, type Line, naming, type Span } from "../status/text/lines.js";
+
+/** Where each instance will be when the leases that run now are over. Without any: nowhere. */
+export type Heirs = Readonly<Record<string, Placement>>;
+
+export function heirsOf(state: ClusterState): Heirs {
+  const { leases } = state.status;
+  if (!leases || leases.over) return {};
+  return schedule({ ...factsOf(state, leases.until), leases: "over" }).placements;
+}
+
+export function leaseLines({ state, view, now }: StatusPicture, heirs: Heirs): Line[] {
+  const { leases } = state.status;
+  if (!leases || leases.over) return [];
+  const gone = view.nodes.filter((node) => node.state === "lost" || node.state === "unseen").map(({ name }) => name);
+  const leased = new Set(
+    view.observation.instances.flatMap((each) => (each.resource.requires === "lease" ? each.historyId : [])),
+  );
+  const waiting = view.resources
+    .flatMap(instanceViews)
+    .filter(({ historyId, on }) => leased.has(historyId) && on.every(({ node }) => gone.includes(node)));
+  const left = (Math.max(0, leases.until - now) / 1000).toFixed(1);
+  return waiting.map(({ id, historyId, on }) => {
+    const holders = on.length > 0 ? sortedNames(on.map(({ node }) => node)) : gone;
+    const where = holders.flatMap((name, index): Span[] => [{ text: index > 0 ? " or " : "" }, naming("node", name)]);
+    const heir = heirs[id]?.node;
+    const then =
+      heir === undefined ? [", and nobody can take it then"] : [", then ", naming("node", heir), " takes it"];
+    return item(1, naming("resource", historyId, id), ": lease runs out on ", ...where, ` in ${left} s`, ...then);
+  });
+}

@@ -1,0 +1,37 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { healthFindings, type MachineFacts } from "../../../../../src/cli/crm/cluster/health.js";
+import type { ClusterState } from "../../../../../src/core/protocol/client-api.js";
+import { clusterState } from "../../../tui/cluster-states.js";
+
+const WELL: MachineFacts = { config: undefined, keyTrouble: "", freeBytes: 1e9, clockIsKept: true };
+
+function troubles(change: Partial<ClusterState>, facts: Partial<MachineFacts> = {}): readonly string[] {
+  const findings = healthFindings({ ...clusterState(), ...change }, { ...WELL, ...facts });
+  return findings.flatMap(({ subject, troubles: all }) => all.map((trouble) => `${subject}: ${trouble}`));
+}
+
+test("a good cluster has no troubles; one whose fencing was never proved has that one", () => {
+  assert.deepEqual(troubles({}), []);
+  const status = { ...clusterState().status, fencing: [] };
+  assert.deepEqual(troubles({ status }), ["fencing: never tested on lb1 lb2 lb3 (crm fence test lb1)"]);
+});
+
+test("clocks, versions, links, key, disk and nodes are named with what to do", () => {
+  const machines = [
+    { node: "lb2", version: "0.2.0", clockAheadMs: 0 },
+    { node: "lb3", version: "0.1.0", clockAheadMs: -90_000 },
+  ];
+  const links = [{ peer: "lb2", link: 1, address: "198.18.1.2", up: false, since: 0 }];
+  const found = troubles({ machines, links }, { keyTrouble: "open", freeBytes: 5e6, clockIsKept: false });
+  for (const expected of [
+    "links: link 1 to lb2 (198.18.1.2) is down: look at cable, switch and firewall",
+    "clocks: lb3 is 90 s behind lb1: run a time service on both",
+    "clocks: no time service keeps the clock of lb1: install chrony",
+    "versions: lb2 has 0.2.0, lb1 has 0.1.0: upgrade one node after the other",
+    "key: open",
+  ]) {
+    assert.ok(found.includes(expected), found.join("\n"));
+  }
+  assert.ok(found.some((line) => line.startsWith("disk: only 5 MB are free")));
+});

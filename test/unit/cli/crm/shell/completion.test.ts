@@ -1,0 +1,126 @@
+/** What TAB offers: a line up to the cursor, the level where it is typed, and the candidates. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { complete, type Names } from "../../../../../src/cli/crm/shell/completion.js";
+import { agentNames, configurationCandidates } from "../../../../../src/cli/crm/shell/configuration-completion.js";
+import { clusterState } from "../../../tui/cluster-states.js";
+
+const { configuration } = clusterState().revision;
+
+const NAMES: Names = {
+  nodes: ["lb1", "lb2", "lb3"],
+  configuration: {
+    ...configuration,
+    constraints: [{ kind: "location", id: "l-web", resource: "g-web", node: "lb1", score: 100 }],
+  },
+  agents: () => ["ocf:heartbeat:IPaddr2", "ocf:heartbeat:Dummy", "ocf:quorate:vip", "stonith:fence_ipmilan"],
+  metadata: async (agent) =>
+    /IPaddr2$/.test(agent)
+      ? {
+          name: "IPaddr2",
+          shortDescription: "",
+          longDescription: "",
+          parameters: [
+            { name: "ip", required: true, unique: false, reloadable: false, type: "string", shortDescription: "" },
+            {
+              name: "lvs_support",
+              required: false,
+              unique: false,
+              reloadable: false,
+              type: "boolean",
+              shortDescription: "",
+            },
+          ],
+          actions: [{ name: "monitor", timeout: "20s", interval: "10s" }, { name: "meta-data" }],
+        }
+      : undefined,
+  shadows: async () => ["trial"],
+  files: (begun) => [`${begun}web.yaml`],
+};
+
+async function offered(line: string, level?: string): Promise<string> {
+  const [candidates] = await complete(line, level, NAMES);
+  return candidates.join(",");
+}
+
+type Case = readonly [line: string, candidates: string];
+
+test("levels, commands, resources, nodes and options", async () => {
+  const cases: readonly Case[] = [
+    ["no", "node "],
+    ["node st", "standby,status-attr"],
+    ["node standby ", "lb1,lb2,lb3"],
+    ["node standby lb1 lb", "lb1,lb2,lb3"],
+    ["node fence lb1 ", ""],
+    ["resource move vip ", "lb1,lb2,lb3"],
+    ["rsc mo g", "g-web "],
+    ["resource move g-web --pi", "--pin "],
+    ["resource move g-web lb2 10m f", "force "],
+    ["resource maintenance vip ", "off,on"],
+    ["node attribute lb1 s", "set,show"],
+    ["status by", "bynode "],
+    ["help node fe", "fence "],
+    ["cib use t", "trial "],
+    ["cd ../re", "../resource "],
+    ['node standby "lb', ""],
+    ["bogus ", ""],
+    ["node bogus ", ""],
+  ];
+  for (const [line, candidates] of cases) assert.equal(await offered(line), candidates, line);
+});
+
+test("at a level its commands, and the words of the shell", async () => {
+  assert.match(await offered("", "node"), /^attribute,cd,.*,standby,/);
+  assert.equal(await offered("mig", "resource"), "migrate ");
+  assert.equal(await offered("standby ", "node"), "lb1,lb2,lb3");
+  assert.equal(await offered("qu", "node"), "quit ");
+  assert.equal(await offered("node sho"), "show ");
+});
+
+test("lines of the configuration", async () => {
+  const cases: readonly Case[] = [
+    ["property no-q", "no-quorum-policy="],
+    ["property no-quorum-policy=f", "no-quorum-policy=fence,no-quorum-policy=freeze"],
+    ["property stonith-timeout=", "stonith-timeout=60s "],
+    ["property maintenance-mode=t", "maintenance-mode=true "],
+    ["delete l", "l-web "],
+    ["delete g-web v", "vip "],
+    ["load update ", "web.yaml "],
+  ];
+  for (const [line, candidates] of cases) assert.equal(await offered(line, "configure"), candidates, line);
+  assert.equal(await offered("configure property no-q"), "no-quorum-policy=");
+});
+
+test("parts of a resource, as its agent describes itself", async () => {
+  const cases: readonly Case[] = [
+    ["primitive x IPaddr2 params i", "ip="],
+    ["primitive x IPaddr2 params ip=192.0.2.1 ", "params meta utilization op lvs_support="],
+    ["primitive x IPaddr2 lvs_support=", "lvs_support=true lvs_support=false"],
+    ["primitive x IPaddr2 op m", "monitor"],
+    ["primitive x IPaddr2 op monitor t", "timeout= timeouts="],
+    ["primitive x IPaddr2 op monitor timeout=", "timeout=20s"],
+    ["primitive x IPaddr2 op monitor on-fail=s", "on-fail=stop on-fail=standby"],
+    ["primitive x IPaddr2 meta target-role=S", "target-role=Stopped target-role=Started"],
+    ["primitive x stonith:fence_ipmilan pcmk_host_c", "pcmk_host_check="],
+    ["clone c vip meta inter", "interleave="],
+    ["location l v", "vip"],
+    ["location l vip 100: ", "lb1 lb2 lb3"],
+    ["set vip.i", "vip.ip vip.is-managed"],
+    ["fencing_topology lb1: f", "fence-lb1"],
+  ];
+  for (const [line, candidates] of cases) {
+    const words = line.split(" ");
+    const [command = "", begun = ""] = [words.shift(), words.pop()];
+    const all = await configurationCandidates(command, words, begun, NAMES);
+    assert.equal([...new Set(all)].filter((each) => each.startsWith(begun)).join(" "), candidates, line);
+  }
+});
+
+test("an agent is found step by step, or by its type alone", () => {
+  const offers = (begun: string) =>
+    [...new Set(agentNames(NAMES.agents(), begun))].filter((name) => name.startsWith(begun)).join(" ");
+  assert.equal(offers(""), "systemd: lsb: service: ocf: stonith: IPaddr2 Dummy");
+  assert.equal(offers("ocf:"), "ocf:heartbeat: ocf:quorate:");
+  assert.equal(offers("ocf:heartbeat:"), "ocf:heartbeat:IPaddr2 ocf:heartbeat:Dummy");
+  assert.equal(offers("IP"), "IPaddr2");
+});

@@ -1,0 +1,56 @@
+/** A draft that somebody else has overtaken. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { CommandError } from "../../../../src/cli/common/command-error.js";
+import { ExitCode } from "../../../../src/cli/common/exit-codes.js";
+import { Draft } from "../../../../src/cli/operations/pending-changes.js";
+import type { Values } from "../../../../src/core/cib/configuration.js";
+import { compareVersions } from "../../../../src/core/cib/revision.js";
+import type { ClusterState, Request } from "../../../../src/core/protocol/client-api.js";
+import { CONFIGURATION, clusterState } from "../../tui/cluster-states.js";
+
+/** A cluster that takes what was made from its newest revision, and nothing else. */
+class Cluster {
+  now = clusterState();
+
+  async state(): Promise<ClusterState> {
+    return this.now;
+  }
+
+  async request(request: Request): Promise<string> {
+    assert.ok(request.kind === "replace-configuration" && request.base);
+    if (compareVersions(request.base, this.now.revision.version) !== 0)
+      throw new CommandError(ExitCode.older, "the configuration has changed since");
+    this.set(request.configuration.properties, request.comment);
+    return "";
+  }
+
+  set(properties: Values, comment = "by another hand"): void {
+    const { epoch, number } = this.now.revision.version;
+    const configuration = { ...CONFIGURATION, properties };
+    const revision = { ...this.now.revision, configuration, comment, version: { epoch, number: number + 1 } };
+    this.now = { ...this.now, revision };
+  }
+}
+
+async function overtaken(whole: boolean, theirs: Values): Promise<Cluster> {
+  const cluster = new Cluster();
+  const draft = new Draft(cluster);
+  const from = await draft.state();
+  draft.change(from, { ...CONFIGURATION, properties: { "batch-limit": "5" } }, "mine", whole);
+  cluster.set(theirs);
+  await draft.commit();
+  return cluster;
+}
+
+test("its changes are made on top of the others'", async () => {
+  const { revision } = (await overtaken(false, { "stonith-enabled": "true", "migration-limit": "2" })).now;
+  assert.deepEqual(revision.configuration.properties, { "batch-limit": "5", "migration-limit": "2" });
+  assert.equal(revision.comment, "mine");
+});
+
+test("it is refused where both changed the same, or where it was a whole configuration", async () => {
+  const same = overtaken(false, { "batch-limit": "7" });
+  await assert.rejects(same, /properties.batch-limit was changed by somebody else .* root \(1.5: by another hand\)/);
+  await assert.rejects(overtaken(true, {}), /the configuration has changed since/);
+});

@@ -1,0 +1,39 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { readAdminOptions } from "../../../../src/cli/stonith-admin/options.js";
+
+test("one thing is done, with the field's options", () => {
+  assert.deepEqual(readAdminOptions(["-F", "lb1", "-t", "30", "--tolerance", "5"]), {
+    task: { kind: "shoot", node: "lb1", action: "off", how: { toleranceMs: 5000, delayMs: 0 } },
+    timeoutMs: 30_000,
+    quiet: false,
+  });
+  assert.deepEqual(readAdminOptions(["-K", "-a", "stonith:fence_x", "-o", "a=1", "-o", "b=c=d", "-q"]), {
+    task: { kind: "validate", agent: "fence_x", params: { a: "1", b: "c=d" } },
+    timeoutMs: 120_000,
+    quiet: true,
+  });
+  assert.deepEqual(readAdminOptions(["-H", "*", "-v", "-b"]).task, { kind: "history", node: "*", all: true });
+  assert.deepEqual(readAdminOptions(["-r", "lb1", "-i", "2", "-v", "a", "-v", "b"]).task, {
+    kind: "level",
+    target: "lb1",
+    index: 2,
+    devices: ["a", "b"],
+  });
+});
+
+test("what is asked for wrongly, or is not supported, is refused by its name", () => {
+  for (const [argv, expected] of [
+    [[], /name one thing/],
+    [["-L", "-I"], /only one thing/],
+    [["-M"], /--agent NAME/],
+    [["-F", "lb1", "-t", "soon"], /--timeout soon: whole seconds/],
+    [["-K", "-a", "x", "-o", "ip"], /'ip' is no parameter/],
+    [["-F", "lb1", "-y", "soon"], /--delay soon: whole seconds/],
+    [["-r", "lb1"], /which level/],
+    [["-r", "lb1", "-i", "1"], /with which devices/],
+    [["-r", "lb1", "-i", "10", "-v", "x"], /--index 10: 1 to 9/],
+    [["--shoot"], /unknown option/],
+  ] as const)
+    assert.throws(() => readAdminOptions(argv), expected);
+});

@@ -1,0 +1,55 @@
+/** An agent's tool and a cluster whose members change: it asks again, until there is somebody who does it. */
+import assert from "node:assert/strict";
+import { Socket } from "node:net";
+import { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import { processTerminal } from "../../../../src/cli/common/terminal.js";
+import { Session } from "../../../../src/cli/operations/session.js";
+import { changeAttribute } from "../../../../src/cli/tools/node-attribute.js";
+import type { RefusalCode, Response } from "../../../../src/core/protocol/client-api.js";
+import { IpcServer } from "../../../../src/daemon/ipc/ipc-server.js";
+import { stateOf } from "../../client/cluster-state.js";
+import { temporaryDirectory } from "../../daemon/temporary-directory.js";
+
+/** Sets an attribute where the daemon refuses with these codes in turn, and then does it. Resolves with how often it was asked. */
+async function asked(context: TestContext, ...refusals: readonly RefusalCode[]): Promise<number> {
+  const run = temporaryDirectory(context);
+  let count = 0;
+  const answer = (): Response => {
+    const code = refusals[count++];
+    return code ? { kind: "refused", code, message: code } : { kind: "done", message: "" };
+  };
+  const server = await IpcServer.open(run, {
+    request: (id, _author, { kind }) =>
+      server.reply(id, kind === "get-state" ? { kind: "state", state: stateOf("") } : answer()),
+    refused: () => undefined,
+    state: () => stateOf(""),
+    invite: () => "",
+  });
+  context.after(() => server.close());
+  process.env.QUORATE_SOCKET = join(run, "quorated.sock");
+  const session = new Session(processTerminal(), { force: false, yes: false, no: false, wait: false, colour: false });
+  try {
+    await changeAttribute(session, "lb1", "pingd", "reboot", "1000");
+  } finally {
+    session.close();
+  }
+  return count;
+}
+
+test("while the members of the cluster change an attribute is asked for again", async (context) => {
+  assert.equal(await asked(context), 1);
+  assert.equal(await asked(context, "not-connected", "try-again"), 3);
+});
+
+test("any other refusal is told at once", async (context) => {
+  await assert.rejects(asked(context, "no-such-object"), { exitCode: 105 });
+});
+
+test("where no daemon answers the connection is not retried", async (context) => {
+  process.env.QUORATE_SOCKET = "/nonexistent/quorated.sock";
+  const session = new Session(processTerminal(), { force: false, yes: false, no: false, wait: false, colour: false });
+  const connect = context.mock.method(Socket.prototype, "connect");
+  await assert.rejects(changeAttribute(session, "lb1", "pingd", "reboot", "1000"), { exitCode: 102 });
+  assert.equal(connect.mock.callCount(), 1);
+});

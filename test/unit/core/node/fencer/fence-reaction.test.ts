@@ -1,0 +1,52 @@
+/** What a node asks for when it hears that it was fenced. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { EMPTY_CONFIGURATION, type Values } from "../../../../../src/core/cib/configuration.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/layout.js";
+import { OcfRc } from "../../../../../src/core/model/ocf.js";
+import { newestRevision, Turn } from "../../../../../src/core/node/context/step-context.js";
+import { operationFinished, start } from "../../../../../src/core/node/executor/operations.js";
+import { beginToEnd } from "../../../../../src/core/node/fencer/fence-reaction.js";
+import { createNode } from "../../../../../src/core/node/node.js";
+
+const NOW = { mono: 0, wall: 0 };
+const SETTINGS = {
+  cluster: "web",
+  self: "lb1",
+  version: "1",
+  layout: { nodes: { lb1: { id: 1, addresses: ["198.18.0.1"], votes: 1 } }, quorum: DEFAULT_QUORUM },
+  incarnation: 1,
+  tokenMs: 1000,
+};
+
+function reaction(properties: Values, canReboot: boolean): readonly string[] {
+  const settings = { ...SETTINGS, ...(canReboot ? { canReboot: true as const } : {}) };
+  const turn = new Turn(createNode(settings, { epoch: 0, revisions: [] }, NOW).state, NOW);
+  const configuration = { ...EMPTY_CONFIGURATION, properties };
+  turn.update({ revisions: [{ ...newestRevision(turn.state), configuration }] });
+  beginToEnd(turn, "lb2");
+  return turn.effects.flatMap((effect) => (effect.kind === "trace" ? [] : [effect.kind]));
+}
+
+test("what could not be started is stopped: it may run all the same", () => {
+  const stops = (rc: number) => {
+    const turn = new Turn(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
+    const agent = { class: "ocf", provider: "heartbeat", type: "Dummy" } as const;
+    const spec = { resource: "vip", agent, operation: "start", interval: 0, timeoutMs: 20_000, params: {} };
+    start(turn, { callId: 1, spec, expectedRc: 0, digest: "", repeats: false });
+    const begun = turn.effects.find((effect) => effect.kind === "run-operation");
+    const result = { kind: "exited", rc, exitReason: "", execMs: 1, queueMs: 0 } as const;
+    operationFinished(turn, begun?.ticket ?? 0, result);
+    beginToEnd(turn, "lb2");
+    return turn.effects.flatMap((effect) => (effect.kind === "run-operation" ? effect.operation.operation : []));
+  };
+  assert.deepEqual(stops(OcfRc.error), ["start", "stop"]);
+  assert.deepEqual(stops(OcfRc.notInstalled), ["start"]);
+});
+
+test("it ends, and resets its machine first where it is told to panic and knows how", () => {
+  assert.deepEqual(reaction({}, true), ["exit"]);
+  assert.deepEqual(reaction({ "fence-reaction": "panic" }, true), ["reboot", "exit"]);
+  assert.deepEqual(reaction({ "fencing-reaction": "panic" }, true), ["reboot", "exit"]);
+  assert.deepEqual(reaction({ "fence-reaction": "panic" }, false), ["exit"]);
+});

@@ -1,0 +1,115 @@
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+import { quorate } from "#messages";
+import { type Feature, newestFeatureUsed } from "../../../../../src/core/cib/feature-level.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/layout.js";
+import type { NodeState } from "../../../../../src/core/node/node.js";
+import type { PeerMessage } from "../../../../../src/core/protocol/peer-messages.js";
+import { type NodeCore, productionCore } from "../../../../../src/sim/host.js";
+import { World } from "../../../../../src/sim/world.js";
+import { peerMessageCodec } from "../../../../../src/wire/codec.js";
+
+const ZONES: Feature = { level: 2, name: "zones", path: ["configuration", "nodes", "*", "attributes", "zone"] };
+/** Field 1000, varint 1. */
+const UNKNOWN_FIELD = Uint8Array.of(0xc0, 0x3e, 1);
+
+/** Every node except `old` has feature level 2. */
+function withLevels(old: string): NodeCore<NodeState> {
+  return {
+    ...productionCore,
+    create: (settings, disk, now) =>
+      productionCore.create({ ...settings, features: settings.self === old ? [] : [ZONES] }, disk, now),
+  };
+}
+
+/** All nodes claim the same level, but `old` receives every zone as a field that its codec does not know. */
+function withOlderCodec(old: string): NodeCore<NodeState> {
+  return {
+    ...productionCore,
+    step: (state, input, now) => {
+      const affected = input.kind === "message" && state.settings.self === old;
+      return productionCore.step(state, affected ? { ...input, message: withUnknownZones(input.message) } : input, now);
+    },
+  };
+}
+
+function withUnknownZones(message: PeerMessage): PeerMessage {
+  const wire = quorate.PeerMessage.decode(peerMessageCodec.encode(message));
+  const mark = (part: unknown): void => {
+    if (typeof part !== "object" || part === null) return;
+    if ("name" in part && part.name === "zone") Object.assign(part, { $unknowns: [UNKNOWN_FIELD] });
+    else Object.values(part).forEach(mark);
+  };
+  mark(wire);
+  const decoded = peerMessageCodec.decode(quorate.PeerMessage.encode(wire).finish());
+  assert.ok(decoded.ok);
+  return decoded.value.kind === message.kind ? message : decoded.value;
+}
+
+function cluster(core: NodeCore<NodeState>) {
+  const nodes = ["a", "b", "c"];
+  const world = new World(core, { seed: 1, nodes, tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: 5000 });
+  /** Returns the trace of the action and of the following 30 s. */
+  const run = (action: () => void) => {
+    const from = world.trace.length;
+    action();
+    world.runFor(30_000);
+    return world.trace
+      .slice(from)
+      .map(({ text }) => text)
+      .join("\n");
+  };
+  const set = (name: string) =>
+    run(() => {
+      const edit = { kind: "node-attribute", node: "a", set: { [name]: "1" }, remove: [] } as const;
+      world.request("b", name, { kind: "edit", edit, comment: "" });
+    });
+  const attributesOn = (node: string) => world.stateOf(node)?.revision.configuration.nodes.a?.attributes;
+  run(() => {
+    for (const node of nodes) world.boot(node);
+  });
+  return { world, run, set, attributesOn };
+}
+
+for (const [title, mixed] of [
+  ["a node with a lower feature level", withLevels],
+  ["a node whose codec lacks a field", withOlderCodec],
+] as const) {
+  describe(title, () => {
+    it("blocks only the changes that it cannot store", () => {
+      const { set, attributesOn } = cluster(mixed("c"));
+      assert.match(set("zone"), /^zone: .*upgrade Quorate on c/m);
+      set("rack");
+      for (const node of ["a", "b", "c"]) assert.deepEqual(attributesOn(node), { rack: "1" });
+    });
+
+    it("exits without needing to be fenced if the feature came into use during its absence", () => {
+      const { world, run, set, attributesOn } = cluster(mixed("c"));
+      set("rack");
+      run(() => world.shutdown("c"));
+      set("zone");
+      assert.match(
+        run(() => world.startDaemon("c")),
+        /cannot store revision .*upgrade Quorate on c/,
+      );
+      assert.equal(world.machine("c").daemon, undefined);
+      assert.equal(world.stateOf("a")?.status.nodes.c?.state, "left");
+      assert.deepEqual(attributesOn("a"), { rack: "1", zone: "1" });
+    });
+  });
+}
+
+it("an older DC refuses a request that it cannot decode completely", () => {
+  const { world, set, attributesOn } = cluster(withOlderCodec("a"));
+  assert.equal(world.stateOf("b")?.dc, "a");
+  assert.match(set("zone"), /^zone: .*cannot decode this request.*upgrade Quorate on a/m);
+  assert.equal(attributesOn("b"), undefined);
+});
+
+it("a revision requires the highest level among the features that it uses", () => {
+  const features = [ZONES, { level: 3, name: "files", path: ["files"] }];
+  const configuration = { nodes: { a: {}, b: { attributes: { zone: "" } } } };
+  assert.equal(newestFeatureUsed({ configuration: { nodes: { a: {} } } }, features), undefined);
+  assert.equal(newestFeatureUsed({ configuration }, features)?.level, 2);
+  assert.equal(newestFeatureUsed({ configuration, files: [] }, features)?.level, 3);
+});

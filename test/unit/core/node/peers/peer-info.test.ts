@@ -1,0 +1,28 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/layout.js";
+import { clusterState, type NodeState } from "../../../../../src/core/node/node.js";
+import { productionCore } from "../../../../../src/sim/host.js";
+import { World } from "../../../../../src/sim/world.js";
+
+function reported(world: World<NodeState>): readonly number[] {
+  const state = world.machine("a").daemon?.state;
+  assert.ok(state);
+  return clusterState(state).machines.map(({ clockAheadMs }) => Math.round(clockAheadMs / 1000));
+}
+
+test("clocks that are apart are told of when that lasts, and no longer when they are right", () => {
+  const nodes = ["a", "b", "c"];
+  const world = new World(productionCore, { seed: 1, nodes, tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: 1000 });
+  for (const node of nodes) world.boot(node);
+  world.runFor(5000);
+  assert.deepEqual(reported(world), [0, 0]);
+  world.machine("b").wallOffsetMs = 60_000;
+  world.runFor(5000);
+  assert.deepEqual(reported(world), [0, 0]);
+  world.runFor(10_000);
+  assert.deepEqual(reported(world), [60, 0]);
+  world.machine("b").wallOffsetMs = 0;
+  world.runFor(1000);
+  assert.deepEqual(reported(world), [0, 0]);
+});

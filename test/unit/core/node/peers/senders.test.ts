@@ -1,0 +1,32 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/layout.js";
+import { stepNode } from "../../../../../src/core/node/node.js";
+import type { PeerMessage } from "../../../../../src/core/protocol/peer-messages.js";
+import { commandRequest } from "../../../../../src/sim/commands.js";
+import { productionCore } from "../../../../../src/sim/host.js";
+import { World } from "../../../../../src/sim/world.js";
+
+test("the DC acts on messages from members only, not from outsiders or earlier incarnations", () => {
+  const nodes = ["a", "b", "c"];
+  const world = new World(productionCore, { seed: 1, nodes, tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: 5000 });
+  world.boot("a");
+  world.boot("b");
+  world.runFor(5000);
+  const [dc, member] = [world.machine("a").daemon, world.machine("b").daemon];
+  assert.ok(dc?.state.dc && member);
+  const view = dc.state.dc.view.id;
+  const messages: PeerMessage[] = [
+    { kind: "request", view, id: 1, author: "root", request: commandRequest(["node", "standby", "a"]) },
+    { kind: "request-shutdown", view },
+    { kind: "bequest", resource: "proxy", text: "state" },
+    { kind: "tell-fenced", incarnation: dc.incarnation },
+  ];
+  for (const message of messages) {
+    const effects = (from: string, incarnation: number): readonly unknown[] =>
+      stepNode(dc.state, { kind: "message", from, incarnation, message }, world.machine("a").clocks()).effects;
+    assert.notDeepEqual(effects("b", member.incarnation), [], message.kind);
+    assert.deepEqual(effects("b", member.incarnation - 1), [], message.kind);
+    assert.deepEqual(effects("c", 1), [], message.kind);
+  }
+});

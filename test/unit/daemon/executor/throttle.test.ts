@@ -1,0 +1,32 @@
+import assert from "node:assert/strict";
+import { mock, test } from "node:test";
+import { AgentTurns } from "../../../../src/daemon/executor/throttle.js";
+
+test("a few agents at once: deeds before looks, and one that hangs keeps nobody waiting", async () => {
+  mock.timers.enable({ apis: ["setTimeout"] });
+  try {
+    const turns = new AgentTurns(2);
+    const begun: string[] = [];
+    const take = (name: string, kind: "deeds" | "looks") =>
+      turns.take(kind).then((end) => {
+        begun.push(name);
+        return end;
+      });
+    const first = await take("first", "looks");
+    await take("hangs", "deeds");
+    const others = [take("look", "looks"), take("deed", "deeds"), take("another look", "looks")];
+    await Promise.resolve();
+    assert.deepEqual(begun, ["first", "hangs"]);
+
+    first();
+    first();
+    await others[1];
+    assert.deepEqual(begun, ["first", "hangs", "deed"]);
+
+    mock.timers.tick(200);
+    await Promise.all(others);
+    assert.deepEqual(begun, ["first", "hangs", "deed", "look", "another look"]);
+  } finally {
+    mock.timers.reset();
+  }
+});

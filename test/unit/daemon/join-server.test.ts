@@ -1,0 +1,141 @@
+/** A machine with a token and a member's port: the real conversation over TLS, with good, old, bent and stolen tokens. */
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { type TestContext, test } from "node:test";
+import { connect } from "node:tls";
+import { askToJoin, readJoinToken } from "../../../src/client/joining.js";
+import { DEFAULT_QUORUM, type Layout } from "../../../src/core/cib/layout.js";
+import type { Request, Response } from "../../../src/core/protocol/client-api.js";
+import { type DeskHost, GuestDesk, newToken } from "../../../src/daemon/join-server.js";
+import { PeerLinks } from "../../../src/daemon/links/peer-links.js";
+import { joinFrameCodec } from "../../../src/wire/codec.js";
+import { PROTOCOL } from "../../../src/wire/frames.js";
+import { frame } from "../../../src/wire/framing.js";
+import { printJoinToken } from "../../../src/wire/join-token.js";
+import { GUEST, keyId, pskClientAs } from "../../../src/wire/psk.js";
+import { logLines } from "./log-lines.js";
+import { freePort } from "./loopback.js";
+
+const lb2 = { node: "lb2", addresses: ["127.0.0.2"] };
+
+const KEY = randomBytes(32);
+
+/** A member that has recorded one token. The DC answers every request with `response`. */
+async function member(context: TestContext, response: Response = { kind: "done", message: "" }) {
+  const settings = { cluster: "web", self: "lb1", port: await freePort(), tokenMs: 1000, linkMode: "passive" } as const;
+  const layout: Layout = { nodes: { lb1: { id: 1, addresses: ["127.0.0.1"], votes: 1 } }, quorum: DEFAULT_QUORUM };
+  const token = readJoinToken(newToken(settings, layout));
+  assert.ok(token);
+  const secret = Buffer.from(token.secret).toString("hex");
+  const record = {
+    id: keyId(token.secret),
+    secret,
+    author: "root",
+    created: 0,
+    expires: Number.MAX_SAFE_INTEGER,
+    maxUses: 1,
+    usedBy: [],
+    pending: [],
+  };
+  const requests: Request[] = [];
+  const host: DeskHost = {
+    layout: () => layout,
+    credentials: () => ({ tokens: [record], rotationRequested: false, excluded: [] }),
+    keyring: () => ({ current: KEY.toString("hex") }),
+    request: async (_author, request) => {
+      requests.push(request);
+      return response;
+    },
+  };
+  const { logger, lines } = logLines();
+  const guests = new GuestDesk(settings, host, logger);
+  const linkSettings = {
+    ...settings,
+    clusterKey: KEY,
+    incarnation: 1,
+    mode: "passive",
+    places: layout.nodes,
+    guests,
+  } as const;
+  const links = await PeerLinks.open(
+    linkSettings,
+    logger,
+    () => assert.fail("a message"),
+    () => undefined,
+  );
+  context.after(() => links.close());
+  const dial = (name: string) =>
+    connect({ ...pskClientAs("web", name, token.secret), host: "127.0.0.1", port: token.port });
+  return { token, record, requests, lines, dial };
+}
+
+test("a machine gets the key when the DC has redeemed its token", async (context) => {
+  const { token, record, requests } = await member(context);
+  const answer = await askToJoin(token, lb2);
+  assert.ok(answer.kind === "welcome", JSON.stringify(answer));
+  assert.deepEqual(Buffer.from(answer.key), KEY);
+  assert.deepEqual(
+    requests.map((request) => "change" in request && request.change),
+    [{ kind: "redeem-token", id: record.id, ...lb2 }],
+  );
+});
+
+test("refusals are passed on, but repeated attempts stop reaching the DC", async (context) => {
+  const refusal = { kind: "refused", code: "not-permitted", message: "used" } as const;
+  const { token, requests } = await member(context, refusal);
+  assert.deepEqual(await askToJoin(token, lb2), refusal);
+  for (let attempt = 0; attempt < 12; attempt++) await askToJoin(token, lb2);
+  assert.equal(requests.length, 10);
+});
+
+test("unrecorded and expired tokens fail the handshake, and so does a token used as a node's key", async (context) => {
+  const { token, record, requests, dial } = await member(context);
+  await assert.rejects(once(dial("lb1"), "secureConnect"));
+  for (const change of [{ secret: randomBytes(16) }, { cluster: "other" }]) {
+    await assert.rejects(askToJoin({ ...token, ...change }, lb2), /unknown, expired or revoked/);
+  }
+  record.expires = 1;
+  await assert.rejects(askToJoin(token, lb2), /unknown, expired or revoked/);
+  assert.deepEqual(requests, []);
+});
+
+test("malformed requests, bad names and foreign addresses do not reach the DC", async (context) => {
+  const { requests, lines, dial } = await member(context);
+  const send = (bytes: Uint8Array) => {
+    const socket = dial(GUEST);
+    socket.write(frame(bytes));
+    return socket.toArray().then(String, () => "");
+  };
+  const ask = (node: string) => send(joinFrameCodec.encode({ kind: "question", ...PROTOCOL, ...lb2, node }));
+  assert.match(await ask("lb2"), /claims the address 127.0.0.2 but connects from 127.0.0.1/);
+  assert.match(await ask("a\nb"), /not a valid node name/);
+  assert.equal(await send(Buffer.from([1, 2, 3])), "");
+  await lines.until(({ msg }) => msg.startsWith("dropped a join request"));
+  assert.deepEqual(requests, []);
+});
+
+test("a text is a token as a whole or not at all", () => {
+  const token = {
+    cluster: "web",
+    secret: randomBytes(16),
+    addresses: ["198.18.0.1", "fd00::1"],
+    port: 5405,
+  };
+  const text = printJoinToken(token);
+  assert.match(text, /^[\w-]+$/);
+  const read = readJoinToken(text);
+  assert.deepEqual({ ...read, secret: Buffer.from(read?.secret ?? []) }, token);
+  const bent = [
+    text.slice(1),
+    text.slice(0, -2),
+    text.replace(/.{3}$/, "AAA"),
+    `${text}AAAA`,
+    "",
+    "x",
+    " ",
+    "\0",
+    "a".repeat(1e6),
+  ];
+  for (const wrong of bent) assert.equal(readJoinToken(wrong), undefined, wrong.slice(0, 80));
+});

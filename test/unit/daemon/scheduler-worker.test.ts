@@ -1,0 +1,64 @@
+/** The scheduler thread answers questions and contains every kind of failure. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import pino from "pino";
+import { EMPTY_CONFIGURATION, type Primitive } from "../../../src/core/cib/configuration.js";
+import type { NodeStatus } from "../../../src/core/cib/status.js";
+import { type Question, think } from "../../../src/core/planner/scheduler-job.js";
+import { Thinker } from "../../../src/daemon/scheduler-worker.js";
+
+const NODES = ["lb1", "lb2", "lb3"];
+
+function question(resources: number): Question {
+  const agent = { class: "ocf", provider: "heartbeat", type: "Dummy" } as const;
+  const primitives = Array.from({ length: resources }, (_, index): Primitive => {
+    return { kind: "primitive", id: `rsc${index}`, agent, params: {}, meta: {}, operations: [] };
+  });
+  const row: NodeStatus = { state: "member", incarnation: 1, epoch: 1, attributes: {}, operations: {} };
+  return {
+    kind: "decide",
+    input: {
+      configuration: { ...EMPTY_CONFIGURATION, resources: primitives },
+      status: { nodes: Object.fromEntries(NODES.map((node) => [node, row])), fencing: [], wishes: [] },
+      nodeIds: Object.fromEntries(NODES.map((node, index) => [node, index + 1])),
+      quorate: true,
+      dc: "lb1",
+      now: 1_800_000_000_000,
+    },
+  };
+}
+
+const logger = pino({ level: "silent" });
+
+test("questions are answered in order, also after an exception", async (t) => {
+  const thinker = new Thinker(logger);
+  t.after(() => thinker.close());
+  const [first, failed, last] = await Promise.all([3, 10_001, 4].map((size) => thinker.think(question(size))));
+  assert.deepEqual(first, think(question(3)));
+  assert.deepEqual(failed, { kind: "failed", error: "too many resource instances: 10001, and the limit is 10000" });
+  assert.deepEqual(last, think(question(4)));
+});
+
+for (const [name, fault, error] of [
+  ["hangs", "for (;;);", /timed out/],
+  ["runs out of memory", "for (let list; ; ) list = [list, new Array(1000).fill(1)];", /memory/],
+  ["exits", "process.exit(3);", /exited with code 3/],
+] as const) {
+  test(`a thread that ${name} fails one question and is replaced`, async (t) => {
+    t.mock.timers.enable({ apis: ["setTimeout"] });
+    const source = `import { parentPort } from "node:worker_threads";
+      parentPort.on("message", ({ input }) => {
+        if (input.configuration.resources.length === 1) { ${fault} }
+        parentPort.postMessage({ answer: { kind: "move-judged" } });
+      });`;
+    const script = new URL(`data:text/javascript,${encodeURIComponent(source)}`);
+    const thinker = new Thinker(logger, { script, heapMiB: 32 });
+    const keepAlive = setInterval(() => undefined, 1000);
+    t.after(() => thinker.close().then(() => clearInterval(keepAlive)));
+    await thinker.think(question(0));
+    const [bad, good] = [thinker.think(question(1)), thinker.think(question(0))];
+    if (name === "hangs") t.mock.timers.tick(30_000);
+    assert.match(JSON.stringify(await bad), error);
+    assert.deepEqual(await good, { kind: "move-judged" });
+  });
+}

@@ -1,0 +1,64 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { parseQuorateYaml } from "../../../../src/formats/node-config/quorate-yaml.js";
+import { printQuorateYaml, withLayout } from "../../../../src/formats/node-config/quorate-yaml-printer.js";
+import { layoutOf } from "../../core/quorum/layouts.js";
+
+function read(text: string) {
+  const parsed = parseQuorateYaml(text, "quorate.yaml");
+  assert.ok(parsed.kind === "ok", JSON.stringify(parsed));
+  return parsed.config;
+}
+
+test("a new file says what is not as it would be anyway, and reads back", () => {
+  const plain = {
+    cluster: "web",
+    tokenMs: 1000,
+    port: 5405,
+    linkMode: "passive",
+    layout: layoutOf("lb1 lb2"),
+  } as const;
+  const text = printQuorateYaml(plain);
+  assert.deepEqual(text.split("\n").slice(1), [
+    "",
+    "cluster: web",
+    "nodes:",
+    "  - { name: lb1, id: 1, address: 198.18.0.1 }",
+    "  - { name: lb2, id: 2, address: 198.18.0.2 }",
+    "",
+  ]);
+  const layout = layoutOf("lb1:2 lb2:0 lb3", {
+    waitForAll: true,
+    autoTieBreaker: { kind: "nodes", nodes: ["lb3", "lb1"] },
+  });
+  const special = {
+    ...plain,
+    tokenMs: 2500,
+    port: 5500,
+    linkMode: "active",
+    layout,
+    watchdog: { device: "/dev/watchdog" },
+  } as const;
+  const { cluster, tokenMs, port, linkMode, layout: found, watchdog } = read(printQuorateYaml(special));
+  assert.deepEqual({ cluster, tokenMs, port, linkMode, layout: found, watchdog }, special);
+});
+
+test("other nodes in a file that is there leave the rest as it was written", () => {
+  const before = [
+    "# ours",
+    "cluster: web # not the other one",
+    "nodes:",
+    "  - name: lb1",
+    "    id: 1",
+    "    address: 198.18.0.1",
+    "quorum: { two_node: false }",
+    "log: debug",
+    "",
+  ];
+  const grown = withLayout(before.join("\n"), layoutOf("lb1 lb2", { twoNode: true, waitForAll: true }));
+  assert.deepEqual(read(grown).layout, layoutOf("lb1 lb2", { twoNode: true, waitForAll: true }));
+  const kept = grown.split("\n");
+  for (const line of ["# ours", "cluster: web # not the other one", "log: debug"])
+    assert.ok(kept.includes(line), grown);
+  assert.equal(withLayout(grown, layoutOf("lb1")).includes("quorum"), false);
+});

@@ -1,0 +1,42 @@
+/** The status as a page: whole, without anything from elsewhere, and deaf to what agents say. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { ClusterState } from "../../../src/core/protocol/client-api.js";
+import { DEFAULT_DISPLAY, withoutSections } from "../../../src/status/display-options.js";
+import { statusOutput } from "../../../src/status/render.js";
+import { clusterState, member, NOW, record, VIP } from "../tui/cluster-states.js";
+
+function page(state: ClusterState, more: Partial<Parameters<typeof statusOutput>[2]> = {}): string {
+  const request = { display: DEFAULT_DISPLAY, form: "html" as const, colour: false, ...more };
+  return statusOutput(state, NOW, request).lines.join("\n");
+}
+
+test("the verdict, and lists as deep as those of the text", () => {
+  const html = page(clusterState());
+  assert.match(html, /^<!DOCTYPE html>\n/);
+  assert.match(html, /<h1 class="ok">CLUSTER OK: 3 nodes online, 6 resource instances configured<\/h1>/);
+  assert.match(
+    html,
+    /<h2>Node List:<\/h2>\n<ul>\n<li><span class="good">Online<\/span>: \[ lb1 lb2 lb3 \]<\/li>\n<\/ul>/,
+  );
+  assert.match(html, /<li>Resource Group: g-web:<\/li>\n<ul>\n<li>vip\t/);
+  assert.equal(html.match(/<ul>/g)?.length, html.match(/<\/ul>/g)?.length);
+  assert.doesNotMatch(html, /src=|href=/);
+});
+
+test("it asks for itself again, under the title and with the stylesheet that were asked for", () => {
+  const wanted = { title: "Web <1>", stylesheet: "/mon.css", cgi: true };
+  const html = page(clusterState(), { page: wanted, refreshMs: 30_000 });
+  assert.match(html, /^Content-Type: text\/html; charset=utf-8\n\n<!DOCTYPE html>/);
+  assert.match(html, /<meta http-equiv="refresh" content="30">/);
+  assert.match(html, /<title>Web &lt;1&gt;<\/title>/);
+  assert.match(html, /<link rel="stylesheet" href="\/mon.css">/);
+});
+
+test("an agent's words are text", () => {
+  const evil = record(VIP, "start", { rc: 1, callId: 95, exitReason: `<script>alert("x")</script>` });
+  const display = withoutSections(DEFAULT_DISPLAY, ["nodes"]);
+  const html = page(clusterState({ nodes: { lb2: member([evil]) } }), { display });
+  assert.match(html, /\(&lt;script&gt;alert\(&quot;x&quot;\)&lt;\/script&gt;\)/);
+  assert.doesNotMatch(html, /<script/);
+});
