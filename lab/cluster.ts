@@ -14,7 +14,7 @@ import { formatDuration } from "../src/core/model/duration.js";
 import type { NodeName } from "../src/core/model/names.js";
 import type { ClusterState } from "../src/core/protocol/client-api.js";
 import { type InstanceView, instanceViews } from "../src/core/scheduler/current.js";
-import { type StatusPicture, takePicture } from "../src/status/model.js";
+import { type StatusModel, takePicture } from "../src/status/model.js";
 import { type CommandResult, LabError } from "./command.js";
 import type { Lab } from "./lab.js";
 import { monotonicMs } from "./monotonic.js";
@@ -111,13 +111,13 @@ export class Cluster {
   }
 
   /** The picture of the DC; undefined while there is none. */
-  async picture(): Promise<StatusPicture | undefined> {
+  async picture(): Promise<StatusModel | undefined> {
     const decider = decidingState(await this.states());
     return decider && takePicture(decider, Date.now());
   }
 
   /** The picture of any node that answers, the DC's if there is one: for displays. */
-  async anyPicture(): Promise<StatusPicture | undefined> {
+  async anyPicture(): Promise<StatusModel | undefined> {
     const states = await this.states();
     const best = decidingState(states) ?? states[0];
     return best && takePicture(best, Date.now());
@@ -126,10 +126,10 @@ export class Cluster {
   /** Polls until the condition holds for the DC's picture; rejects with what was waited for and what was seen last. */
   async waitFor(
     what: string,
-    condition: (picture: StatusPicture) => boolean,
+    condition: (picture: StatusModel) => boolean,
     timeoutMs = PATIENCE_MS,
-  ): Promise<StatusPicture> {
-    let last: StatusPicture | undefined;
+  ): Promise<StatusModel> {
+    let last: StatusModel | undefined;
     for (const deadline = monotonicMs() + timeoutMs; monotonicMs() < deadline; await delay(POLL_MS)) {
       last = (await this.picture()) ?? last;
       if (last && condition(last)) return last;
@@ -138,7 +138,7 @@ export class Cluster {
   }
 
   /** Everybody is a member, nothing is failed or under way, and the DC has nothing left to do. */
-  waitUntilSettled(timeoutMs: Millis = PATIENCE_MS): Promise<StatusPicture> {
+  waitUntilSettled(timeoutMs: Millis = PATIENCE_MS): Promise<StatusModel> {
     return this.waitFor("all nodes are members and the cluster is idle", isSettled, timeoutMs);
   }
 
@@ -169,31 +169,31 @@ function decidingState(states: readonly ClusterState[]): ClusterState | undefine
 }
 
 /** Where the primitive is active and nothing is under way or failed; undefined when it is nowhere or in doubt. */
-export function activeNode(picture: StatusPicture, primitive: string): NodeName | undefined {
+export function activeNode(picture: StatusModel, primitive: string): NodeName | undefined {
   const [on, ...more] = instancesIn(picture).find((each) => each.id === primitive)?.on ?? [];
   if (!on || more.length > 0) return undefined;
   return on.pending || on.failed || on.unclean ? undefined : on.node;
 }
 
-export function isMember(picture: StatusPicture, node: NodeName): boolean {
+export function isMember(picture: StatusModel, node: NodeName): boolean {
   return picture.state.status.nodes[node]?.state === "member";
 }
 
-export function isIdle(picture: StatusPicture): boolean {
+export function isIdle(picture: StatusModel): boolean {
   return picture.state.activity === "";
 }
 
-function isSettled(picture: StatusPicture): boolean {
+function isSettled(picture: StatusModel): boolean {
   const allMembers = Object.keys(picture.state.layout.nodes).every((node) => isMember(picture, node));
   const calm = instancesIn(picture).every((each) => !each.pending && each.on.every((on) => !on.pending && !on.failed));
   return allMembers && calm && isIdle(picture);
 }
 
-function instancesIn(picture: StatusPicture): readonly InstanceView[] {
+function instancesIn(picture: StatusModel): readonly InstanceView[] {
   return picture.view.resources.flatMap(instanceViews);
 }
 
-function summary(picture: StatusPicture | undefined): string {
+function summary(picture: StatusModel | undefined): string {
   if (!picture) return "no DC in a quorate partition";
   const nodes = picture.view.nodes.map((node) => `${node.name} ${node.words}`);
   const resources = instancesIn(picture).map((each) => {

@@ -1,7 +1,7 @@
 /** A service for measurements and tests: a group of an address and a web server, on any node, with the lab's power switch. */
 import { fileURLToPath } from "node:url";
 import { stringify } from "yaml";
-import type { StatusPicture } from "../src/status/model.js";
+import type { StatusModel } from "../src/status/model.js";
 import type { Lab } from "./lab.js";
 
 const WEB_SERVER = fileURLToPath(new URL("./programs/web-server.js", import.meta.url));
@@ -38,6 +38,6 @@ function site(metaOfAddress: object, metaOfServer: object): object {
 }
 
 /** How often a shot at it was confirmed. */
-export function fencedTimes(picture: StatusPicture, node: string): number {
+export function fencedTimes(picture: StatusModel, node: string): number {
   return picture.state.status.fencing.filter((each) => each.target === node && each.state === "succeeded").length;
 }

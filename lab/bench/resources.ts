@@ -10,7 +10,7 @@ import { stringify } from "yaml";
 import type { JournalEntry } from "../../src/core/journal/entry.js";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
-import type { StatusPicture } from "../../src/status/model.js";
+import type { StatusModel } from "../../src/status/model.js";
 import { activeNode, Cluster, isMember } from "../cluster.js";
 import { LabError } from "../command.js";
 import type { Lab } from "../lab.js";
@@ -67,7 +67,7 @@ class Trial {
 
   /** From nothing but the fence device, with all nodes: a change is refused while one is coming back. */
   async startAll(): Promise<Millis> {
-    const areBack = (picture: StatusPicture) => this.names.every((name) => isMember(picture, name));
+    const areBack = (picture: StatusModel) => this.names.every((name) => isMember(picture, name));
     await this.cluster.waitFor("all are members", areBack, COMES_UP_MS);
     await this.cluster.waitUntilSettled(COMES_UP_MS);
     await this.cluster.load(dummyResources(this.lab, this.names, 0));
@@ -107,7 +107,7 @@ class Trial {
   }
 
   private async allRun(): Promise<void> {
-    const runs = (picture: StatusPicture) => dummyIds(this.count).every((id) => activeNode(picture, id) !== undefined);
+    const runs = (picture: StatusModel) => dummyIds(this.count).every((id) => activeNode(picture, id) !== undefined);
     await this.cluster.waitFor("all run", runs, COMES_UP_MS);
     await this.cluster.waitUntilSettled(COMES_UP_MS);
   }

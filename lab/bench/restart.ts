@@ -7,7 +7,7 @@
  */
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
-import type { StatusPicture } from "../../src/status/model.js";
+import type { StatusModel } from "../../src/status/model.js";
 import { activeNode, Cluster } from "../cluster.js";
 import type { Lab } from "../lab.js";
 import { monotonicMs } from "../monotonic.js";
@@ -70,7 +70,7 @@ async function serve(lab: Lab, cluster: Cluster, watch: ViewWatch): Promise<Prob
 }
 
 /** In turn the node that serves, the DC, and another one. */
-export function pickVictim(picture: StatusPicture, turn: number): NodeName {
+export function pickVictim(picture: StatusModel, turn: number): NodeName {
   const names = Object.keys(picture.state.layout.nodes);
   const serving = activeNode(picture, "web") ?? "";
   const { dc = "" } = picture.state;
@@ -95,7 +95,7 @@ function orderLines(cluster: Cluster): readonly string[] {
   return ["more was started or stopped than once at the beginning:", ...lines];
 }
 
-function shots(before: StatusPicture, after: StatusPicture): readonly string[] {
+function shots(before: StatusModel, after: StatusModel): readonly string[] {
   return Object.keys(after.state.layout.nodes).flatMap((node) => {
     const times = fencedTimes(after, node) - fencedTimes(before, node);
     return times > 0 ? [`${node} was shot ${times} times`] : [];

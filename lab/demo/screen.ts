@@ -7,7 +7,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { NodeName } from "../../src/core/model/names.js";
 import { DEFAULT_DISPLAY } from "../../src/status/display-options.js";
-import type { StatusPicture } from "../../src/status/model.js";
+import type { StatusModel } from "../../src/status/model.js";
 import { colouredText, printable } from "../../src/status/text/lines.js";
 import { statusScreen } from "../../src/status/text/status-screen.js";
 import { activeNode } from "../cluster.js";
@@ -41,7 +41,7 @@ const ACTIONS: Readonly<Record<string, Action>> = {
 };
 
 export class Screen {
-  private picture: StatusPicture | undefined;
+  private picture: StatusModel | undefined;
   private since = { what: "the start", atMs: monotonicMs() };
   private said = "";
   private unplugged: NodeName | undefined;

@@ -9,7 +9,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
-import type { StatusPicture } from "../../src/status/model.js";
+import type { StatusModel } from "../../src/status/model.js";
 import { activeNode, isMember } from "../cluster.js";
 import { LabError } from "../command.js";
 import { monotonicMs } from "../monotonic.js";
@@ -128,14 +128,14 @@ async function lose(stage: Stage, victim: NodeName, hurt: () => Promise<void>): 
   const known = new Set(fencings((await stage.cluster.waitUntilSettled()).state, victim).map(({ id }) => id));
   const hurtMs = monotonicMs();
   await hurt();
-  const isNew = (picture: StatusPicture) => fencings(picture.state, victim).find(({ id }) => !known.has(id));
+  const isNew = (picture: StatusModel) => fencings(picture.state, victim).find(({ id }) => !known.has(id));
   const picture = await stage.cluster.waitFor(`${victim} is fenced`, (seen) => isNew(seen) !== undefined);
   const fencedMs = monotonicMs() - hurtMs;
   const to = await activeElsewhere(stage, victim);
   return `${isNew(picture)?.delegate} fenced it within ${seconds(fencedMs)}, the service moved to ${to}`;
 }
 
-function fencings(state: StatusPicture["state"], target: NodeName) {
+function fencings(state: StatusModel["state"], target: NodeName) {
   return state.status.fencing.filter((record) => record.target === target && record.state === "succeeded");
 }
 
@@ -153,7 +153,7 @@ async function activeWhenSettled(stage: Stage): Promise<NodeName> {
 }
 
 async function activeElsewhere(stage: Stage, from: NodeName): Promise<NodeName> {
-  const elsewhere = (picture: StatusPicture) => ![undefined, from].includes(activeNode(picture, "proxy"));
+  const elsewhere = (picture: StatusModel) => ![undefined, from].includes(activeNode(picture, "proxy"));
   const picture = await stage.cluster.waitFor(`the proxy is active on another node than ${from}`, elsewhere);
   return activeNode(picture, "proxy") ?? from;
 }

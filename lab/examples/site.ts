@@ -8,7 +8,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { NodeName } from "../../src/core/model/names.js";
-import type { StatusPicture } from "../../src/status/model.js";
+import type { StatusModel } from "../../src/status/model.js";
 import { activeNode, Cluster, isMember } from "../cluster.js";
 import { LabError } from "../command.js";
 import type { Lab } from "../lab.js";
@@ -91,7 +91,7 @@ export class Site {
   }
 
   /** Both nodes are members, and nothing is left to do. */
-  settled(): Promise<StatusPicture> {
+  settled(): Promise<StatusModel> {
     return this.cluster.waitUntilSettled(PATIENCE_MS);
   }
 

@@ -8,7 +8,7 @@
 import { randomBytes } from "node:crypto";
 import type { TLSSocket } from "node:tls";
 import { type Credentials, type Keyring, knownKeys } from "../core/cib/credentials.js";
-import type { Layout } from "../core/cib/layout.js";
+import type { MembershipConfig } from "../core/cib/layout.js";
 import type { Guest } from "../core/joining/admission.js";
 import { unexpiredTokens } from "../core/joining/tokens.js";
 import type { NodeName } from "../core/model/names.js";
@@ -36,7 +36,7 @@ export interface DeskSettings extends Pick<Welcome, "cluster" | "tokenMs" | "por
 }
 
 export interface DeskHost {
-  readonly layout: () => Layout;
+  readonly layout: () => MembershipConfig;
   readonly credentials: () => Credentials;
   readonly keyring: () => Keyring;
   readonly request: (author: string, request: Request) => Promise<Response>;
@@ -47,7 +47,7 @@ type Answer = Exclude<JoinFrame, { kind: "question" }>;
 /** A random token that points to this node. It is valid only after the cluster has recorded it. */
 export function newToken(
   { cluster, self, port }: Pick<DeskSettings, "cluster" | "self" | "port">,
-  { nodes }: Layout,
+  { nodes }: MembershipConfig,
 ): string {
   return printJoinToken({ cluster, secret: randomBytes(SECRET_BYTES), addresses: nodes[self]?.addresses ?? [], port });
 }

@@ -7,7 +7,7 @@
  * is told in the log what counts.
  */
 import { chmod, readFile, realpath, stat } from "node:fs/promises";
-import type { Layout } from "../core/cib/layout.js";
+import type { MembershipConfig } from "../core/cib/layout.js";
 import { layoutDifferences } from "../core/cib/layout-differences.js";
 import { withLayout } from "../formats/node-config/quorate-yaml-printer.js";
 import type { Logger } from "./log.js";
@@ -20,8 +20,8 @@ export class LayoutInFile {
   /** `written`: what the file says now. */
   constructor(
     private readonly path: string,
-    private written: Layout,
-    inForce: Layout,
+    private written: MembershipConfig,
+    inForce: MembershipConfig,
     private readonly logger: Logger,
   ) {
     const differences = layoutDifferences(written, inForce);
@@ -31,7 +31,7 @@ export class LayoutInFile {
     logger.warn({ differences }, text);
   }
 
-  follow(layout: Layout): void {
+  follow(layout: MembershipConfig): void {
     if (!this.isOurs || layoutDifferences(this.written, layout).length === 0) return;
     this.written = layout;
     this.writing = this.writing.then(() => this.write(layout));
@@ -42,7 +42,7 @@ export class LayoutInFile {
     return this.writing;
   }
 
-  private async write(layout: Layout): Promise<void> {
+  private async write(layout: MembershipConfig): Promise<void> {
     try {
       const path = await realpath(this.path);
       const [{ mode }, text] = await Promise.all([stat(path), readFile(path, "utf8")]);

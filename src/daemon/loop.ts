@@ -12,7 +12,7 @@
 import { randomBytes } from "node:crypto";
 import type { AlertRun } from "../core/alerts/alert-runs.js";
 import { type Credentials, credentialsOf, type Keyring, withoutCredentials } from "../core/cib/credentials.js";
-import type { Layout, WitnessOptions } from "../core/cib/layout.js";
+import type { MembershipConfig, WitnessOptions } from "../core/cib/layout.js";
 import type { Revision } from "../core/cib/revision.js";
 import type { JournalEntry } from "../core/journal/entry.js";
 import { assertNever } from "../core/model/invariant.js";
@@ -21,7 +21,7 @@ import type { Now, Step } from "../core/model/step.js";
 import type { TraceEvent } from "../core/model/trace.js";
 import { newestRevision } from "../core/node/context/step-context.js";
 import { clusterState, createNode, type NodeState, nextDeadline, stepNode } from "../core/node/node.js";
-import type { Answer, Question } from "../core/planner/scheduler-job.js";
+import type { SchedulerJob, SchedulerResult } from "../core/planner/scheduler-job.js";
 import type { ClusterState, Response } from "../core/protocol/client-api.js";
 import type {
   AskOutcome,
@@ -55,13 +55,13 @@ export interface World {
   readonly persist: (record: DiskRecord) => Promise<string | undefined>;
   readonly runOperation: (operation: OperationRun) => Promise<OperationResult>;
   readonly runFenceAgent: (run: FenceAgentSpec) => Promise<FenceAgentResult>;
-  readonly think: (question: Question) => Promise<Answer>;
+  readonly think: (question: SchedulerJob) => Promise<SchedulerResult>;
   readonly reply: (id: number, response: Response) => void;
   readonly askWitness: (witness: WitnessOptions, question: WitnessQuestion) => Promise<AskOutcome>;
   /** Resolves with whether the witness has stored the update. */
   readonly updateWitnessKey: (update: WitnessKeyUpdate) => Promise<boolean>;
   readonly keyring: (keyring: Keyring) => void;
-  readonly layout: (layout: Layout) => void;
+  readonly layout: (layout: MembershipConfig) => void;
   readonly route: (peer: NodeName, links: readonly number[]) => void;
   readonly announce: () => void;
   readonly lease: (resource: ResourceId, seconds: number) => void;

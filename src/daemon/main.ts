@@ -11,7 +11,7 @@ import { readClusterKey } from "./cluster-key.js";
 import { Daemon, type DaemonSettings } from "./daemon.js";
 import { type Log, openLog } from "./log.js";
 import { ownName, thisMachine } from "./own-name.js";
-import { goFirst } from "./priority.js";
+import { setRealtimePriority } from "./priority.js";
 import { ExitCode, handleUncaught, programVersion, Refusal, readConfigFile, runProgram } from "./program.js";
 import { holderOf, StateDirectoryInUse } from "./store/state-lock.js";
 import { StateRefused } from "./store/state-refused.js";
@@ -82,7 +82,7 @@ async function run(settings: DaemonSettings): Promise<void> {
   const log = openLog(settings.config.logLevel, { node: settings.self });
   const onFatal = (error: unknown) => failStop(log, error);
   handleUncaught(log.logger, onFatal);
-  const mayBeLate = goFirst();
+  const mayBeLate = setRealtimePriority();
   if (mayBeLate) log.logger.warn(mayBeLate);
   let stopRequested = false;
   const onExit = (why: string, final: boolean) => {

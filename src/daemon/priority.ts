@@ -14,7 +14,7 @@ import { setFlagsFromString } from "node:v8";
 export const PRIORITY = "1";
 
 /** Returns a warning if the policy cannot be set, for example without root or CAP_SYS_NICE. */
-export function goFirst(): string | undefined {
+export function setRealtimePriority(): string | undefined {
   // A parallel minor collection waits for its slowest helper, which on a busy machine costs more than it saves.
   setFlagsFromString("--no-parallel-scavenge");
   try {

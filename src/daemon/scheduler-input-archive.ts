@@ -9,7 +9,7 @@ import { rmSync, symlinkSync } from "node:fs";
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Millis } from "../core/model/duration.js";
-import type { Answer, Question } from "../core/planner/scheduler-job.js";
+import type { SchedulerJob, SchedulerResult } from "../core/planner/scheduler-job.js";
 import { DECISIONS_DIRECTORY } from "../wire/frames.js";
 import { replaceFile } from "./store/durable-file.js";
 
@@ -17,12 +17,12 @@ const KEPT = 100;
 /** By then the cluster has done most of it. */
 const PAUSE_MS: Millis = 1000;
 
-function isWorthSaving(answer: Answer): boolean {
+function isWorthSaving(answer: SchedulerResult): boolean {
   return answer.kind === "decided" && (answer.decision.graph.actions.length > 0 || answer.decision.error !== undefined);
 }
 
 export class DecisionFiles {
-  private waiting: Question[] = [];
+  private waiting: SchedulerJob[] = [];
   private writing: Promise<void> = Promise.resolve();
   private timer: NodeJS.Timeout | undefined;
   private trouble: string | undefined;
@@ -38,7 +38,7 @@ export class DecisionFiles {
     return files;
   }
 
-  note(question: Question, answer: Answer): void {
+  note(question: SchedulerJob, answer: SchedulerResult): void {
     if (!isWorthSaving(answer)) return;
     this.waiting.push(question);
     this.timer ??= setTimeout(() => void this.write(), PAUSE_MS).unref();
@@ -54,7 +54,7 @@ export class DecisionFiles {
     return this.writing;
   }
 
-  private async writeAll(questions: readonly Question[]): Promise<void> {
+  private async writeAll(questions: readonly SchedulerJob[]): Promise<void> {
     // There are passwords in them.
     await mkdir(this.directory, { recursive: true, mode: 0o700 });
     for (const { input } of questions) {

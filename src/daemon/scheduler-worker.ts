@@ -9,7 +9,7 @@ import { totalmem } from "node:os";
 import { Worker } from "node:worker_threads";
 import { formatDuration } from "../core/model/duration.js";
 import { errorSummary } from "../core/model/invariant.js";
-import type { Answer, Question } from "../core/planner/scheduler-job.js";
+import type { SchedulerJob, SchedulerResult } from "../core/planner/scheduler-job.js";
 import type { WorkerLogger } from "./log.js";
 import type { Reply } from "./scheduler-thread.js";
 
@@ -24,7 +24,8 @@ export class Thinker {
   private readonly settings: typeof DEFAULTS;
   private worker: Worker | undefined;
   /** The first entry is running. */
-  private readonly queue: { readonly question: Question; readonly resolve: (answer: Answer) => void }[] = [];
+  private readonly queue: { readonly question: SchedulerJob; readonly resolve: (answer: SchedulerResult) => void }[] =
+    [];
   private timer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -36,7 +37,7 @@ export class Thinker {
   }
 
   /** Never rejects. */
-  think(question: Question): Promise<Answer> {
+  think(question: SchedulerJob): Promise<SchedulerResult> {
     return new Promise((resolve) => {
       if (this.queue.push({ question, resolve }) === 1) this.run(question);
     });
@@ -49,7 +50,7 @@ export class Thinker {
     await this.stopWorker();
   }
 
-  private run(question: Question): void {
+  private run(question: SchedulerJob): void {
     const { timeoutMs } = this.settings;
     this.timer = setTimeout(() => this.abort(new Error(`timed out after ${formatDuration(timeoutMs)}`)), timeoutMs);
     try {

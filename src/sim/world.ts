@@ -8,14 +8,14 @@
  */
 
 import { NO_REVISION } from "../core/cib/history.js";
-import type { Layout, QuorumOptions } from "../core/cib/layout.js";
+import type { MembershipConfig, QuorumOptions } from "../core/cib/layout.js";
 import { type AttemptResult, RETRY_WINDOW_MS } from "../core/client/retry.js";
 import type { JournalEntry } from "../core/journal/entry.js";
 import { memberNames, sameViewId } from "../core/membership/view.js";
 import type { Millis } from "../core/model/duration.js";
 import { compareNames, type NodeName, type ResourceId } from "../core/model/names.js";
 import type { Now, Step } from "../core/model/step.js";
-import { think } from "../core/planner/scheduler-job.js";
+import { runSchedulerJob } from "../core/planner/scheduler-job.js";
 import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
 import type {
   DiskRecord,
@@ -89,8 +89,8 @@ export class World<State> {
   /** Whether commands run the production client. Otherwise each makes one attempt, so that a story can show it alone. */
   clientsRetry = false;
   /** Of the founders' quorate.yaml, and of everybody else's. */
-  readonly layout: Layout;
-  readonly #wholeLayout: Layout;
+  readonly layout: MembershipConfig;
+  readonly #wholeLayout: MembershipConfig;
   readonly #machines = new Map<NodeName, Machine<State>>();
   readonly #random: Random;
   #nextRequest = 1;
@@ -445,7 +445,7 @@ export class World<State> {
     return machine;
   }
 
-  #quorateYaml(node: NodeName): Layout {
+  #quorateYaml(node: NodeName): MembershipConfig {
     return this.layout.nodes[node] ? this.layout : this.#wholeLayout;
   }
 
@@ -583,7 +583,7 @@ export class World<State> {
         return;
       case "think":
         this.queue.after(this.options.thinkingMs ?? 0, () => {
-          const answer = think(effect.question);
+          const answer = runSchedulerJob(effect.question);
           const error = answer.kind === "decided" ? answer.decision.error : undefined;
           if (error) throw new Violation("every transition passes verification", { node: daemon.node, error });
           this.#hand(daemon, { kind: "thought", ticket: effect.ticket, answer });
@@ -812,14 +812,14 @@ export class World<State> {
   }
 }
 
-function withNodes(layout: Layout, nodes: readonly NodeName[]): Layout {
+function withNodes(layout: MembershipConfig, nodes: readonly NodeName[]): MembershipConfig {
   return {
     ...layout,
     nodes: Object.fromEntries(Object.entries(layout.nodes).filter(([name]) => nodes.includes(name))),
   };
 }
 
-function newLayout({ nodes, links = 1, quorum, votes = {} }: WorldOptions): Layout {
+function newLayout({ nodes, links = 1, quorum, votes = {} }: WorldOptions): MembershipConfig {
   const listed = nodes.map((name, index) => {
     const addresses = Array.from({ length: links }, (_, link) => `198.18.${link}.${index + 1}`);
     return [name, { id: index + 1, addresses, votes: votes[name] ?? 1 }] as const;

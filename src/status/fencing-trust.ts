@@ -10,7 +10,7 @@ import { countsOnWatchdogs } from "../core/fencing/watchdog.js";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import type { PrimitiveSettings, Settings } from "../core/scheduler/resolve/settings.js";
-import type { StatusPicture } from "./model.js";
+import type { StatusModel } from "./model.js";
 
 export interface FencingTrust {
   /** `warning`: it may work. `bad`: it cannot. */
@@ -25,7 +25,7 @@ export const ADD_DEVICE =
   "no device (nothing is started or recovered); add one: crm configure primitive fence-NODE stonith:AGENT params ...";
 
 /** Undefined where there is nothing to protect, or nothing to prove. */
-export function fencingTrust({ state, view, now }: StatusPicture): FencingTrust | undefined {
+export function fencingTrust({ state, view, now }: StatusModel): FencingTrust | undefined {
   if (!view.settings.options["stonith-enabled"]) {
     return isSafeWithout(view.settings)
       ? { style: "good", text: "off; leases do without" }
@@ -54,7 +54,7 @@ function isSafeWithout({ primitives }: Settings): boolean {
 }
 
 /** Of one node, in few words. */
-export function nodeTrust(node: NodeName, { state, view, now }: StatusPicture): FencingTrust | undefined {
+export function nodeTrust(node: NodeName, { state, view, now }: StatusModel): FencingTrust | undefined {
   if (!view.settings.options["stonith-enabled"] || !view.settings.hasFenceDevice) return undefined;
   if (isGuarded(node, state)) return { style: "good", text: "watchdog fed" };
   if (!hasDevice(node, state)) return { style: "bad", text: "no fence device" };

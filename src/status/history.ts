@@ -10,7 +10,7 @@ import { formatScore, INFINITY } from "../core/model/score.js";
 import type { FailureBan as ObservedBan, ObservedInstance } from "../core/scheduler/observe/observation.js";
 import type { DisplayOptions } from "./display-options.js";
 import { showsHistory, showsNode } from "./focus.js";
-import type { StatusPicture, ViewPicture } from "./model.js";
+import type { StatusModel, ViewPicture } from "./model.js";
 
 /** The field's words for how an operation ended. */
 export const OUTCOMES = {
@@ -71,7 +71,7 @@ export interface FailedAction {
 }
 
 /** Also those that found something degraded, as the field's tools list them. Sorted by resource. */
-export function failedActions(picture: StatusPicture, options: DisplayOptions): FailedAction[] {
+export function failedActions(picture: StatusModel, options: DisplayOptions): FailedAction[] {
   const { nodes } = picture.state.status;
   const failed = sortedKeys(nodes).flatMap((node) =>
     finishedRecords(nodes[node]?.operations ?? {})

@@ -17,13 +17,13 @@ import { votersOf } from "../core/quorum/quorum.js";
 import type { GroupView, InstanceView, NodeView, ResourceView } from "../core/scheduler/current.js";
 import { DEFAULT_DISPLAY } from "./display-options.js";
 import { failedActions, failureBans } from "./history.js";
-import type { StatusPicture } from "./model.js";
+import type { StatusModel } from "./model.js";
 import { shownAttributes } from "./text/attribute-lines.js";
 import { pinsInForce } from "./text/constraint-lines.js";
 import { quorumFigures } from "./text/quorum-lines.js";
 import { simpleStatus } from "./text/simple-status.js";
 
-export function statusJson(picture: StatusPicture) {
+export function statusJson(picture: StatusModel) {
   const { state, view } = picture;
   return {
     format: "quorate-status/1",
@@ -48,7 +48,7 @@ export function statusJson(picture: StatusPicture) {
   };
 }
 
-function summary({ state, view }: StatusPicture) {
+function summary({ state, view }: StatusModel) {
   const { revision } = state;
   return {
     stack: "quorate",
@@ -79,7 +79,7 @@ function quorumJson(state: ClusterState) {
   return { quorate, note, ...quorumFigures(state), options, counted, changing: revision.layoutBefore !== undefined };
 }
 
-function nodeJson(node: NodeView, picture: StatusPicture) {
+function nodeJson(node: NodeView, picture: StatusModel) {
   const { state } = picture;
   const attributes = shownAttributes(node.name, picture);
   const operations = state.status.nodes[node.name]?.operations ?? {};

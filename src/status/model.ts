@@ -17,14 +17,14 @@ export interface ViewPicture {
   readonly state?: ClusterState;
 }
 
-export interface StatusPicture extends ViewPicture {
+export interface StatusModel extends ViewPicture {
   readonly state: ClusterState;
   /** Wall clock at which it was taken. */
   readonly now: number;
 }
 
 /** If the scheduler cannot read the configuration, the picture shows the nodes and the error, but no resources. */
-export function takePicture(state: ClusterState, now: number): StatusPicture {
+export function takePicture(state: ClusterState, now: number): StatusModel {
   const facts = factsOf(state, now);
   try {
     const view = checkedView(facts);

@@ -9,7 +9,7 @@ import { DEFAULT_DISPLAY, type DisplayOptions } from "./display-options.js";
 import { focusedResources, showsNode } from "./focus.js";
 import { type PageOptions, PLAIN_PAGE, statusHtml } from "./html.js";
 import { statusJson } from "./json.js";
-import { type StatusPicture, takePicture } from "./model.js";
+import { type StatusModel, takePicture } from "./model.js";
 import { colouredText, plainText } from "./text/lines.js";
 import { simpleStatus } from "./text/simple-status.js";
 import { statusScreen } from "./text/status-screen.js";
@@ -42,7 +42,7 @@ export function statusOutput(state: ClusterState, now: number, request: StatusRe
   return { lines: [text], exitCode };
 }
 
-function statusLines(picture: StatusPicture, request: StatusRequest): readonly string[] {
+function statusLines(picture: StatusModel, request: StatusRequest): readonly string[] {
   const { display, form, colour, page = PLAIN_PAGE, refreshMs = REFRESH_MS } = request;
   switch (form) {
     case "json":
@@ -59,7 +59,7 @@ function statusLines(picture: StatusPicture, request: StatusRequest): readonly s
 }
 
 /** A misspelt name would pass for a node without trouble. */
-function checkFocus(picture: StatusPicture, options: DisplayOptions): void {
+function checkFocus(picture: StatusModel, options: DisplayOptions): void {
   const { onlyNode, onlyResource } = options;
   const { layout, revision } = picture.state;
   const tags = (revision.configuration.tags ?? []).map(({ id }) => id);

@@ -1,18 +1,18 @@
 /** What can be done about a selected node or resource: lines of `crm`, so the screen teaches what it does and has no rule of its own. */
 import { isPin } from "../core/cib/pins.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
-import type { StatusPicture } from "../status/model.js";
+import type { StatusModel } from "../status/model.js";
 import type { Subject } from "../status/text/lines.js";
 import { findResource } from "../status/text/resource-lines.js";
 
 /** The words behind `crm`. */
 export type CrmLine = readonly string[];
 
-export function actionsOn({ kind, id }: Subject, picture: StatusPicture): CrmLine[] {
+export function actionsOn({ kind, id }: Subject, picture: StatusModel): CrmLine[] {
   return kind === "node" ? nodeActions(id, picture) : resourceActions(id, picture);
 }
 
-function nodeActions(name: string, { view }: StatusPicture): CrmLine[] {
+function nodeActions(name: string, { view }: StatusModel): CrmLine[] {
   const node = view.nodes.find((each) => each.name === name);
   if (!node) return [];
   return [
@@ -23,7 +23,7 @@ function nodeActions(name: string, { view }: StatusPicture): CrmLine[] {
   ];
 }
 
-function resourceActions(id: string, { state, view }: StatusPicture): CrmLine[] {
+function resourceActions(id: string, { state, view }: StatusModel): CrmLine[] {
   const resource = findResource(view.resources, id);
   if (!resource) return [["resource", "cleanup", id]];
   const places = "on" in resource ? resource.on.map(({ node }) => node) : [];

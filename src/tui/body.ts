@@ -5,7 +5,7 @@
  */
 import type { Millis } from "../core/model/duration.js";
 import type { DisplayOptions } from "../status/display-options.js";
-import type { StatusPicture } from "../status/model.js";
+import type { StatusModel } from "../status/model.js";
 import { heading, item, joinSections, type Line, plainText, type Subject, styled } from "../status/text/lines.js";
 import { simpleStatus, type Trouble, troublesOf, type Verdict } from "../status/text/simple-status.js";
 import { statusScreen } from "../status/text/status-screen.js";
@@ -29,7 +29,7 @@ export interface Body {
 export const EMPTY_BODY: Body = { verdict: { exitCode: 2, text: "" }, lines: [], stops: [] };
 
 export function liveBody(
-  picture: StatusPicture,
+  picture: StatusModel,
   heirs: Heirs,
   display: DisplayOptions,
   folded: ReadonlySet<string>,
@@ -44,7 +44,7 @@ export function liveBody(
 }
 
 /** Leases run out in tenths of a second; all else takes seconds, as do nodes that are waited for. */
-function counting({ state, view }: StatusPicture, moving: readonly Line[]): Pick<Body, "countsEachMs"> {
+function counting({ state, view }: StatusModel, moving: readonly Line[]): Pick<Body, "countsEachMs"> {
   if (state.status.leases?.over === false) return { countsEachMs: 100 };
   const isWaiting = moving.length > 0 || view.nodes.some(({ unclean }) => unclean !== undefined);
   return isWaiting ? { countsEachMs: 1000 } : {};
@@ -54,7 +54,7 @@ export function subjectKey({ kind, id }: Subject): string {
   return `${kind} ${id}`;
 }
 
-function troubleLines(picture: StatusPicture): Line[] {
+function troubleLines(picture: StatusModel): Line[] {
   const troubles = troublesOf(picture);
   return troubles.length > 0 ? [heading("Trouble:"), ...troubles.map(troubleLine)] : [];
 }

@@ -3,7 +3,7 @@
  * with the time and what the keys would do now. As many as the terminal has rows, none longer than it is wide.
  */
 import { formatVersion } from "../core/cib/revision.js";
-import type { StatusPicture } from "../status/model.js";
+import type { StatusModel } from "../status/model.js";
 import { formatTime } from "../status/text/date.js";
 import {
   BLANK,
@@ -53,7 +53,7 @@ function headLines({ picture, connection, columns, body }: LiveModel, now: numbe
 }
 
 /** What is wrong is told below it. */
-function verdictLine({ state }: StatusPicture, { text, exitCode }: Verdict): Line {
+function verdictLine({ state }: StatusModel, { text, exitCode }: Verdict): Line {
   const { cluster, dc, quorate, quorumNote, revision } = state;
   return line(
     `${cluster}: `,

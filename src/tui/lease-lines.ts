@@ -8,7 +8,7 @@ import type { ClusterState } from "../core/protocol/client-api.js";
 import { instanceViews } from "../core/scheduler/current.js";
 import type { Placement } from "../core/scheduler/schedule.js";
 import { schedule } from "../core/scheduler/schedule.js";
-import type { StatusPicture } from "../status/model.js";
+import type { StatusModel } from "../status/model.js";
 import { item, type Line, naming, type Span } from "../status/text/lines.js";
 
 /** Where each instance will be when the leases that run now are over. Without any: nowhere. */
@@ -20,7 +20,7 @@ export function heirsOf(state: ClusterState): Heirs {
   return schedule({ ...factsOf(state, leases.until), leases: "over" }).placements;
 }
 
-export function leaseLines({ state, view, now }: StatusPicture, heirs: Heirs): Line[] {
+export function leaseLines({ state, view, now }: StatusModel, heirs: Heirs): Line[] {
   const { leases } = state.status;
   if (!leases || leases.over) return [];
   const gone = view.nodes.filter((node) => node.state === "lost" || node.state === "unseen").map(({ name }) => name);

@@ -8,7 +8,7 @@
 import type { JournalEntry } from "../core/journal/entry.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { type DisplayOptions, SUMMARY, withoutSections } from "../status/display-options.js";
-import { type StatusPicture, takePicture } from "../status/model.js";
+import { type StatusModel, takePicture } from "../status/model.js";
 import { formatTime } from "../status/text/date.js";
 import { tell } from "../status/text/journal-words.js";
 import { type Line, line, styled } from "../status/text/lines.js";
@@ -22,7 +22,7 @@ export interface LiveModel {
   readonly columns: number;
   readonly connection: Connection;
   /** The newest that was seen, at the time when it was still so. */
-  readonly picture?: StatusPicture;
+  readonly picture?: StatusModel;
   /** Of the picture's state. */
   readonly heirs: Heirs;
   readonly body: Body;

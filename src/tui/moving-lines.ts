@@ -5,12 +5,12 @@
 import { isProbe } from "../core/cib/operation-result.js";
 import type { FencingRecord, OperationRecord } from "../core/cib/status.js";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
-import type { StatusPicture } from "../status/model.js";
+import type { StatusModel } from "../status/model.js";
 import { fencedAction } from "../status/text/fencing-lines.js";
 import { heading, item, type Line, naming, styled } from "../status/text/lines.js";
 import { type Heirs, leaseLines } from "./lease-lines.js";
 
-export function movingLines(picture: StatusPicture, heirs: Heirs): Line[] {
+export function movingLines(picture: StatusModel, heirs: Heirs): Line[] {
   const { state, now } = picture;
   const operations = sortedKeys(state.status.nodes).flatMap((node) =>
     Object.values(state.status.nodes[node]?.operations ?? {})
@@ -23,7 +23,7 @@ export function movingLines(picture: StatusPicture, heirs: Heirs): Line[] {
   return lines.length > 0 ? [heading("Under way:"), ...lines] : [];
 }
 
-function operationLine(node: NodeName, record: OperationRecord, { view, now }: StatusPicture): Line {
+function operationLine(node: NodeName, record: OperationRecord, { view, now }: StatusModel): Line {
   const { operation, resource, interval, lastRcChange } = record;
   const primitive = view.observation.instances.find(({ historyId }) => historyId === resource)?.resource;
   const most = primitive ? ` of at most ${primitive.operation(operation, interval).timeout / 1000} s` : "";

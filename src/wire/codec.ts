@@ -8,7 +8,7 @@ import type { Heartbeat, PeerMessage } from "../core/protocol/peer-messages.js";
 import { type ClientFrame, clientFrame, type PeerFrame, peerFrame, type ServerFrame, serverFrame } from "./frames.js";
 import { type JoinFrame, type JoinToken, joinFrame, joinToken } from "./join-shapes.js";
 import { heartbeat, peerMessage } from "./peer-shapes.js";
-import { type Shape, WireRefusal } from "./shape.js";
+import { DecodeError, type Shape } from "./shape.js";
 import { type WitnessFrame, witnessFrame } from "./witness-shapes.js";
 
 // Strict shapes need to see unknown fields in order to refuse them.
@@ -61,7 +61,7 @@ function check<T>(shape: Shape<T>, message: object): Decoded<T> {
   try {
     return { ok: true, value: shape.fromWire(message) };
   } catch (error) {
-    if (error instanceof WireRefusal) return { ok: false, code: "not-acceptable", reason: error.message };
+    if (error instanceof DecodeError) return { ok: false, code: "not-acceptable", reason: error.message };
     throw error;
   }
 }

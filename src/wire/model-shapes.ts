@@ -29,8 +29,8 @@ import type {
   XmlNote,
 } from "../core/cib/configuration.js";
 import type {
-  Layout,
   LayoutNode,
+  MembershipConfig,
   QuorumOptions,
   QuorumStanding,
   TieBreaker,
@@ -43,10 +43,10 @@ import type {
   FencingRecord,
   LeaseWord,
   NodeStatus,
+  OneShotRequest,
   OperationOutcome,
   OperationRecord,
-  QuorumWord,
-  Wish,
+  QuorumStatus,
 } from "../core/cib/status.js";
 import type { Member, View, ViewId } from "../core/membership/view.js";
 import type { Role } from "../core/model/role.js";
@@ -340,7 +340,7 @@ const quorumOptions = record<QuorumOptions>({
   ),
 });
 
-export const layout = record<Layout>({
+export const layout = record<MembershipConfig>({
   nodes: table(record<LayoutNode>({ id: number, addresses: list(text), votes: count })),
   quorum: quorumOptions,
   standing: optional(record<QuorumStanding>({ voters: optional(nameList), tieBreaker: optional(text) })),
@@ -416,13 +416,13 @@ export const fencingRecord = record<FencingRecord>({
   tookMs: optional(number),
 });
 
-export const wish = union<Wish>({
+export const wish = union<OneShotRequest>({
   move: { resource: text, to: optional(text), from: optional(text) },
   restart: { resource: text, after: table(count) },
   fence: { node: text, action: optional(choice({ reboot: 1, off: 2 })) },
 });
 
-export const quorumWord = record<QuorumWord>({
+export const quorumWord = record<QuorumStatus>({
   view: viewId,
   quorate: flag,
   votes: count,

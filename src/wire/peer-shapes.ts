@@ -4,18 +4,18 @@ import type { RevisionVersion } from "../core/cib/revision.js";
 import type { ViewId } from "../core/membership/view.js";
 import type { NodeFault } from "../core/node/peers/faults.js";
 import type {
-  DeafLinks,
+  DownLinks,
   EndingReport,
   Heartbeat,
+  HeartbeatAcks,
   LastHeard,
-  MachineWord,
   MemberReport,
   Overdue,
+  PeerInfo,
   PeerMessage,
   SentHere,
   Stall,
   StatusChange,
-  Watch,
 } from "../core/protocol/peer-messages.js";
 import { journalEntry, journalNote, journalSpan } from "./journal-shapes.js";
 import {
@@ -39,6 +39,7 @@ import { request, response } from "./request-shapes.js";
 import {
   choice,
   count,
+  DecodeError,
   flag,
   list,
   name,
@@ -49,7 +50,6 @@ import {
   type Shape,
   text,
   union,
-  WireRefusal,
 } from "./shape.js";
 
 const stall = record<Stall>({ lateMs: number, time: number });
@@ -72,10 +72,12 @@ export const heartbeat = record<Heartbeat>({
   revision: revisionVersion,
   stall: optional(stall),
   faults: optionally(list(nodeFault)),
-  watch: optional(record<Watch>({ fed: flag, quorate: flag, numbers: list(count), quorateMs: optional(number) })),
-  deafOn: list(record<DeafLinks>({ node: name, links: list(count) })),
+  watch: optional(
+    record<HeartbeatAcks>({ fed: flag, quorate: flag, numbers: list(count), quorateMs: optional(number) }),
+  ),
+  deafOn: list(record<DownLinks>({ node: name, links: list(count) })),
   machine: optional(
-    record<MachineWord>({ version: text, clock: count, featureLevel: optional(count), requiredLevel: optional(count) }),
+    record<PeerInfo>({ version: text, clock: count, featureLevel: optional(count), requiredLevel: optional(count) }),
   ),
 });
 
@@ -169,14 +171,14 @@ export const peerMessage: Shape<PeerMessage> = {
     try {
       return sentMessage.fromWire(wire);
     } catch (error) {
-      if (error instanceof WireRefusal) return unreadable(wire, error);
+      if (error instanceof DecodeError) return unreadable(wire, error);
       throw error;
     }
   },
 };
 
 /** Throws the original refusal if the message has no readable envelope. */
-function unreadable(wire: unknown, refusal: WireRefusal): PeerMessage {
+function unreadable(wire: unknown, refusal: DecodeError): PeerMessage {
   try {
     const [message, reason] = [envelope.fromWire(wire), refusal.message];
     if (message.kind === "request") return { ...message, kind: "unreadable-request", reason };

@@ -1,6 +1,6 @@
 /** The wire and disk format of a scheduling reason (`Reason` in proto/cluster.proto). */
 import type { Reason } from "../core/scheduler/reason.js";
-import { record, type Shape, text, WireRefusal } from "./shape.js";
+import { DecodeError, record, type Shape, text } from "./shape.js";
 
 const textReason = record<{ requested: { what: string } }>({ requested: record({ what: text }) });
 
@@ -9,7 +9,7 @@ export const reason: Shape<Reason> = {
   toWire: (what) => textReason.toWire({ requested: { what } }),
   fromWire: (wire) => {
     const [kind, facts] = Object.entries(wire ?? {})[0] ?? [];
-    if (kind === undefined || kind.startsWith("$") || !facts) throw new WireRefusal("a reason expected");
+    if (kind === undefined || kind.startsWith("$") || !facts) throw new DecodeError("a reason expected");
     return kind === "requested" ? textReason.fromWire(wire).requested.what : legacyReason(kind, facts);
   },
 };

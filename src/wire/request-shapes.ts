@@ -29,6 +29,7 @@ import {
 import {
   choice,
   count,
+  DecodeError,
   flag,
   list,
   name,
@@ -39,7 +40,6 @@ import {
   strict,
   text,
   union,
-  WireRefusal,
 } from "./shape.js";
 
 const promoted = choice<"Promoted">({ Promoted: 4 });
@@ -108,7 +108,7 @@ export const request = strict<Request>({
   fromWire: (wire) => {
     const body = requestBody.fromWire(wire);
     const given = attempt.fromWire((wire as { attempt?: unknown }).attempt);
-    if (given && given.id.length > MAX_REQUEST_ID_LENGTH) throw new WireRefusal("the request id is too long");
+    if (given && given.id.length > MAX_REQUEST_ID_LENGTH) throw new DecodeError("the request id is too long");
     return given ? { ...body, attempt: given } : body;
   },
 });

@@ -5,10 +5,10 @@
  * what a peer or a client has no business sending. A shape names every field of its type, so a field that is added to
  * the model and forgotten here does not compile; the round-trip tests find one that is missing in proto/.
  *
- * Reading is total: whatever the bytes were, a shape gives a whole value of its type or throws `WireRefusal`, which says
+ * Reading is total: whatever the bytes were, a shape gives a whole value of its type or throws `DecodeError`, which says
  * where (`report.own.operations`) and what. Reading copies, so no generated object ever reaches the core.
  */
-export class WireRefusal extends Error {
+export class DecodeError extends Error {
   private at = "";
 
   constructor(private readonly what: string) {
@@ -72,7 +72,7 @@ export function choice<T extends string>(numbers: Readonly<Record<T, number>>): 
     toWire: (value) => numbers[value],
     fromWire: (wire) => {
       const word = words.get(wire as number);
-      if (word === undefined) throw new WireRefusal(`one of ${[...words.values()].join(", ")} expected`);
+      if (word === undefined) throw new DecodeError(`one of ${[...words.values()].join(", ")} expected`);
       return word;
     },
   };
@@ -161,11 +161,11 @@ export function strict<T>(shape: Shape<T>): Shape<T> {
 
 /** protobufjs collects fields with unknown numbers in `$unknowns`, and gives absent repeated fields as empty arrays. */
 function checkKnown(source: Wire, fields: object): void {
-  if (source.$unknowns !== undefined) throw new WireRefusal("unknown field");
+  if (source.$unknowns !== undefined) throw new DecodeError("unknown field");
   for (const field of Object.keys(source)) {
     if (Object.hasOwn(fields, field)) continue;
     const value = source[field];
-    if (!Array.isArray(value) || value.length > 0) throw new WireRefusal("unknown field").within(field);
+    if (!Array.isArray(value) || value.length > 0) throw new DecodeError("unknown field").within(field);
   }
 }
 
@@ -182,14 +182,14 @@ export function union<T extends { readonly kind: string }>(members: Members<T>):
   return {
     toWire: (value) => {
       const member = byKind.get(value.kind);
-      if (!member) throw new WireRefusal(`no message for the kind ${value.kind}`);
+      if (!member) throw new DecodeError(`no message for the kind ${value.kind}`);
       return { [member.field]: member.shape.toWire(value) };
     },
     fromWire: (wire) => {
       const source = expect(wire, isObject, "a message");
       const set = fields.filter(({ field }) => Object.hasOwn(source, field) && source[field] != null);
       const [only] = set;
-      if (!only || set.length > 1) throw new WireRefusal(only ? "more than one kind" : "of no kind known here");
+      if (!only || set.length > 1) throw new DecodeError(only ? "more than one kind" : "of no kind known here");
       return { kind: only.kind, ...readField(source, only.field, only.shape) } as unknown as T;
     },
   };
@@ -199,13 +199,13 @@ function readField<T>(source: Wire, field: string, shape: Shape<T>): T {
   try {
     return shape.fromWire(Object.hasOwn(source, field) ? source[field] : undefined);
   } catch (error) {
-    throw error instanceof WireRefusal ? error.within(field) : error;
+    throw error instanceof DecodeError ? error.within(field) : error;
   }
 }
 
 /** Assigning to `__proto__` anywhere later would change an object's prototype instead of the table. */
 function allowedKey(key: string): string {
-  if (key === "__proto__") throw new WireRefusal("__proto__ cannot be a name");
+  if (key === "__proto__") throw new DecodeError("__proto__ cannot be a name");
   return key;
 }
 
@@ -214,7 +214,7 @@ function camelCase(kind: string): string {
 }
 
 function expect<T>(wire: unknown, is: (value: unknown) => value is T, what: string): T {
-  if (!is(wire)) throw new WireRefusal(`${what} expected`);
+  if (!is(wire)) throw new DecodeError(`${what} expected`);
   return wire;
 }
 

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { stringify } from "yaml";
 import { Cluster, isMember } from "../../lab/cluster.js";
 import { instanceViews } from "../../src/core/scheduler/current.js";
-import type { StatusPicture } from "../../src/status/model.js";
+import type { StatusModel } from "../../src/status/model.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const OURS = "ocf:quorate:Stateful";
@@ -47,7 +47,7 @@ await inLab(import.meta.url, () => {
 async function preferred(cluster: Cluster, node: string): Promise<void> {
   for (let tries = 1; ; tries++) {
     await cluster.crm("node", "status-attr", node, "set", "master-db", "1000");
-    const isThere = (picture: StatusPicture) => promotedNodes(picture).join() === node;
+    const isThere = (picture: StatusModel) => promotedNodes(picture).join() === node;
     const seen = cluster.waitFor(`${node} is promoted`, isThere, 5000).then(() => true);
     if (tries === 5 ? await seen : await seen.catch(() => false)) return;
   }
@@ -66,7 +66,7 @@ function configuration(agent: string, powerDirectory: string, names: readonly st
   });
 }
 
-function isInService(names: readonly string[]): (picture: StatusPicture) => boolean {
+function isInService(names: readonly string[]): (picture: StatusModel) => boolean {
   return (picture) => {
     const copies = picture.view.resources.flatMap(instanceViews).filter(({ id }) => id.startsWith("db"));
     const running = copies.flatMap(({ on }) => on.filter((place) => !place.pending && !place.failed));
@@ -74,7 +74,7 @@ function isInService(names: readonly string[]): (picture: StatusPicture) => bool
   };
 }
 
-function promotedNodes(picture: StatusPicture): readonly string[] {
+function promotedNodes(picture: StatusModel): readonly string[] {
   const instances = picture.view.resources.flatMap(instanceViews);
   return instances.flatMap(({ on }) => on.filter(({ role }) => role === "Promoted").map(({ node }) => node));
 }

@@ -6,7 +6,7 @@
  */
 import { createServer, type Server, type ServerResponse } from "node:http";
 import { Command as Parser } from "commander";
-import type { StatusPicture } from "../../status/model.js";
+import type { StatusModel } from "../../status/model.js";
 import { asCommandError, CommandError, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
@@ -98,7 +98,7 @@ async function answer(url: string, response: ServerResponse, look: Look): Promis
 }
 
 /** The cluster as it is now; undefined: no daemon answers. */
-type Look = () => Promise<StatusPicture | undefined>;
+type Look = () => Promise<StatusModel | undefined>;
 
 /** Why no daemon answers is said once, and not at every question. */
 function lookout(complain: (why: string) => void): Look {
@@ -113,7 +113,7 @@ function lookout(complain: (why: string) => void): Look {
 }
 
 /** Rejects with NotConnected, or with why this user may not look. */
-async function pictureNow(): Promise<StatusPicture | undefined> {
+async function pictureNow(): Promise<StatusModel | undefined> {
   const [{ ClusterClient }, { takePicture }] = await Promise.all([
     import("../../client/cluster-client.js"),
     import("../../status/model.js"),

@@ -9,7 +9,7 @@ import { lastProof } from "../../core/fencing/facts.js";
 import { type InstanceView, instanceViews } from "../../core/scheduler/current.js";
 import { DEFAULT_DISPLAY } from "../../status/display-options.js";
 import { failureBans, historyOn } from "../../status/history.js";
-import type { StatusPicture } from "../../status/model.js";
+import type { StatusModel } from "../../status/model.js";
 import { backendsOn } from "../../status/text/backend-lines.js";
 import { quorumFigures } from "../../status/text/quorum-lines.js";
 import { simpleStatus } from "../../status/text/simple-status.js";
@@ -19,7 +19,7 @@ type Sample = readonly [labels: Readonly<Record<string, string | number>>, value
 interface Metric {
   readonly name: string;
   readonly help: string;
-  readonly samples: (picture: StatusPicture) => readonly Sample[];
+  readonly samples: (picture: StatusModel) => readonly Sample[];
 }
 
 const NODE_STATES = ["online", "standby", "maintenance", "pending", "unclean"] as const;
@@ -156,7 +156,7 @@ const METRICS: readonly Metric[] = [
 ];
 
 /** Without a picture there is no daemon to ask: `quorate_up` says so, and nothing else is claimed. */
-export async function metricsText(picture: StatusPicture | undefined): Promise<string> {
+export async function metricsText(picture: StatusModel | undefined): Promise<string> {
   const registry = new Registry();
   const up = gauge(registry, "up", "Whether the cluster daemon of this node answers", []);
   up.set(picture ? 1 : 0);
@@ -164,7 +164,7 @@ export async function metricsText(picture: StatusPicture | undefined): Promise<s
   return registry.metrics();
 }
 
-function addMetric(registry: Registry, { name, help, samples }: Metric, picture: StatusPicture): void {
+function addMetric(registry: Registry, { name, help, samples }: Metric, picture: StatusModel): void {
   const all = samples(picture);
   const [first] = all;
   // A gauge without a sample would say 0 of nothing.
@@ -179,7 +179,7 @@ function gauge(registry: Registry, name: string, help: string, labelNames: strin
 
 type Place = InstanceView["on"][number];
 
-function onEachNode(picture: StatusPicture, counts: (place: Place) => boolean): Sample[] {
+function onEachNode(picture: StatusModel, counts: (place: Place) => boolean): Sample[] {
   const instances = new Map(byResource(picture));
   return eachPlace(picture).map(([resource, node]) => {
     const places = instances.get(resource)?.flatMap(({ on }) => on.filter((place) => place.node === node)) ?? [];
@@ -187,14 +187,14 @@ function onEachNode(picture: StatusPicture, counts: (place: Place) => boolean): 
   });
 }
 
-function eachPlace(picture: StatusPicture): [resource: string, node: string][] {
+function eachPlace(picture: StatusModel): [resource: string, node: string][] {
   return byResource(picture).flatMap(([resource]) =>
     picture.view.nodes.map(({ name }): [string, string] => [resource, name]),
   );
 }
 
 /** Copies of a clone share their name. */
-function byResource({ view }: StatusPicture): [resource: string, instances: readonly InstanceView[]][] {
+function byResource({ view }: StatusModel): [resource: string, instances: readonly InstanceView[]][] {
   const found = new Map<string, InstanceView[]>();
   for (const instance of view.resources.flatMap(instanceViews)) {
     found.set(instance.historyId, [...(found.get(instance.historyId) ?? []), instance]);

@@ -7,7 +7,7 @@
  */
 
 import type { Configuration, Values } from "../cib/configuration.js";
-import type { Layout } from "../cib/layout.js";
+import type { MembershipConfig } from "../cib/layout.js";
 import type { Revision } from "../cib/revision.js";
 import type { ClusterStatus, FencingRecord, NodeStatus, OperationRecord } from "../cib/status.js";
 import type { JournalEntry } from "../journal/entry.js";
@@ -71,7 +71,7 @@ function projectState(state: ClusterState, projection: Projection): ClusterState
   };
 }
 
-function projectLayout(layout: Layout): Layout {
+function projectLayout(layout: MembershipConfig): MembershipConfig {
   const nodes = mapValues(layout.nodes, (node) => pick(node, "id", "addresses", "votes"));
   return { ...pick(layout, "quorum", "standing"), nodes };
 }

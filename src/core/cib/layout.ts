@@ -8,7 +8,7 @@
 import type { Millis } from "../model/duration.js";
 import { compareNames, type NodeName, sortedKeys } from "../model/names.js";
 
-export interface Layout {
+export interface MembershipConfig {
   readonly nodes: Readonly<Record<NodeName, LayoutNode>>;
   /** As an administrator wants it. */
   readonly quorum: QuorumOptions;
@@ -74,17 +74,17 @@ export const DEFAULT_QUORUM: QuorumOptions = {
 };
 
 /** Between any two nodes. */
-export function linkCount(layout: Layout): number {
+export function linkCount(layout: MembershipConfig): number {
   const [first] = Object.values(layout.nodes);
   return first?.addresses.length ?? 1;
 }
 
-export function nodeIdsOf(layout: Layout): Readonly<Record<NodeName, number>> {
+export function nodeIdsOf(layout: MembershipConfig): Readonly<Record<NodeName, number>> {
   return Object.fromEntries(sortedKeys(layout.nodes).map((name) => [name, layout.nodes[name]?.id ?? 0]));
 }
 
 /** By id, the order in which a tie is broken and a coordinator is found. */
-export function nodesById(layout: Layout): readonly NodeName[] {
+export function nodesById(layout: MembershipConfig): readonly NodeName[] {
   const id = (name: NodeName) => layout.nodes[name]?.id ?? 0;
   return sortedKeys(layout.nodes).sort((a, b) => id(a) - id(b) || compareNames(a, b));
 }

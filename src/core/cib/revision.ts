@@ -6,7 +6,7 @@
  */
 import type { Configuration } from "./configuration.js";
 import type { Credentials } from "./credentials.js";
-import type { Layout } from "./layout.js";
+import type { MembershipConfig } from "./layout.js";
 import type { SecretValues } from "./secret-values.js";
 
 export interface RevisionVersion {
@@ -35,12 +35,12 @@ export interface Revision {
   /** Set if this revision undoes its parent, which some member could not store. */
   readonly revertsParent?: boolean;
   /** Absent: that of quorate.yaml is still in force. */
-  readonly layout?: Layout;
+  readonly layout?: MembershipConfig;
   /**
    * The layout is changing from this one: until the next revision a view needs the quorum of both, so that no two parts
    * of the cluster can be quorate by two different layouts.
    */
-  readonly layoutBefore?: Layout;
+  readonly layoutBefore?: MembershipConfig;
 }
 
 export function compareVersions(a: RevisionVersion, b: RevisionVersion): number {

@@ -18,11 +18,11 @@ export interface ClusterStatus {
   /** Newest last, bounded. */
   readonly fencing: readonly FencingRecord[];
   /** Moves and restarts that an operator asked for and that are not finished. */
-  readonly wishes: readonly Wish[];
+  readonly wishes: readonly OneShotRequest[];
   /** The ids of the latest move requests, oldest first. */
   readonly requestIds?: readonly string[];
   /** Absent until a DC has judged. */
-  readonly quorum?: QuorumWord;
+  readonly quorum?: QuorumStatus;
   /** Of addresses that nodes outside of the view could still hold. Absent: nobody could hold any. */
   readonly leases?: LeaseWord;
   /** Why the last scheduler run failed. A failed verification affects some resources; an exception affects all. */
@@ -40,7 +40,7 @@ export interface LeaseWord {
  * The DC's verdict on its view. Only the DC knows all that it rests on (the newest layout, the witness's votes), so the
  * other members do not judge: they show its word, and take it for nothing outside of that view.
  */
-export interface QuorumWord {
+export interface QuorumStatus {
   readonly view: ViewId;
   readonly quorate: boolean;
   readonly votes: number;
@@ -146,7 +146,7 @@ export interface FencingRecord {
 }
 
 /** A one-time request: it ends when it is done and leaves nothing behind in the configuration. */
-export type Wish =
+export type OneShotRequest =
   | {
       readonly kind: "move";
       readonly resource: ResourceId;

@@ -109,7 +109,7 @@ export function spare(state: FencerState, attempt: Attempt, reason: string, now:
 }
 
 /** An administrator asks: what was before no longer counts. */
-export function forgive(state: FencerState, node: NodeName): FencerState {
+export function resetBackoff(state: FencerState, node: NodeName): FencerState {
   const { [node]: _old, ...hits } = state.hits;
   return { ...forgetTroubles(state, node), hits };
 }

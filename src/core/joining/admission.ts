@@ -4,7 +4,7 @@
  */
 
 import type { Values } from "../cib/configuration.js";
-import type { Layout } from "../cib/layout.js";
+import type { MembershipConfig } from "../cib/layout.js";
 import type { NodeName } from "../model/names.js";
 import type { LayoutEdit, RefusalCode } from "../protocol/client-api.js";
 
@@ -19,7 +19,7 @@ export type Admission =
   | { readonly kind: "new"; readonly edits: readonly LayoutEdit[] }
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
-export function admit(layout: Layout, { node, addresses }: Guest): Admission {
+export function admit(layout: MembershipConfig, { node, addresses }: Guest): Admission {
   const known = Object.hasOwn(layout.nodes, node) ? layout.nodes[node] : undefined;
   if (!known) return { kind: "new", edits: [...endOfTwo(layout), { kind: "add-node", node, addresses }] };
   if (known.addresses.join() === addresses.join()) return { kind: "known" };
@@ -28,7 +28,7 @@ export function admit(layout: Layout, { node, addresses }: Guest): Admission {
 }
 
 /** With two_node goes what came with it: three nodes need not wait for all of them after a power cut. */
-function endOfTwo({ quorum }: Layout): readonly LayoutEdit[] {
+function endOfTwo({ quorum }: MembershipConfig): readonly LayoutEdit[] {
   return quorum.twoNode ? [{ kind: "quorum", set: { two_node: "false", wait_for_all: "false" }, remove: [] }] : [];
 }
 
@@ -36,7 +36,7 @@ function endOfTwo({ quorum }: Layout): readonly LayoutEdit[] {
  * What the quorum of a cluster that has just grown lacks. Asked when the new node has joined, and not before: a first node that
  * waits for a second one that never came would not start alone again.
  */
-export function quorumForSize({ nodes, quorum }: Layout): Values | undefined {
+export function quorumForSize({ nodes, quorum }: MembershipConfig): Values | undefined {
   const two = Object.keys(nodes).length === 2;
   return two && !quorum.twoNode && !quorum.witness && !quorum.autoTieBreaker ? { two_node: "true" } : undefined;
 }

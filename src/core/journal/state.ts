@@ -37,7 +37,7 @@ export interface Exchange {
 }
 
 /** What a DC keeps to write its entries. */
-export interface JournalDesk {
+export interface JournalWriter {
   readonly nextNumber: number;
   /** Kept here, and not sent to the members yet. */
   readonly unsent: readonly JournalEntry[];
@@ -55,7 +55,7 @@ export interface JournalDesk {
 
 export const NEW_EXCHANGE: Exchange = { offers: {}, done: false, told: 0 };
 
-export const NEW_DESK: JournalDesk = { nextNumber: 1, unsent: [], sentAt: Number.NEGATIVE_INFINITY, looks: 0 };
+export const NEW_DESK: JournalWriter = { nextNumber: 1, unsent: [], sentAt: Number.NEGATIVE_INFINITY, looks: 0 };
 
 export function newJournal(entries: readonly JournalEntry[], notes: readonly JournalNote[]): JournalState {
   return {

@@ -15,7 +15,7 @@
  *
  * With one link there is nothing to choose, and heartbeats cost nothing here: it is up while membership hears the peer.
  */
-import { type Layout, linkCount } from "../cib/layout.js";
+import { linkCount, type MembershipConfig } from "../cib/layout.js";
 import { BEATS } from "../membership/state.js";
 import type { Member } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
@@ -23,7 +23,7 @@ import { type NodeName, sortedKeys } from "../model/names.js";
 import type { Now } from "../model/step.js";
 import type { TraceEvent } from "../model/trace.js";
 import type { LinkStatus } from "../protocol/client-api.js";
-import type { DeafLinks, Heartbeat } from "../protocol/peer-messages.js";
+import type { DownLinks, Heartbeat } from "../protocol/peer-messages.js";
 
 /** Rounds without a heartbeat after which a link is silent, if the peer is heard on another one: 0.4 to 0.6 of a token. */
 const SILENT = 3;
@@ -54,7 +54,7 @@ export interface LinksState {
   readonly numbers: readonly number[];
   readonly peers: readonly PeerLinks[];
   /** What this node's heartbeats say of it. */
-  readonly deafOn: readonly DeafLinks[];
+  readonly deafOn: readonly DownLinks[];
   /** Whom membership heard when the only link of each peer was last judged. */
   readonly judgedBy: readonly Member[];
   readonly shown: readonly LinkStatus[];
@@ -107,7 +107,7 @@ function changed(state: LinksState, changes: Partial<LinksState>): LinksState {
 }
 
 /** `wall`: of now. All links are silent until something is heard. */
-export function createLinks(self: NodeName, layout: Layout, mono: number, wall: number): LinksState {
+export function createLinks(self: NodeName, layout: MembershipConfig, mono: number, wall: number): LinksState {
   const count = linkCount(layout);
   const names = sortedKeys(layout.nodes).filter((name) => name !== self);
   const peers = names.map((name) => newPeer(name, layout, count, wall));
@@ -128,7 +128,7 @@ export function createLinks(self: NodeName, layout: Layout, mono: number, wall: 
   };
 }
 
-function newPeer(name: NodeName, layout: Layout, count: number, wall: number): PeerLinks {
+function newPeer(name: NodeName, layout: MembershipConfig, count: number, wall: number): PeerLinks {
   const each = <T>(value: T): T[] => new Array(count).fill(value);
   return {
     name,
@@ -143,7 +143,7 @@ function newPeer(name: NodeName, layout: Layout, count: number, wall: number): P
 }
 
 /** The nodes have changed. What is known of a peer stays, unless the number of links is another one. */
-export function followLayout(state: LinksState, layout: Layout, mono: number, wall: number): LinksState {
+export function followLayout(state: LinksState, layout: MembershipConfig, mono: number, wall: number): LinksState {
   const fresh = createLinks(state.self, layout, mono, wall);
   const { sent, round, roundAt } = state;
   if (fresh.count !== state.count) return { ...fresh, sent };

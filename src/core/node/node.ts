@@ -29,14 +29,14 @@ import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import { seedOf } from "../model/prng.js";
 import type { Now, Step } from "../model/step.js";
-import type { Answer } from "../planner/scheduler-job.js";
+import type { SchedulerResult } from "../planner/scheduler-job.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../protocol/host-io.js";
 import { WRITE_IN_DOUBT } from "../protocol/host-io.js";
 import type { PeerMessage } from "../protocol/peer-messages.js";
 import { describeWalk } from "../transition/transition.js";
 import { NOT_ASKING } from "../witness/asking.js";
-import { adopt, adoptRemembered, takenBack } from "./config/commit.js";
+import { adoptRemembered, commitRevision, takenBack } from "./config/commit.js";
 import { listJoinTokens, maintainCredentials } from "./config/credentials.js";
 import { followKeys, keyGenerated, rotationStatus, witnessKeyUpdated } from "./config/key-rotation.js";
 import {
@@ -45,31 +45,31 @@ import {
   layoutDeadline,
   prepared,
   rowsFor,
+  sendRevisionToNonMember,
   takeTold,
-  tellOutsider,
   tendLayout,
   toldPersisted,
 } from "./config/reconfiguration.js";
 import { answer } from "./context/reply.js";
 import type { Continuation, DcState, NodeState } from "./context/state.js";
-import { EMPTY_STATUS, layoutToFollow, newestRevision, Turn } from "./context/step-context.js";
-import { want } from "./controller/abort.js";
+import { EMPTY_STATUS, layoutToFollow, newestRevision, StepContext } from "./context/step-context.js";
+import { abortTransition } from "./controller/abort.js";
 import { takeEarlyResults, takeResult } from "./controller/action-results.js";
 import { dampeningDeadline, dampeningTime } from "./controller/attribute-dampening.js";
 import {
+  advanceTransition,
   decisionDeadline,
   decisionTime,
   isDispatchLimitReached,
   orderCalls,
-  proceed,
   takeDecision,
   takeSchedulerFailure,
 } from "./controller/transition.js";
 import { NO_LEASES, tendLeases } from "./executor/address-leases.js";
 import { addressGone, repairFinished } from "./executor/address-repair.js";
 import { ranByHand, runByHand } from "./executor/forced-operations.js";
-import { inherit, leave, leaveAnew } from "./executor/handover-data.js";
-import { executionDeadline, lookAtOnce, operationFinished, runDue } from "./executor/operations.js";
+import { inherit, leaveAnew, publishHandoverData } from "./executor/handover-data.js";
+import { executionDeadline, operationFinished, runDue, triggerMonitor } from "./executor/operations.js";
 import { askDevice, deviceAnswered } from "./fencer/device-queries.js";
 import { driveFencer, orderFence } from "./fencer/dispatch.js";
 import { beginToEnd, endIfEmptied, isFencedHere, tellFenced } from "./fencer/fence-reaction.js";
@@ -86,7 +86,13 @@ import {
 } from "./fencer/restart-grace.js";
 import { disarm, NO_WATCHDOG, released, takeGuarded, tendWatchdog, watchdogOpened } from "./fencer/watchdog.js";
 import { becomeDc, gather, synchronised, takeReport, takeRevision, takeTable } from "./join/dc.js";
-import { fenceAgentFinished, obey, recoveryPersisted, reportToDc, revisionPersisted } from "./join/member.js";
+import {
+  fenceAgentFinished,
+  handleDcMessage,
+  recoveryPersisted,
+  reportToDc,
+  revisionPersisted,
+} from "./join/member.js";
 import { newcomersDeadline } from "./join/new-node-wait.js";
 import { closeJournal, noteRefusal } from "./journal/dc-events.js";
 import { noteChanges } from "./journal/local-events.js";
@@ -121,7 +127,7 @@ import {
 import { noticeHealing } from "./peers/reconnect.js";
 import { isPermittedSender } from "./peers/senders.js";
 import { hearWatch, NO_VOUCHERS } from "./quorum/membership-lease.js";
-import { isQuorate, judgeAnew, quorumWord } from "./quorum/quorum-status.js";
+import { isQuorate, quorumWord, updateQuorum } from "./quorum/quorum-status.js";
 import { tendForgettable } from "./quorum/uncommitted-members.js";
 import {
   followWitness,
@@ -133,7 +139,7 @@ import {
 import { acknowledged, changeStatus, overdueWrites, replicationDeadline } from "./replication/broadcast.js";
 import { exchange, exchangeDeadline, exchanged, exchangeTime, fetched } from "./replication/history-sync.js";
 import { knownFromDisk, knowUnwritten, takeWritten } from "./replication/revision-store.js";
-import { gaveBackMemory, giveBackMemory } from "./replication/state-recovery.js";
+import { gaveBackMemory, restoreVotes } from "./replication/state-recovery.js";
 import { moveJudged, takeQueued, takeRequest } from "./requests/dispatch.js";
 import { guardRequest } from "./requests/guard.js";
 
@@ -190,22 +196,22 @@ export function createNode(settings: NodeSettings, disk: DiskState, now: Now): S
     steppedAt: now.mono,
     startedAt: now.mono,
   };
-  const turn = new Turn(state, now);
+  const turn = new StepContext(state, now);
   tellDamage(turn);
   reserveMore(turn, turn.state.reserved);
   const first = stepNode(turn.state, { kind: "time" }, now);
   return { state: first.state, effects: [...turn.effects, ...first.effects] };
 }
 
-function tellDamage(turn: Turn): void {
+function tellDamage(turn: StepContext): void {
   for (const text of turn.state.damage) turn.trace("node", "error", text);
 }
 
 export function stepNode(before: NodeState, input: NodeInput, now: Now): Step<NodeState, NodeEffect> {
-  const turn = new Turn(before, now);
+  const turn = new StepContext(before, now);
   noticeStall(turn);
   if (turn.state.witness.lease) countVotes(turn);
-  take(turn, input);
+  handleInput(turn, input);
   if (!isWithoutNews(turn, before)) conclude(turn, before);
   trackAgentRuns(turn, input);
   turn.state.steppedAt = now.mono;
@@ -216,7 +222,7 @@ export function stepNode(before: NodeState, input: NodeInput, now: Now): Step<No
  * Most heartbeats say what the one before said. Then nothing follows that has not followed already: what comes of time alone comes at
  * `wakeAt`, but for what a grace makes of silences.
  */
-function isWithoutNews(turn: Turn, before: NodeState): boolean {
+function isWithoutNews(turn: StepContext, before: NodeState): boolean {
   const { state, now } = turn;
   return (
     before.settled &&
@@ -229,7 +235,7 @@ function isWithoutNews(turn: Turn, before: NodeState): boolean {
 }
 
 /** What follows from all that is known now. */
-function conclude(turn: Turn, before: NodeState): void {
+function conclude(turn: StepContext, before: NodeState): void {
   if (isCheckDue(turn)) updateExclusions(turn);
   settle(turn);
   tendWatchdog(turn);
@@ -326,7 +332,7 @@ function looksDifferent(a: NodeState, b: NodeState): boolean {
 // --- inputs -------------------------------------------------------------------------------------------------------
 
 /** Membership first, which may stop this node from acting. */
-function noticeStall(turn: Turn): void {
+function noticeStall(turn: StepContext): void {
   const lateMs = measureStall(turn);
   if (lateMs > 0) {
     turn.trace("node", "warn", `this node was not run for ${Math.round(lateMs)} ms`);
@@ -336,12 +342,12 @@ function noticeStall(turn: Turn): void {
 }
 
 /** Votes of the witness whose lease has run out are gone before anything rests on them. */
-function countVotes(turn: Turn): void {
+function countVotes(turn: StepContext): void {
   followWitness(turn);
-  if (turn.state.dc) judgeAnew(turn);
+  if (turn.state.dc) updateQuorum(turn);
 }
 
-function take(turn: Turn, input: NodeInput): void {
+function handleInput(turn: StepContext, input: NodeInput): void {
   switch (input.kind) {
     case "time":
       takeTime(turn);
@@ -384,13 +390,13 @@ function take(turn: Turn, input: NodeInput): void {
       return;
     case "process-gone":
       turn.trace("operation", "warn", `a process of ${input.resource} is gone`);
-      lookAtOnce(turn, input.resource);
+      triggerMonitor(turn, input.resource);
       return;
     case "address-gone":
       addressGone(turn, input.resource, input.what);
       return;
     case "bequest":
-      leave(turn, input.resource, input.text);
+      publishHandoverData(turn, input.resource, input.text);
       return;
     case "request": {
       const refusal = guardRequest(turn, input.request, () => takeClientRequest(turn, input));
@@ -414,7 +420,7 @@ function take(turn: Turn, input: NodeInput): void {
   }
 }
 
-function takeThought(turn: Turn, ticket: number, thought: Answer): void {
+function takeThought(turn: StepContext, ticket: number, thought: SchedulerResult): void {
   if (thought.kind === "decided") takeDecision(turn, ticket, thought.decision);
   else if (thought.kind === "move-judged") moveJudged(turn, ticket, thought.refusal);
   else if (turn.dc.moves[ticket]) moveJudged(turn, ticket, { code: "failed", message: schedulerText(thought.error) });
@@ -422,7 +428,7 @@ function takeThought(turn: Turn, ticket: number, thought: Answer): void {
 }
 
 /** Who is not in the list of nodes, not yet or no longer, is not heard. */
-function takeHeartbeat(turn: Turn, input: Extract<NodeInput, { kind: "heartbeat" }>): void {
+function takeHeartbeat(turn: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): void {
   if (!Object.hasOwn(turn.state.nodeIds, input.from) || !hearOnLink(turn, input)) return;
   if (exitIfOutdated(turn, checkRequiredLevel(turn, input.heartbeat))) return;
   hearStall(turn, input.from, input.heartbeat);
@@ -432,16 +438,16 @@ function takeHeartbeat(turn: Turn, input: Extract<NodeInput, { kind: "heartbeat"
   if (observePeer(turn, input)) updateExclusions(turn);
   membership(turn, input);
   reserveMore(turn, input.heartbeat.epoch);
-  tellOutsider(turn, input.from, input.heartbeat);
+  sendRevisionToNonMember(turn, input.from, input.heartbeat);
   tellFenced(turn, input.from, input.heartbeat);
 }
 
-function takeTime(turn: Turn): void {
+function takeTime(turn: StepContext): void {
   if (membershipDeadline(turn.state.membership) <= turn.now.mono) membership(turn, { kind: "time" });
   runDue(turn);
   writeJournalIfDue(turn);
   if (turn.state.dc) sendJournalIfDue(turn);
-  if (turn.state.dc) losePatience(turn);
+  if (turn.state.dc) expireWrites(turn);
   if (turn.state.dc?.phase !== "ready") return;
   exchangeTime(turn);
   dampeningTime(turn);
@@ -449,18 +455,18 @@ function takeTime(turn: Turn): void {
 }
 
 /** The next writer's turn; and whoever lacks what was written is given it. */
-function written(turn: Turn): void {
+function written(turn: StepContext): void {
   // Before the queue, so that a stream of writes cannot starve a key rotation.
   maintainCredentials(turn);
   takeQueued(turn);
   exchange(turn);
 }
 
-function markWriteInDoubt(turn: Turn, node: NodeName): void {
+function markWriteInDoubt(turn: StepContext, node: NodeName): void {
   if (!turn.dc.writesInDoubt.includes(node)) turn.updateDc({ writesInDoubt: [...turn.dc.writesInDoubt, node] });
 }
 
-function losePatience(turn: Turn): void {
+function expireWrites(turn: StepContext): void {
   for (const { from, number, error } of overdueWrites(turn)) {
     markWriteInDoubt(turn, from);
     takeAcknowledgement(turn, from, number, error);
@@ -468,7 +474,7 @@ function losePatience(turn: Turn): void {
 }
 
 /** What this node sent to itself, what follows from it, and what the DC decides then; until nothing more follows. */
-function settle(turn: Turn): void {
+function settle(turn: StepContext): void {
   for (;;) {
     const message = turn.inbox.shift();
     if (message) {
@@ -491,8 +497,8 @@ function settle(turn: Turn): void {
     followWitness(turn);
     if (turn.state.dc?.phase === "gathering") gather(turn);
     if (turn.state.dc?.phase === "ready") {
-      judgeAnew(turn);
-      if (isQuorate(turn.state)) giveBackMemory(turn);
+      updateQuorum(turn);
+      if (isQuorate(turn.state)) restoreVotes(turn);
       if (adoptRemembered(turn)) written(turn);
       tendLayout(turn);
       maintainCredentials(turn);
@@ -500,7 +506,7 @@ function settle(turn: Turn): void {
       tendGrace(turn);
       tendLeaseEnd(turn);
     }
-    if (turn.state.dc) proceed(turn);
+    if (turn.state.dc) advanceTransition(turn);
     if (turn.inbox.length + turn.covered.length + turn.evictions.length > 0) continue;
     turn.state.settled = !turn.hasChanged;
     return;
@@ -508,7 +514,7 @@ function settle(turn: Turn): void {
 }
 
 /** The layout of the newest revision is in force, as soon as this node knows it. */
-function followLayout(turn: Turn): void {
+function followLayout(turn: StepContext): void {
   const revision = newestRevision(turn.state);
   if (revision === turn.state.layoutOf) return;
   turn.update({ layoutOf: revision });
@@ -524,7 +530,7 @@ function followLayout(turn: Turn): void {
   membership(turn, { kind: "nodes", nodeIds });
 }
 
-function takePersisted(turn: Turn, ticket: number, error: string | undefined): void {
+function takePersisted(turn: StepContext, ticket: number, error: string | undefined): void {
   const { [ticket]: purpose, ...writes } = turn.state.writes;
   if (!purpose) return;
   turn.update({ writes });
@@ -559,7 +565,7 @@ function takePersisted(turn: Turn, ticket: number, error: string | undefined): v
   }
 }
 
-function takeClientRequest(turn: Turn, input: Extract<NodeInput, { kind: "request" }>): void {
+function takeClientRequest(turn: StepContext, input: Extract<NodeInput, { kind: "request" }>): void {
   const { id, author, request } = input;
   if (request.kind === "get-state") {
     turn.reply(id, { kind: "state", state: clusterState(turn.state) });
@@ -597,18 +603,18 @@ function takeClientRequest(turn: Turn, input: Extract<NodeInput, { kind: "reques
 
 // --- membership -----------------------------------------------------------------------------------------------------
 
-function membership(turn: Turn, input: MembershipInput): void {
+function membership(turn: StepContext, input: MembershipInput): void {
   const { state, effects } = stepMembership(turn.state.membership, input, turn.now.mono);
   turn.state.membership = state;
   for (const effect of effects) carryOut(turn, effect);
 }
 
-function updateExclusions(turn: Turn): void {
+function updateExclusions(turn: StepContext): void {
   const exclusions = checkProgress(turn);
   if (exclusions) membership(turn, { kind: "exclusions", exclusions });
 }
 
-function carryOut(turn: Turn, effect: MembershipEffect): void {
+function carryOut(turn: StepContext, effect: MembershipEffect): void {
   switch (effect.kind) {
     case "beat":
       turn.beat(effect.to);
@@ -639,7 +645,7 @@ function carryOut(turn: Turn, effect: MembershipEffect): void {
   }
 }
 
-function enterView(turn: Turn, view: View): void {
+function enterView(turn: StepContext, view: View): void {
   knowUnwritten(turn);
   forgetEndings(turn, view);
   if (view.id.node === turn.self) becomeDc(turn, view);
@@ -651,7 +657,7 @@ function enterView(turn: Turn, view: View): void {
 }
 
 /** Whoever waits for an answer of that view's DC will not get it. */
-function leaveView(turn: Turn): void {
+function leaveView(turn: StepContext): void {
   closeJournal(turn);
   const { clients } = turn.state;
   turn.update({ dc: undefined, clients: [] });
@@ -661,7 +667,7 @@ function leaveView(turn: Turn): void {
 
 // --- messages -------------------------------------------------------------------------------------------------------
 
-function takeMessage(turn: Turn, from: NodeName, incarnation: number, message: PeerMessage): void {
+function takeMessage(turn: StepContext, from: NodeName, incarnation: number, message: PeerMessage): void {
   if (!isPermittedSender(turn.state, { node: from, incarnation }, message)) return;
   switch (message.kind) {
     case "tell-revision":
@@ -705,7 +711,7 @@ type ViewMessage = Exclude<
 >;
 
 /** A message of the view in which this node acts. */
-function takeViewMessage(turn: Turn, from: NodeName, message: ViewMessage): void {
+function takeViewMessage(turn: StepContext, from: NodeName, message: ViewMessage): void {
   switch (message.kind) {
     case "fetch-revision":
     case "fetch-table":
@@ -716,7 +722,7 @@ function takeViewMessage(turn: Turn, from: NodeName, message: ViewMessage): void
     case "execute":
     case "cancel":
     case "execute-fence":
-      if (from === message.view.node) obey(turn, message);
+      if (from === message.view.node) handleDcMessage(turn, message);
       return;
     case "journal":
     case "journal-spans":
@@ -731,7 +737,7 @@ function takeViewMessage(turn: Turn, from: NodeName, message: ViewMessage): void
       turn.update({ clients: turn.state.clients.filter((id) => id !== message.id) });
       return;
     case "grant-shutdown":
-      if (from === message.view.node && turn.state.stopping) takeLeave(turn);
+      if (from === message.view.node && turn.state.stopping) completeShutdown(turn);
       return;
     default:
       if (turn.state.dc) takeAsDc(turn, from, message);
@@ -755,7 +761,7 @@ type DcMessage = Extract<
   }
 >;
 
-function takeAsDc(turn: Turn, from: NodeName, message: DcMessage): void {
+function takeAsDc(turn: StepContext, from: NodeName, message: DcMessage): void {
   switch (message.kind) {
     case "report":
       takeReport(turn, from, message.report);
@@ -794,13 +800,13 @@ function takeAsDc(turn: Turn, from: NodeName, message: DcMessage): void {
   }
 }
 
-function takeAcknowledgement(turn: Turn, from: NodeName, number: number, error: string): void {
+function takeAcknowledgement(turn: StepContext, from: NodeName, number: number, error: string): void {
   if (error.includes(WRITE_IN_DOUBT)) markWriteInDoubt(turn, from);
   const done = acknowledged(turn, from, number, error);
-  if (done) goOn(turn, done.then, done.error);
+  if (done) onAllAcknowledged(turn, done.then, done.error);
 }
 
-function goOn(turn: Turn, then: Continuation, error: string): void {
+function onAllAcknowledged(turn: StepContext, then: Continuation, error: string): void {
   switch (then.kind) {
     case "nothing":
       return;
@@ -823,7 +829,7 @@ function goOn(turn: Turn, then: Continuation, error: string): void {
       answer(turn, then.to, { kind: "done", message: then.message });
       return;
     case "adopt":
-      adopt(turn, then.to, then.revision, then.message, error);
+      commitRevision(turn, then.to, then.revision, then.message, error);
       written(turn);
       return;
     case "prepared":
@@ -857,7 +863,7 @@ function goOn(turn: Turn, then: Continuation, error: string): void {
 
 // --- stopping -------------------------------------------------------------------------------------------------------
 
-function beginShutdown(turn: Turn): void {
+function beginShutdown(turn: StepContext): void {
   if (turn.state.stopping) return;
   turn.update({ stopping: true });
   note(turn, { kind: "stopping" });
@@ -870,7 +876,7 @@ function beginShutdown(turn: Turn): void {
  * Stops a node that cannot store the cluster's configuration. A follower lets its DC move the resources away first. Any
  * other node would have to schedule from a stale configuration, so it exits at once; then the result is true.
  */
-function exitIfOutdated(turn: Turn, why: string | undefined): boolean {
+function exitIfOutdated(turn: StepContext, why: string | undefined): boolean {
   if (why === undefined) return false;
   const isFollower = actingView(turn.state.membership) !== undefined && !turn.state.dc;
   turn.update({ outdated: why });
@@ -880,25 +886,25 @@ function exitIfOutdated(turn: Turn, why: string | undefined): boolean {
 }
 
 /** The node becomes a place where nothing may run; when nothing does, it is told to go. */
-function prepareShutdown(turn: Turn, node: NodeName): void {
+function prepareShutdown(turn: StepContext, node: NodeName): void {
   if (turn.dc.phase !== "ready") {
     turn.updateDc({ leaving: [...turn.dc.leaving, node] });
     return;
   }
   const set = { shutdown: String(Math.floor(turn.now.wall / 1000)) };
   changeStatus(turn, [{ kind: "attributes", node, set, remove: [] }], { kind: "nothing" });
-  want(turn, `${node} wishes to stop`);
+  abortTransition(turn, `${node} wishes to stop`);
 }
 
 /** Its leave is told when nothing runs here any more. */
-function endFenced(turn: Turn, from: NodeName): void {
+function endFenced(turn: StepContext, from: NodeName): void {
   leaveView(turn);
   turn.update({ membership: stepMembership(turn.state.membership, { kind: "leave" }, turn.now.mono).state });
   beginToEnd(turn, from);
   writeJournal(turn);
 }
 
-function takeLeave(turn: Turn): void {
+function completeShutdown(turn: StepContext): void {
   leaveView(turn);
   membership(turn, { kind: "leave" });
   writeJournal(turn);

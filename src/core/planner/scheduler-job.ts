@@ -4,7 +4,7 @@
  * A DC asks a question, with all the facts in it, and goes on hearing and answering its peers; its host works the answer out with
  * `think`, on another thread, and hands it in. What changes meanwhile makes the DC ask again.
  */
-import type { Wish } from "../cib/status.js";
+import type { OneShotRequest } from "../cib/status.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Refusal } from "../node/context/reply.js";
@@ -17,15 +17,15 @@ import { type Schedule, schedule, verificationError } from "../scheduler/schedul
 import { type TableFacts, tableInput } from "../scheduler/table-input.js";
 import { applyGraph } from "./apply-graph.js";
 
-export type Move = Extract<Wish, { kind: "move" }>;
+export type Move = Extract<OneShotRequest, { kind: "move" }>;
 
-export type Question =
+export type SchedulerJob =
   /** What is to be done now? */
   | { readonly kind: "decide"; readonly input: TableFacts }
   /** Would this move do anything that lasts? */
   | { readonly kind: "judge-move"; readonly input: TableFacts; readonly wish: Move };
 
-export type Answer =
+export type SchedulerResult =
   /** The scheduler threw, timed out or ran out of memory. */
   | { readonly kind: "failed"; readonly error: string }
   | { readonly kind: "decided"; readonly decision: Decision }
@@ -34,7 +34,7 @@ export type Answer =
 export type Decision = Omit<Schedule, "placements">;
 
 /** May throw. The daemon turns that into a `failed` answer; in the simulator it fails the test. */
-export function think(question: Question): Answer {
+export function runSchedulerJob(question: SchedulerJob): SchedulerResult {
   assertWithinLimits(question.input);
   switch (question.kind) {
     case "decide": {

@@ -5,7 +5,7 @@
 
 import type { Configuration, Values } from "../cib/configuration.js";
 import type { JoinTokenInfo } from "../cib/credentials.js";
-import type { Layout } from "../cib/layout.js";
+import type { MembershipConfig } from "../cib/layout.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
 import type { SecretChange } from "../cib/secret-values.js";
 import type { ClusterStatus, FencingAction } from "../cib/status.js";
@@ -274,7 +274,7 @@ export interface ClusterState {
   readonly self: NodeName;
   /** Of the program. */
   readonly version: string;
-  readonly layout: Layout;
+  readonly layout: MembershipConfig;
   readonly view?: View;
   readonly dc?: NodeName;
   readonly quorate: boolean;

@@ -11,7 +11,7 @@ import type { AlertRun } from "../alerts/alert-runs.js";
 import type { AgentName, Values } from "../cib/configuration.js";
 import type { ClusterKey, Keyring } from "../cib/credentials.js";
 import type { Feature } from "../cib/feature-level.js";
-import type { Layout, WitnessOptions } from "../cib/layout.js";
+import type { MembershipConfig, WitnessOptions } from "../cib/layout.js";
 import type { Revision } from "../cib/revision.js";
 import type { Trace } from "../cib/tracing.js";
 import type { JournalEntry } from "../journal/entry.js";
@@ -19,7 +19,7 @@ import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
 import type { TraceEvent } from "../model/trace.js";
-import type { Answer, Question } from "../planner/scheduler-job.js";
+import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js";
 import type { WitnessAnswer, WitnessQuestion } from "../witness/question.js";
 import type { Request, Response } from "./client-api.js";
 import type { Heartbeat, PeerMessage } from "./peer-messages.js";
@@ -47,7 +47,7 @@ export type NodeInput =
   | { readonly kind: "persisted"; readonly ticket: number; readonly error?: string }
   | { readonly kind: "operation-finished"; readonly ticket: number; readonly result: OperationResult }
   | { readonly kind: "fence-agent-finished"; readonly ticket: number; readonly result: FenceAgentResult }
-  | { readonly kind: "thought"; readonly ticket: number; readonly answer: Answer }
+  | { readonly kind: "thought"; readonly ticket: number; readonly answer: SchedulerResult }
   /** What came of `watchdog` `open`; `error` says why it could not be opened. */
   | { readonly kind: "watchdog-opened"; readonly error?: string }
   /** What became of that question to the witness. */
@@ -76,7 +76,7 @@ export type NodeEffect =
   | { readonly kind: "run-operation"; readonly ticket: number; readonly operation: OperationRun }
   | { readonly kind: "run-fence-agent"; readonly ticket: number; readonly run: FenceAgentSpec }
   /** Answered with what `think` makes of it: at once, or later and elsewhere. */
-  | { readonly kind: "think"; readonly ticket: number; readonly question: Question }
+  | { readonly kind: "think"; readonly ticket: number; readonly question: SchedulerJob }
   | { readonly kind: "reply"; readonly id: number; readonly response: Response }
   /** Answered once, by an input `witness` with the question's number; questions may overtake each other. */
   | { readonly kind: "ask-witness"; readonly witness: WitnessOptions; readonly question: WitnessQuestion }
@@ -87,7 +87,7 @@ export type NodeEffect =
   /** Answered once, by `witness-key-updated`. */
   | { readonly kind: "update-witness-key"; readonly ticket: number; readonly update: WitnessKeyUpdate }
   /** From now on these are the nodes and their addresses: the links follow. */
-  | { readonly kind: "layout"; readonly layout: Layout }
+  | { readonly kind: "layout"; readonly layout: MembershipConfig }
   /** The links over which messages to that peer may go, best first: until told otherwise, and while none works, all. */
   | { readonly kind: "route"; readonly peer: NodeName; readonly links: readonly number[] }
   /** The network carries again what it did not: announce all addresses that are here. */
@@ -160,13 +160,13 @@ export type DiskRecord =
  * - `damaged`: something that was there is gone
  * Anything but `whole` stays until a `recovered` is on disk.
  */
-export type Memory = "whole" | "blank" | "damaged";
+export type StorageHealth = "whole" | "blank" | "damaged";
 
 /** What a host found on disk, to start a node with. */
 export interface DiskState {
   readonly epoch: number;
   /** Default: `whole`. */
-  readonly memory?: Memory;
+  readonly memory?: StorageHealth;
   /** What was found to be damaged or gone at this start, for people: a few texts. Default: nothing. */
   readonly damage?: readonly string[];
   /** In any order; the newest one is in force. */
@@ -241,7 +241,7 @@ export interface NodeSettings {
   /** The content of the key file. Absent in hosts without encryption. */
   readonly clusterKey?: ClusterKey;
   /** That of quorate.yaml, in force until a revision has one. This node is in it. */
-  readonly layout: Layout;
+  readonly layout: MembershipConfig;
   /** Greater than that of any daemon that ran on this node before. */
   readonly incarnation: number;
   /** A silence this long makes a peer lost. */

@@ -13,9 +13,9 @@ import type {
   FencingRecord,
   LeaseWord,
   NodeStatus,
+  OneShotRequest,
   OperationRecord,
-  QuorumWord,
-  Wish,
+  QuorumStatus,
 } from "../cib/status.js";
 import type { JournalEntry, JournalNote } from "../journal/entry.js";
 import type { JournalSpan } from "../journal/span.js";
@@ -24,7 +24,7 @@ import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { NodeFault } from "../node/peers/faults.js";
 import type { Request, Response } from "./client-api.js";
-import type { FenceAgentResult, FenceAgentSpec, Memory, OperationSpec } from "./host-io.js";
+import type { FenceAgentResult, FenceAgentSpec, OperationSpec, StorageHealth } from "./host-io.js";
 
 export interface Heartbeat {
   readonly incarnation: number;
@@ -47,18 +47,18 @@ export interface Heartbeat {
   /** The newest revision in force at the sender. */
   readonly revision: RevisionVersion;
   /** The links on which the sender does not hear a peer that it hears on others. Empty while all links work. */
-  readonly deafOn: readonly DeafLinks[];
+  readonly deafOn: readonly DownLinks[];
   /** The worst one of the last minutes. */
   readonly stall?: Stall;
   /** Where nodes are guarded by watchdogs, or hold leases. */
-  readonly watch?: Watch;
-  readonly machine?: MachineWord;
+  readonly watch?: HeartbeatAcks;
+  readonly machine?: PeerInfo;
   /** Absent while the sender has none. */
   readonly faults?: readonly NodeFault[];
 }
 
 /** The version and clock of a peer (peers/peer-info.ts, peers/compatibility.ts). */
-export interface MachineWord {
+export interface PeerInfo {
   /** Of the program. */
   readonly version: string;
   /** The sender's clock: milliseconds since 1970. */
@@ -70,7 +70,7 @@ export interface MachineWord {
 }
 
 /** What proves to a node that it is wanted (quorum/membership-lease.ts). */
-export interface Watch {
+export interface HeartbeatAcks {
   /** The sender is guarded: its machine is reset unless its peers go on saying this. */
   readonly fed: boolean;
   /** Its view is quorate, as far as it knows; the DC's word is what counts. */
@@ -88,7 +88,7 @@ export interface Stall {
   readonly time: number;
 }
 
-export interface DeafLinks {
+export interface DownLinks {
   readonly node: NodeName;
   readonly links: readonly number[];
 }
@@ -210,7 +210,7 @@ export interface MemberReport {
   readonly revision: RevisionVersion;
   /** What its disk has, oldest first; at most a whole history (core/cib/history.ts). */
   readonly versions: readonly RevisionVersion[];
-  readonly memory: Memory;
+  readonly memory: StorageHealth;
   /** What it found damaged at its start: a few texts for people. */
   readonly damage: readonly string[];
   /** Its own operations and attributes, at first hand. */
@@ -252,8 +252,8 @@ export type StatusChange =
   | { readonly kind: "node"; readonly node: NodeName; readonly status: NodeStatus }
   | { readonly kind: "fencing"; readonly record: FencingRecord }
   | { readonly kind: "request-applied"; readonly id: string; readonly node?: NodeName }
-  | { readonly kind: "wishes"; readonly wishes: readonly Wish[] }
-  | { readonly kind: "quorum"; readonly word: QuorumWord }
+  | { readonly kind: "wishes"; readonly wishes: readonly OneShotRequest[] }
+  | { readonly kind: "quorum"; readonly word: QuorumStatus }
   | { readonly kind: "scheduler"; readonly error?: string }
   | { readonly kind: "leases"; readonly word?: LeaseWord }
   | { readonly kind: "watchdog"; readonly node: NodeName; readonly watchdogMs: Millis };

@@ -11,17 +11,21 @@
  * Rules: votequorum(5), `last_man_standing`, `auto_tie_breaker_node` ("if the first node is present then it will be used,
  * if that node is not in either half then the second").
  */
-import type { Layout, QuorumStanding } from "../cib/layout.js";
+import type { MembershipConfig, QuorumStanding } from "../cib/layout.js";
 import { type NodeName, sortedNames } from "../model/names.js";
 import { tieBreakerOf, votersOf } from "./quorum.js";
 
 export interface Adaptation {
-  readonly layout: Layout;
+  readonly layout: MembershipConfig;
   /** For the history. */
   readonly why: string;
 }
 
-export function adaptLayout(layout: Layout, members: readonly NodeName[], stood: boolean): Adaptation | undefined {
+export function adaptLayout(
+  layout: MembershipConfig,
+  members: readonly NodeName[],
+  stood: boolean,
+): Adaptation | undefined {
   const voters = wantedVoters(layout, members, stood);
   const tieBreaker = wantedTieBreaker(layout, members);
   const next = withStanding(layout, voters, tieBreaker);
@@ -29,13 +33,13 @@ export function adaptLayout(layout: Layout, members: readonly NodeName[], stood:
   return reasons.length > 0 ? { layout: next, why: reasons.join("; ") } : undefined;
 }
 
-function wantedVoters(layout: Layout, members: readonly NodeName[], stood: boolean): readonly NodeName[] {
+function wantedVoters(layout: MembershipConfig, members: readonly NodeName[], stood: boolean): readonly NodeName[] {
   const present = members.filter((node) => Object.hasOwn(layout.nodes, node));
   const shrinks = layout.quorum.lastManStanding && stood;
   return sortedNames(new Set(shrinks ? present : [...votersOf(layout), ...present]));
 }
 
-function votersReason(layout: Layout, after: readonly NodeName[]): readonly string[] {
+function votersReason(layout: MembershipConfig, after: readonly NodeName[]): readonly string[] {
   const before = votersOf(layout);
   const gone = before.filter((node) => !after.includes(node));
   const come = after.filter((node) => !before.includes(node));
@@ -51,13 +55,13 @@ function count(nodes: readonly NodeName[]): string {
 }
 
 /** The first of the list that is here; while none is, it stays as it was. */
-function wantedTieBreaker(layout: Layout, members: readonly NodeName[]): NodeName | undefined {
+function wantedTieBreaker(layout: MembershipConfig, members: readonly NodeName[]): NodeName | undefined {
   const rule = layout.quorum.autoTieBreaker;
   if (rule?.kind !== "nodes") return undefined;
   return rule.nodes.find((node) => members.includes(node)) ?? tieBreakerOf(layout);
 }
 
-function tieBreakerReason(before: Layout, after: Layout): readonly string[] {
+function tieBreakerReason(before: MembershipConfig, after: MembershipConfig): readonly string[] {
   if (after.quorum.autoTieBreaker?.kind !== "nodes") return [];
   const now = tieBreakerOf(after);
   return now !== undefined && now !== tieBreakerOf(before) ? [`auto_tie_breaker: ${now} decides now`] : [];
@@ -65,10 +69,10 @@ function tieBreakerReason(before: Layout, after: Layout): readonly string[] {
 
 /** Without what is as it would be anyway. */
 function withStanding(
-  { standing: _before, ...layout }: Layout,
+  { standing: _before, ...layout }: MembershipConfig,
   voters: readonly NodeName[],
   tieBreaker: NodeName | undefined,
-): Layout {
+): MembershipConfig {
   const rule = layout.quorum.autoTieBreaker;
   const first = rule?.kind === "nodes" ? rule.nodes[0] : undefined;
   const standing: QuorumStanding = {

@@ -5,7 +5,7 @@
  * Never: a layout passes by which two disjoint parts could both be quorate (but for two_node).
  * Which options exclude each other: votequorum(5), corosync-qdevice(8); with a reason in the message.
  */
-import type { Layout, LayoutNode, QuorumOptions, WitnessOptions } from "../cib/layout.js";
+import type { LayoutNode, MembershipConfig, QuorumOptions, WitnessOptions } from "../cib/layout.js";
 import { isHostAddress, parseIpAddress } from "../model/ip-address.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { QuorumOption } from "./options.js";
@@ -23,7 +23,7 @@ export const LARGEST_NODE_ID = 2 ** 31 - 1;
 export const MOST_NODE_VOTES = 1000;
 export const MOST_LINKS = 8;
 
-export function layoutComplaints(layout: Layout): readonly LayoutComplaint[] {
+export function layoutComplaints(layout: MembershipConfig): readonly LayoutComplaint[] {
   return [...nodeComplaints(layout), ...quorumComplaints(layout)];
 }
 
@@ -32,7 +32,7 @@ export function layoutComplaints(layout: Layout): readonly LayoutComplaint[] {
 type Refuse = (option: QuorumOption, message: string) => void;
 
 /** The options, with each other and with the votes of the nodes. */
-function quorumComplaints(layout: Layout): readonly LayoutComplaint[] {
+function quorumComplaints(layout: MembershipConfig): readonly LayoutComplaint[] {
   const { quorum } = layout;
   const votes = sortedKeys(layout.nodes).map((node) => layout.nodes[node]?.votes ?? 0);
   const uneven = votes.some((each) => each !== 1);
@@ -85,7 +85,7 @@ function refuseWithWitness(quorum: QuorumOptions, witness: WitnessOptions, uneve
 }
 
 /** Tie-breakers that are no nodes of the cluster (any longer). */
-function strangers({ nodes, quorum }: Layout): readonly LayoutComplaint[] {
+function strangers({ nodes, quorum }: MembershipConfig): readonly LayoutComplaint[] {
   const rules = [
     ["auto_tie_breaker_node", quorum.autoTieBreaker],
     ["witness_tie_breaker", quorum.witness?.tieBreaker],
@@ -99,7 +99,7 @@ function strangers({ nodes, quorum }: Layout): readonly LayoutComplaint[] {
 
 // --- nodes ----------------------------------------------------------------------------------------------------------
 
-function nodeComplaints(layout: Layout): readonly LayoutComplaint[] {
+function nodeComplaints(layout: MembershipConfig): readonly LayoutComplaint[] {
   const { nodes } = layout;
   const names = sortedKeys(nodes);
   const [first] = names;
@@ -156,7 +156,7 @@ export function isNodeName(text: string): boolean {
   return /^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/.test(text) && !/^\d+$/.test(text) && !(text in {});
 }
 
-function twins({ nodes }: Layout): readonly LayoutComplaint[] {
+function twins({ nodes }: MembershipConfig): readonly LayoutComplaint[] {
   const ids = new Map<number, NodeName>();
   const addresses = new Map<string, NodeName>();
   const found: LayoutComplaint[] = [];

@@ -5,7 +5,7 @@
  * goes with it: two_node is for two nodes, so it ends when a third one is added (votequorum(5)); a node that is added counts
  * from when it joins; one that is removed is no tie-breaker any longer.
  */
-import type { Layout, LayoutNode, QuorumOptions, TieBreaker } from "../cib/layout.js";
+import type { LayoutNode, MembershipConfig, QuorumOptions, TieBreaker } from "../cib/layout.js";
 import { assertNever } from "../model/invariant.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { LayoutEdit, RefusalCode } from "../protocol/client-api.js";
@@ -16,13 +16,13 @@ import { votersOf } from "./quorum.js";
 export type EditedLayout =
   | {
       readonly kind: "edited";
-      readonly layout: Layout;
+      readonly layout: MembershipConfig;
       /** What else an administrator should know of it, in sentences. */
       readonly notes: readonly string[];
     }
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
-export function editLayout(before: Layout, edits: readonly LayoutEdit[]): EditedLayout {
+export function editLayout(before: MembershipConfig, edits: readonly LayoutEdit[]): EditedLayout {
   let layout = before;
   const notes: string[] = [];
   for (const edit of edits) {
@@ -36,7 +36,7 @@ export function editLayout(before: Layout, edits: readonly LayoutEdit[]): Edited
   return { kind: "edited", layout, notes };
 }
 
-function applyEdit(layout: Layout, edit: LayoutEdit): EditedLayout {
+function applyEdit(layout: MembershipConfig, edit: LayoutEdit): EditedLayout {
   switch (edit.kind) {
     case "add-node":
       return addNode(layout, edit);
@@ -55,7 +55,7 @@ function applyEdit(layout: Layout, edit: LayoutEdit): EditedLayout {
 
 // --- nodes ----------------------------------------------------------------------------------------------------------
 
-function addNode(layout: Layout, edit: Extract<LayoutEdit, { kind: "add-node" }>): EditedLayout {
+function addNode(layout: MembershipConfig, edit: Extract<LayoutEdit, { kind: "add-node" }>): EditedLayout {
   const { node, addresses, votes = 1, id = nextId(layout) } = edit;
   if (Object.hasOwn(layout.nodes, node)) return refused("already-so", `${node} is a node of this cluster already`);
   const nodes = { ...layout.nodes, [node]: { id, addresses, votes } };
@@ -67,11 +67,11 @@ function addNode(layout: Layout, edit: Extract<LayoutEdit, { kind: "add-node" }>
 }
 
 /** Never one that was used and given up lower down: logs of the past speak of ids. */
-function nextId({ nodes }: Layout): number {
+function nextId({ nodes }: MembershipConfig): number {
   return Math.max(0, ...Object.values(nodes).map((node) => node.id)) + 1;
 }
 
-function removeNode(layout: Layout, node: NodeName): EditedLayout {
+function removeNode(layout: MembershipConfig, node: NodeName): EditedLayout {
   if (!Object.hasOwn(layout.nodes, node)) return unknown(node);
   const { [node]: gone, ...nodes } = layout.nodes;
   const breaker = withoutTieBreaker(layout.quorum, node);
@@ -117,7 +117,7 @@ function ruleWithout(rule: TieBreaker, node: NodeName): TieBreaker {
   return nodes.length > 0 ? { kind: "nodes", nodes } : { kind: "lowest" };
 }
 
-function changeNode(layout: Layout, node: NodeName, changes: Partial<LayoutNode>): EditedLayout {
+function changeNode(layout: MembershipConfig, node: NodeName, changes: Partial<LayoutNode>): EditedLayout {
   const known = Object.hasOwn(layout.nodes, node) ? layout.nodes[node] : undefined;
   if (!known) return unknown(node);
   const next = { ...layout, nodes: { ...layout.nodes, [node]: { ...known, ...changes } } };
@@ -128,7 +128,7 @@ function changeNode(layout: Layout, node: NodeName, changes: Partial<LayoutNode>
  * After a change of the votes: expected_votes that are less than the nodes have are the nodes' (as if not set). What was
  * set above stays, it is somebody's wish.
  */
-function withVotes(layout: Layout, quorum: QuorumOptions): Layout {
+function withVotes(layout: MembershipConfig, quorum: QuorumOptions): MembershipConfig {
   const sum = sortedKeys(layout.nodes).reduce((total, node) => total + (layout.nodes[node]?.votes ?? 0), 0);
   const { expectedVotes, ...rest } = quorum;
   return { ...layout, quorum: expectedVotes !== undefined && expectedVotes <= sum ? rest : quorum };
@@ -136,7 +136,7 @@ function withVotes(layout: Layout, quorum: QuorumOptions): Layout {
 
 // --- options --------------------------------------------------------------------------------------------------------
 
-function changeOptions(layout: Layout, edit: Extract<LayoutEdit, { kind: "quorum" }>): EditedLayout {
+function changeOptions(layout: MembershipConfig, edit: Extract<LayoutEdit, { kind: "quorum" }>): EditedLayout {
   const values = editedQuorumValues(layout, edit.set, edit.remove);
   const { options, complaints } = readQuorumOptions(values, layout.nodes);
   if (complaints.length > 0) return refused("invalid", complaints.map(inWords).join("; "));
@@ -147,7 +147,7 @@ function changeOptions(layout: Layout, edit: Extract<LayoutEdit, { kind: "quorum
 }
 
 /** Who was left out by last_man_standing counts again. */
-function allVoting({ standing, ...layout }: Layout): Layout {
+function allVoting({ standing, ...layout }: MembershipConfig): MembershipConfig {
   return standing?.tieBreaker === undefined ? layout : { ...layout, standing: { tieBreaker: standing.tieBreaker } };
 }
 
@@ -157,7 +157,7 @@ function inWords({ message, hint }: { readonly message: string; readonly hint?: 
 
 // --- answers --------------------------------------------------------------------------------------------------------
 
-function edited(layout: Layout, notes: readonly string[] = []): EditedLayout {
+function edited(layout: MembershipConfig, notes: readonly string[] = []): EditedLayout {
   return { kind: "edited", layout, notes };
 }
 

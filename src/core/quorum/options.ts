@@ -8,8 +8,8 @@
 import type { Values } from "../cib/configuration.js";
 import {
   DEFAULT_QUORUM,
-  type Layout,
   type LayoutNode,
+  type MembershipConfig,
   type QuorumOptions,
   type TieBreaker,
   type WitnessOptions,
@@ -106,7 +106,7 @@ export function formatTieBreaker(rule: TieBreaker): string {
  * Some set, some taken back to their defaults. What one option brings along comes along: two_node waits for all unless
  * told otherwise; a tie-breaker without auto_tie_breaker, or a witness's port without a witness, goes with it.
  */
-export function editedQuorumValues({ quorum }: Layout, set: Values, remove: readonly string[]): Values {
+export function editedQuorumValues({ quorum }: MembershipConfig, set: Values, remove: readonly string[]): Values {
   const dropped = [...remove, ...companions(set, remove)];
   const kept = Object.entries(quorumValues(quorum)).filter(([name]) => !dropped.includes(name));
   const waits = parseBoolean(set.two_node ?? "") === true && set.wait_for_all === undefined;

@@ -9,14 +9,14 @@
  * So nothing that decides a tie or lowers what is expected may rest on a member's memory: it is part of the layout.
  * Rules: votequorum(5), by the names of its options; the votes of a witness as in corosync-qdevice(8).
  */
-import { type Layout, nodesById, type TieBreaker } from "../cib/layout.js";
+import { type MembershipConfig, nodesById, type TieBreaker } from "../cib/layout.js";
 import { type NodeName, sortedKeys, sortedNames } from "../model/names.js";
 
 export interface QuorumFacts {
   readonly members: readonly NodeName[];
-  readonly layout: Layout;
+  readonly layout: MembershipConfig;
   /** The layout is changing from this one: both must be satisfied. */
-  readonly layoutBefore?: Layout | undefined;
+  readonly layoutBefore?: MembershipConfig | undefined;
   /** All nodes were once seen together by one of the members. */
   readonly allSeen: boolean;
   /** Lent to this view by the witness; 0 while it holds none. */
@@ -43,7 +43,7 @@ export function judgeQuorum(facts: QuorumFacts): QuorumVerdict {
 }
 
 /** By one of the two. */
-function judgeBy(layout: Layout, facts: QuorumFacts): QuorumVerdict {
+function judgeBy(layout: MembershipConfig, facts: QuorumFacts): QuorumVerdict {
   const { members, allSeen } = facts;
   const { quorum } = layout;
   const lent = Math.min(facts.witnessVotes, mostWitnessVotes(layout));
@@ -61,7 +61,7 @@ function judgeBy(layout: Layout, facts: QuorumFacts): QuorumVerdict {
   return { quorate: false, ...count, note: `${text}, ${decider} would break the tie` };
 }
 
-function votersNote({ nodes, quorum, standing }: Layout): string {
+function votersNote({ nodes, quorum, standing }: MembershipConfig): string {
   if (!standing?.voters) return "";
   if (quorum.lastManStanding) return " (last_man_standing)";
   const missing = sortedKeys(nodes).filter((node) => !standing.voters?.includes(node));
@@ -69,18 +69,18 @@ function votersNote({ nodes, quorum, standing }: Layout): string {
 }
 
 /** What the quorum is counted from, without a witness; never less than there are votes that count. */
-export function expectedVotes(layout: Layout): number {
+export function expectedVotes(layout: MembershipConfig): number {
   const { standing, quorum } = layout;
   const votes = votesOf(votersOf(layout), layout);
   return standing?.voters && quorum.lastManStanding ? votes : Math.max(quorum.expectedVotes ?? 0, votes);
 }
 
 /** Whether the same sets of members are quorate by both: then one may follow the other in one step. */
-export function judgeAlike(a: Layout, b: Layout): boolean {
+export function judgeAlike(a: MembershipConfig, b: MembershipConfig): boolean {
   return JSON.stringify(groundsOf(a)) === JSON.stringify(groundsOf(b));
 }
 
-function groundsOf(layout: Layout): unknown {
+function groundsOf(layout: MembershipConfig): unknown {
   const { twoNode, waitForAll, witness } = layout.quorum;
   const counted = sortedNames(votersOf(layout)).map((node) => [node, layout.nodes[node]?.votes ?? 0]);
   const withVotes = counted.filter(([, votes]) => votes !== 0);
@@ -88,11 +88,11 @@ function groundsOf(layout: Layout): unknown {
 }
 
 /** Those whose votes count now. */
-export function votersOf({ nodes, standing }: Layout): readonly NodeName[] {
+export function votersOf({ nodes, standing }: MembershipConfig): readonly NodeName[] {
   return standing?.voters ?? Object.keys(nodes);
 }
 
-export function votesOf(nodes: readonly NodeName[], { nodes: listed, standing }: Layout): number {
+export function votesOf(nodes: readonly NodeName[], { nodes: listed, standing }: MembershipConfig): number {
   const voters = standing?.voters;
   const votesOfOne = (node: NodeName) => (!voters || voters.includes(node) ? (listed[node]?.votes ?? 0) : 0);
   return nodes.reduce((sum, node) => sum + votesOfOne(node), 0);
@@ -106,14 +106,14 @@ export function majority(expectedVotes: number): number {
  * What a witness adds to the expected votes, and at most lends: one vote (ffsplit), or one less than the nodes have, so
  * that the last of them is quorate with it (lms).
  */
-export function mostWitnessVotes(layout: Layout): number {
+export function mostWitnessVotes(layout: MembershipConfig): number {
   const { witness } = layout.quorum;
   if (!witness) return 0;
   return witness.algorithm === "ffsplit" ? 1 : Math.max(0, votesOf(votersOf(layout), layout) - 1);
 }
 
 /** Of two halves the one with this node is quorate; undefined when ties are not broken. */
-export function tieBreakerOf(layout: Layout): NodeName | undefined {
+export function tieBreakerOf(layout: MembershipConfig): NodeName | undefined {
   const rule = layout.quorum.autoTieBreaker;
   if (!rule) return undefined;
   const now = layout.standing?.tieBreaker;
@@ -122,7 +122,7 @@ export function tieBreakerOf(layout: Layout): NodeName | undefined {
 }
 
 /** The node that a rule means while nothing else is known. */
-export function firstTieBreaker(rule: TieBreaker, layout: Layout): NodeName | undefined {
+export function firstTieBreaker(rule: TieBreaker, layout: MembershipConfig): NodeName | undefined {
   const voters = votersOf(layout);
   const byId = nodesById(layout).filter((node) => voters.includes(node));
   switch (rule.kind) {

@@ -3,7 +3,7 @@
  * saved and replayed. Both the daemon's status table (table-input.ts) and a Pacemaker CIB are converted to this form.
  */
 import type { AgentName, Configuration, Values } from "../cib/configuration.js";
-import type { Wish } from "../cib/status.js";
+import type { OneShotRequest } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
@@ -19,7 +19,7 @@ export interface ScheduleInput {
   readonly states: readonly NodeStateInput[];
   readonly tickets: Readonly<Record<string, TicketState>>;
   /** Unfinished moves, restarts and fencing that an operator requested. */
-  readonly wishes: readonly Wish[];
+  readonly wishes: readonly OneShotRequest[];
   readonly quorate: boolean;
   /** The default for `NodeStateInput.hadQuorum`. */
   readonly hadQuorum?: boolean;

@@ -1,6 +1,6 @@
 /** Converts the daemon's status table (cib/status.ts) to the scheduler's input. */
 import { type Configuration, isSameAgent } from "../cib/configuration.js";
-import type { Layout } from "../cib/layout.js";
+import type { MembershipConfig } from "../cib/layout.js";
 import {
   type ClusterStatus,
   type NodeState,
@@ -35,7 +35,7 @@ export interface TableFacts {
 }
 
 /** The DC's verdict on leases. They are unusable with `two_node`, where both partitions can have quorum. */
-export function leasesSeen({ leases }: ClusterStatus, { quorum }: Layout): Pick<TableFacts, "leases"> {
+export function leasesSeen({ leases }: ClusterStatus, { quorum }: MembershipConfig): Pick<TableFacts, "leases"> {
   if (quorum.twoNode) return {};
   return { leases: leases ? (leases.over ? "over" : "running") : "none" };
 }

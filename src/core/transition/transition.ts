@@ -10,7 +10,7 @@
 import type { Action, ResourceAction, TransitionGraph } from "../scheduler/graph.js";
 import { Progress } from "./progress.js";
 
-export interface Walk {
+export interface Transition {
   /** Counts the transitions of a DC. */
   readonly id: number;
   readonly graph: TransitionGraph;
@@ -21,12 +21,12 @@ export interface Walk {
   readonly aborted?: string;
 }
 
-export function beginWalk(id: number, graph: TransitionGraph): Walk {
+export function beginWalk(id: number, graph: TransitionGraph): Transition {
   return { id, graph, progress: Progress.of(graph.actions), hasUrgent: graph.actions.some(({ urgent }) => urgent) };
 }
 
 /** Actions that may start, in the order of the graph. Delayed actions do not count towards its limits. */
-export function readyActions(walk: Walk, isDelayed?: (action: Action) => boolean): readonly Action[] {
+export function readyActions(walk: Transition, isDelayed?: (action: Action) => boolean): readonly Action[] {
   if (walk.aborted !== undefined && !walk.hasUrgent) return [];
   const ready = walk.progress
     .ready()
@@ -38,7 +38,7 @@ export function readyActions(walk: Walk, isDelayed?: (action: Action) => boolean
 }
 
 /** What is too much now is ready again when something has ended. */
-function withinLimits(walk: Walk, ready: readonly Action[]): readonly Action[] {
+function withinLimits(walk: Transition, ready: readonly Action[]): readonly Action[] {
   const { atOnce = Number.POSITIVE_INFINITY, migrationsAtOnce = Number.POSITIVE_INFINITY } = walk.graph;
   const begun = runningActions(walk).filter(({ kind }) => kind === "resource");
   return ready.filter((action) => {
@@ -54,43 +54,43 @@ function isMigration(action: Action): action is ResourceAction {
   return action.kind === "resource" && /^migrate_(to|from)$/.test(action.operation);
 }
 
-export function actionStarted(walk: Walk, id: number): Walk {
+export function actionStarted(walk: Transition, id: number): Transition {
   const progress = walk.progress.copy();
   progress.start(id);
   return { ...walk, progress };
 }
 
-export function actionEnded(walk: Walk, id: number, succeeded: boolean): Walk {
+export function actionEnded(walk: Transition, id: number, succeeded: boolean): Transition {
   const progress = walk.progress.copy();
   progress.end(id, succeeded);
   return { ...walk, progress };
 }
 
 /** The first reason stays: it is what a person wants to read. */
-export function abortWalk(walk: Walk, why: string): Walk {
+export function abortWalk(walk: Transition, why: string): Transition {
   return walk.aborted === undefined ? { ...walk, aborted: why } : walk;
 }
 
 /** Nothing is under way and nothing can start any more. */
-export function isOver(walk: Walk): boolean {
+export function isOver(walk: Transition): boolean {
   return !walk.progress.anyRunning && (walk.aborted === undefined ? !walk.progress.anyReady : !anyReady(walk));
 }
 
-export function anyReady(walk: Walk): boolean {
+export function anyReady(walk: Transition): boolean {
   return readyActions(walk).length > 0;
 }
 
 /** Over, with every action done. */
-export function isComplete(walk: Walk): boolean {
+export function isComplete(walk: Transition): boolean {
   return walk.progress.complete;
 }
 
-export function runningActions(walk: Walk): readonly Action[] {
+export function runningActions(walk: Transition): readonly Action[] {
   return walk.graph.actions.filter((action) => walk.progress.stateOf(action.id) === "running");
 }
 
 /** As in `transition 7: start vip on lb2, fence lb1`; for people. */
-export function describeWalk(walk: Walk): string {
+export function describeWalk(walk: Transition): string {
   const under = runningActions(walk).map(describeAction).join(", ");
   const aborted = walk.aborted === undefined ? "" : ` (aborted: ${walk.aborted})`;
   const [delayed] = under ? [] : readyActions(walk);

@@ -1,7 +1,7 @@
 /** The main process's side of the store. Encoding, checksums, compaction and disk I/O happen in store-worker.ts. */
 import type { Revision } from "../../core/cib/revision.js";
 import { errorSummary } from "../../core/model/invariant.js";
-import type { Answer, Question } from "../../core/planner/scheduler-job.js";
+import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
 import { type DiskRecord, type DiskState, WRITE_IN_DOUBT } from "../../core/protocol/host-io.js";
 import type { Logger } from "../log.js";
 import { DeltaEncoder } from "../workers/delta.js";
@@ -12,7 +12,7 @@ import type { StoreService, StoreSettings } from "./store-worker.js";
 /** Deltas refer to what one particular worker has received. */
 class Session {
   readonly revisions = new DeltaEncoder<Revision>();
-  readonly questions = new DeltaEncoder<Question>();
+  readonly questions = new DeltaEncoder<SchedulerJob>();
 }
 
 export class StoreProxy {
@@ -58,7 +58,7 @@ export class StoreProxy {
   }
 
   /** See `Thinker.think`. */
-  think(question: Question): Promise<Answer> {
+  think(question: SchedulerJob): Promise<SchedulerResult> {
     return this.worker
       .use((store) => store.call("think", this.session.questions.encode(question)))
       .catch((error) => ({ kind: "failed", error: errorSummary(error) }));

@@ -1,6 +1,6 @@
 /** The worker that owns the state directory (see store-proxy.ts). It also hosts the scheduler thread, whose inputs it saves. */
 import type { Revision } from "../../core/cib/revision.js";
-import type { Answer, Question } from "../../core/planner/scheduler-job.js";
+import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
 import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
 import { DecisionFiles } from "../scheduler-input-archive.js";
 import { Thinker } from "../scheduler-worker.js";
@@ -21,13 +21,13 @@ export interface StoreService {
   openDecisions(stateDir: string, runDir: string): void;
   persist(record: DiskRecord): Promise<string | undefined>;
   persistRevision(revision: Delta): Promise<string | undefined>;
-  think(question: Delta): Promise<Answer>;
+  think(question: Delta): Promise<SchedulerResult>;
   close(): Promise<void>;
 }
 
 export function runStoreWorker(): void {
   const revisions = new DeltaDecoder<Revision>();
-  const questions = new DeltaDecoder<Question>();
+  const questions = new DeltaDecoder<SchedulerJob>();
   let store: Store;
   let decisions: DecisionFiles;
   const service: StoreService = {

@@ -23,7 +23,7 @@ import { randomInt } from "node:crypto";
 import { join } from "node:path";
 import { compareVersions, formatVersion, type RevisionVersion } from "../../core/cib/revision.js";
 import { assertNever } from "../../core/model/invariant.js";
-import type { DiskRecord, DiskState, Memory } from "../../core/protocol/host-io.js";
+import type { DiskRecord, DiskState, StorageHealth } from "../../core/protocol/host-io.js";
 import type { WorkerLogger } from "../log.js";
 import { claimDirectory } from "../own-directory.js";
 import { type FoundHistory, HistoryFile } from "./history-file.js";
@@ -32,7 +32,7 @@ import { lockStateDirectory, type StateLock } from "./state-lock.js";
 import { checkOwner, type Owner } from "./state-refused.js";
 import { type FoundRecord, TwoCopyFile } from "./two-copy-file.js";
 
-const MEMORIES: readonly Memory[] = ["whole", "blank", "damaged"];
+const MEMORIES: readonly StorageHealth[] = ["whole", "blank", "damaged"];
 
 /** Of a disk that takes nothing any more; what comes then is refused at once. */
 const MOST_WAITING = 1000;
@@ -45,7 +45,7 @@ interface Write {
 /** What the epoch's file holds. */
 interface Promised {
   readonly epoch: number;
-  readonly memory: Memory;
+  readonly memory: StorageHealth;
   /** Of the history: if that ends before, it has lost something. */
   readonly newest?: RevisionVersion | undefined;
 }
@@ -247,7 +247,7 @@ function readPromised(record: object | undefined): Promised | undefined {
   const { epoch, memory, newest } = (record ?? {}) as Partial<Promised>;
   const sound = isCount(epoch) && MEMORIES.some((known) => known === memory);
   if (!sound || (newest && !(isCount(newest.epoch) && isCount(newest.number)))) return undefined;
-  return { epoch, memory: memory as Memory, newest };
+  return { epoch, memory: memory as StorageHealth, newest };
 }
 
 function isCount(value: unknown): value is number {

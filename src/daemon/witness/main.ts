@@ -3,7 +3,7 @@ import { formatProblem } from "../../formats/common/problem.js";
 import { parseWitnessYaml, type WitnessConfig } from "../../formats/node-config/witness-yaml.js";
 import { readClusterKey } from "../cluster-key.js";
 import { type Log, openLog } from "../log.js";
-import { goFirst } from "../priority.js";
+import { setRealtimePriority } from "../priority.js";
 import { ExitCode, handleUncaught, programVersion, Refusal, readConfigFile, runProgram } from "../program.js";
 import { OldestFileRefused } from "./oldest-file.js";
 import { WitnessServer, type WitnessSettings } from "./server.js";
@@ -48,7 +48,7 @@ async function readKeys(config: WitnessConfig, file: string): Promise<ReadonlyMa
 
 async function run(config: WitnessConfig, keys: WitnessSettings["keys"]): Promise<void> {
   const log = openLog(config.logLevel, {});
-  const mayBeLate = goFirst();
+  const mayBeLate = setRealtimePriority();
   if (mayBeLate) log.logger.warn(mayBeLate);
   const onFatal = (error: unknown) => failStop(log, error);
   handleUncaught(log.logger, onFatal);

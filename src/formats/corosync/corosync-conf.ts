@@ -8,7 +8,7 @@
  * What is read is checked by the reader of quorate.yaml; its complaints are shown where their cause stands.
  */
 import type { Values } from "../../core/cib/configuration.js";
-import type { Layout } from "../../core/cib/layout.js";
+import type { MembershipConfig } from "../../core/cib/layout.js";
 import type { Path } from "../../core/cib/path.js";
 import { parseIpAddress } from "../../core/model/ip-address.js";
 import { nearestName } from "../../core/model/nearest-name.js";
@@ -198,7 +198,7 @@ class Translation {
 
   // ---- nodes ----
 
-  private nodes(nodes: readonly Section[], whole: Section): Layout["nodes"] {
+  private nodes(nodes: readonly Section[], whole: Section): MembershipConfig["nodes"] {
     if (nodes.length === 0) {
       const [nodelist = whole] = sectionsOf(whole, "nodelist");
       const how = "`crm cluster init` on the first node and `crm cluster join` on each other one make a list";
@@ -208,7 +208,7 @@ class Translation {
     return Object.fromEntries(nodes.map((node, index) => this.node(node, index)));
   }
 
-  private node(section: Section, index: number): readonly [string, Layout["nodes"][string]] {
+  private node(section: Section, index: number): readonly [string, MembershipConfig["nodes"][string]] {
     const found = this.entries([section], "node", /^ring\d+_addr$/);
     const links = [...found.keys()].filter((key) => key.startsWith("ring")).sort();
     const addresses = links.flatMap((key) => this.address(found.get(key)) ?? []);
@@ -230,7 +230,7 @@ class Translation {
 
   // ---- quorum ----
 
-  private quorum(whole: Section, nodes: Layout["nodes"]): Layout["quorum"] {
+  private quorum(whole: Section, nodes: MembershipConfig["nodes"]): MembershipConfig["quorum"] {
     const options = new Map([
       ...sectionsOf(whole, "quorum").flatMap(({ entries }) => entries.map((entry) => [entry.key, entry] as const)),
       ...this.witness(whole),

@@ -4,7 +4,7 @@
  *
  * It is a view of what Quorate has and no file: what corosync knows beyond that (its timeouts, its logging) is not here.
  */
-import { type Layout, nodesById } from "../../core/cib/layout.js";
+import { type MembershipConfig, nodesById } from "../../core/cib/layout.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { LayoutEdit } from "../../core/protocol/client-api.js";
 import { QUORUM_OPTIONS, quorumValues } from "../../core/quorum/options.js";
@@ -19,7 +19,7 @@ const DEVICE: Readonly<Record<string, string>> = {
 };
 
 /** All keys with their values, in the order of the file. */
-export function corosyncValues(cluster: string, layout: Layout): ReadonlyMap<string, string> {
+export function corosyncValues(cluster: string, layout: MembershipConfig): ReadonlyMap<string, string> {
   const values = new Map([["totem.cluster_name", cluster]]);
   for (const [index, node] of nodesById(layout).entries()) {
     const at = `nodelist.node.${index}`;
@@ -34,7 +34,7 @@ export function corosyncValues(cluster: string, layout: Layout): ReadonlyMap<str
   return values;
 }
 
-function quorumPaths(layout: Layout): readonly (readonly [string, string])[] {
+function quorumPaths(layout: MembershipConfig): readonly (readonly [string, string])[] {
   const values = Object.entries(quorumValues(layout.quorum));
   const device = Object.entries(DEVICE).flatMap(([path, option]) => {
     const value = values.find(([name]) => name === option)?.[1];
@@ -51,7 +51,7 @@ function quorumPaths(layout: Layout): readonly (readonly [string, string])[] {
 }
 
 /** Switches are 1 and 0 there, times are milliseconds, and nodes are ids. */
-function inCorosync(name: string, value: string, layout: Layout): string {
+function inCorosync(name: string, value: string, layout: MembershipConfig): string {
   if (name === "last_man_standing_window") return String(layout.quorum.lastManStandingWindowMs);
   if (name === "auto_tie_breaker_node") {
     return value
@@ -63,7 +63,7 @@ function inCorosync(name: string, value: string, layout: Layout): string {
 }
 
 /** As sections in braces. */
-export function corosyncText(cluster: string, layout: Layout): readonly string[] {
+export function corosyncText(cluster: string, layout: MembershipConfig): readonly string[] {
   const lines: string[] = [];
   let open: readonly string[] = [];
   for (const [path, value] of corosyncValues(cluster, layout)) {
@@ -108,7 +108,7 @@ export type CorosyncChange =
   | { readonly kind: "edit"; readonly edit: LayoutEdit }
   | { readonly kind: "refused"; readonly why: string };
 
-export function corosyncChange(layout: Layout, path: string, value: string): CorosyncChange {
+export function corosyncChange(layout: MembershipConfig, path: string, value: string): CorosyncChange {
   const node = /^nodelist\.node\.(\d+)\.(.+)$/.exec(path);
   if (node) return nodeChange(layout, path, nodesById(layout)[Number(node[1])], node[2] ?? "", value);
   const option = DEVICE[path] ?? /^quorum\.([a-z_]+)$/.exec(path)?.[1];
@@ -119,7 +119,7 @@ export function corosyncChange(layout: Layout, path: string, value: string): Cor
 }
 
 function nodeChange(
-  layout: Layout,
+  layout: MembershipConfig,
   path: string,
   node: NodeName | undefined,
   key: string,

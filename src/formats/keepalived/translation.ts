@@ -6,7 +6,7 @@
  * passed over in silence: what is not used has a remark.
  */
 import type { Configuration, Values } from "../../core/cib/configuration.js";
-import { DEFAULT_QUORUM, type Layout } from "../../core/cib/layout.js";
+import { DEFAULT_QUORUM, type MembershipConfig } from "../../core/cib/layout.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
@@ -35,7 +35,7 @@ export interface ImportContext extends Notifying {
 export interface ImportedCluster {
   readonly configuration: Configuration;
   /** The nodes, where the files say their addresses. */
-  readonly layout?: Layout;
+  readonly layout?: MembershipConfig;
   readonly sources: Sources;
   readonly remarks: readonly Remark[];
   /** What could not be read: with any of them the configuration says less than the files. */
@@ -67,7 +67,7 @@ export function importKeepalived(files: readonly MachineFile[], context: ImportC
 }
 
 /** Undefined unless each machine says where it is. */
-function layoutOf(machines: readonly Settings[]): Layout | undefined {
+function layoutOf(machines: readonly Settings[]): MembershipConfig | undefined {
   const nodes = machines.flatMap(({ node, address }, index) =>
     address === undefined ? [] : [[node, { id: index + 1, addresses: [address], votes: 1 }] as const],
   );

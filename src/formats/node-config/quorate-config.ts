@@ -1,5 +1,5 @@
 /** What `quorate.yaml` says: which nodes form the cluster, how they reach each other, and where this one keeps things. */
-import type { Layout } from "../../core/cib/layout.js";
+import type { MembershipConfig } from "../../core/cib/layout.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 
@@ -15,7 +15,7 @@ export interface QuorateConfig {
   /** Over one link at a time, the best that works, or over all that work. */
   readonly linkMode: "passive" | "active";
   /** In force until the cluster has one of its own. */
-  readonly layout: Layout;
+  readonly layout: MembershipConfig;
   /** Survives a restart of the machine: epochs and the configuration's history. */
   readonly stateDir: string;
   /** Sockets, pids, agents' temporary files. */

@@ -3,7 +3,7 @@
  * is there, where everything else stays as somebody wrote it.
  */
 import { Document, isMap, isSeq, parseDocument } from "yaml";
-import { DEFAULT_QUORUM, type Layout, nodesById } from "../../core/cib/layout.js";
+import { DEFAULT_QUORUM, type MembershipConfig, nodesById } from "../../core/cib/layout.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { quorumValues } from "../../core/quorum/options.js";
 import { type QuorateConfig, STANDARD_PORT, STANDARD_TOKEN_MS } from "./quorate-config.js";
@@ -25,11 +25,11 @@ export function printQuorateYaml({ cluster, tokenMs, port, linkMode, layout, wat
 }
 
 /** The same text where it says the same. */
-export function withLayout(text: string, layout: Layout): string {
+export function withLayout(text: string, layout: MembershipConfig): string {
   return printWithLayout(parseDocument(text), layout);
 }
 
-function printWithLayout(document: Document, layout: Layout): string {
+function printWithLayout(document: Document, layout: MembershipConfig): string {
   const nodes = document.createNode(nodesById(layout).map((name) => nodeEntry(name, layout)));
   if (isSeq(nodes)) for (const item of nodes.items) if (isMap(item)) item.flow = true;
   document.set("nodes", nodes);
@@ -39,13 +39,13 @@ function printWithLayout(document: Document, layout: Layout): string {
   return document.toString({ lineWidth: 0 });
 }
 
-function nodeEntry(name: string, { nodes }: Layout): object {
+function nodeEntry(name: string, { nodes }: MembershipConfig): object {
   const { id, addresses = [], votes = 1 } = nodes[name] ?? {};
   const place = addresses.length === 1 ? { address: addresses[0] } : { addresses };
   return { name, id, ...place, ...(votes === 1 ? {} : { votes }) };
 }
 
-function ownQuorumValues({ quorum }: Layout): Readonly<Record<string, string>> {
+function ownQuorumValues({ quorum }: MembershipConfig): Readonly<Record<string, string>> {
   const standard = quorumValues(DEFAULT_QUORUM);
   return Object.fromEntries(Object.entries(quorumValues(quorum)).filter(([name, value]) => standard[name] !== value));
 }

@@ -17,7 +17,7 @@
  * Everything wrong is reported at once, each with its place; nothing unknown is passed over. Options of `quorum` are those of
  * votequorum(5). Nodes and quorum are what a cluster begins with: later changes are in its own history, on every disk.
  */
-import type { Layout, LayoutNode, QuorumOptions } from "../../core/cib/layout.js";
+import type { LayoutNode, MembershipConfig, QuorumOptions } from "../../core/cib/layout.js";
 import { formatDuration, type Millis, parseDuration } from "../../core/model/duration.js";
 import { isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
 import { nearestName } from "../../core/model/nearest-name.js";
@@ -249,7 +249,7 @@ function readOwnNode(item: YamlItem | undefined, nodes: readonly ConfiguredNode[
 // ---- quorum ----
 
 /** The same options, read and checked by the same code, as a command sets them at run time. */
-function readQuorum(item: YamlItem | undefined, nodes: Layout["nodes"], report: Report): QuorumOptions {
+function readQuorum(item: YamlItem | undefined, nodes: MembershipConfig["nodes"], report: Report): QuorumOptions {
   const entries = item ? readMapping(item, "quorum", report) : [];
   const places = new Map<string, Position>();
   const values: Record<string, string> = {};

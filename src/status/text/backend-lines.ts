@@ -4,7 +4,7 @@
  */
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { DisplayOptions } from "../display-options.js";
-import type { StatusPicture } from "../model.js";
+import type { StatusModel } from "../model.js";
 import { shownAttributes } from "./attribute-lines.js";
 import { heading, item, type Line, type Style, styled } from "./lines.js";
 import { shownNodes } from "./node-lines.js";
@@ -19,7 +19,7 @@ export interface Backend {
   readonly down: number;
 }
 
-export function backendLines(picture: StatusPicture, options: DisplayOptions): Line[] {
+export function backendLines(picture: StatusModel, options: DisplayOptions): Line[] {
   if (!options.sections.has("backends")) return [];
   const below = shownNodes(picture, options).flatMap(({ name }) => {
     const lines = backendsOn(name, picture).map(backendLine);
@@ -29,7 +29,7 @@ export function backendLines(picture: StatusPicture, options: DisplayOptions): L
 }
 
 /** Of a node that is not there nobody knows. */
-export function backendsOn(name: NodeName, picture: StatusPicture): Backend[] {
+export function backendsOn(name: NodeName, picture: StatusModel): Backend[] {
   const node = picture.view.nodes.find((each) => each.name === name);
   const attributes = node?.online ? shownAttributes(name, picture) : {};
   return sortedKeys(attributes).flatMap((key) => {

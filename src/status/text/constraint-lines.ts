@@ -4,18 +4,18 @@ import { endOf, hasEnded } from "../../core/cib/pin-end.js";
 import { isPin } from "../../core/cib/pins.js";
 import { compareNames } from "../../core/model/names.js";
 import type { DisplayOptions } from "../display-options.js";
-import type { StatusPicture } from "../model.js";
+import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { heading, item, type Line, styled } from "./lines.js";
 
-export function banLines(picture: StatusPicture, options: DisplayOptions): Line[] {
+export function banLines(picture: StatusModel, options: DisplayOptions): Line[] {
   const bans = options.sections.has("bans") ? shownBans(picture, options) : [];
   return bans.length > 0
     ? [heading("Negative Location Constraints:"), ...bans.map((ban) => item(1, banText(ban)))]
     : [];
 }
 
-export function shownBans(picture: StatusPicture, { banPrefix }: DisplayOptions): LocationConstraint[] {
+export function shownBans(picture: StatusModel, { banPrefix }: DisplayOptions): LocationConstraint[] {
   return locations(picture)
     .filter(({ id, score }) => score < 0 && id.startsWith(banPrefix))
     .sort((a, b) => compareNames(a.id, b.id));
@@ -26,14 +26,14 @@ function banText({ id, resource, node, role }: LocationConstraint): string {
 }
 
 /** Shown without being asked for: a forgotten pin looks like a cluster that does not fail over. */
-export function pinLines(picture: StatusPicture, options: DisplayOptions): Line[] {
+export function pinLines(picture: StatusModel, options: DisplayOptions): Line[] {
   if (!options.sections.has("resources")) return [];
   const pins = pinsInForce(picture);
   if (pins.length === 0) return [];
   return [heading("Pins by operators:"), ...pins.map((pin) => item(1, styled(pinText(pin), "warning")))];
 }
 
-export function pinsInForce(picture: StatusPicture): LocationConstraint[] {
+export function pinsInForce(picture: StatusModel): LocationConstraint[] {
   return locations(picture).filter((location) => isPin(location) && !hasEnded(location, picture.now));
 }
 
@@ -45,7 +45,7 @@ function pinText(pin: LocationConstraint): string {
   return `${resource} is ${score < 0 ? "kept off" : "pinned to"} ${node}${end} (${undo})`;
 }
 
-function locations({ state }: StatusPicture): LocationConstraint[] {
+function locations({ state }: StatusModel): LocationConstraint[] {
   return state.revision.configuration.constraints.flatMap((constraint) =>
     constraint.kind === "location" ? [constraint] : [],
   );

@@ -3,17 +3,17 @@ import type { FencingAction, FencingRecord } from "../../core/cib/status.js";
 import { shownFencing } from "../../core/fencing/facts.js";
 import type { DisplayOptions } from "../display-options.js";
 import { showsNode } from "../focus.js";
-import type { StatusPicture } from "../model.js";
+import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { heading, item, type Line, styled } from "./lines.js";
 
 /** Failed ones have a place of their own unless the whole history is shown. */
-export function failedFencingLines(picture: StatusPicture, options: DisplayOptions): Line[] {
+export function failedFencingLines(picture: StatusModel, options: DisplayOptions): Line[] {
   if (showsHistory(options) || !options.sections.has("fencing-failed")) return [];
   return section("Failed Fencing Actions:", picture, options, ["failed"]);
 }
 
-export function fencingLines(picture: StatusPicture, options: DisplayOptions): Line[] {
+export function fencingLines(picture: StatusModel, options: DisplayOptions): Line[] {
   if (showsHistory(options)) return section("Fencing History:", picture, options, ["failed", "pending", "succeeded"]);
   if (!options.sections.has("fencing-pending")) return [];
   return section("Pending Fencing Actions:", picture, options, ["pending"]);
@@ -25,7 +25,7 @@ function showsHistory({ sections }: DisplayOptions): boolean {
 
 function section(
   title: string,
-  picture: StatusPicture,
+  picture: StatusModel,
   options: DisplayOptions,
   states: readonly FencingRecord["state"][],
 ): Line[] {

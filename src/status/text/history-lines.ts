@@ -14,7 +14,7 @@ import {
   OUTCOMES,
   type ResourceRecords,
 } from "../history.js";
-import type { StatusPicture, ViewPicture } from "../model.js";
+import type { StatusModel, ViewPicture } from "../model.js";
 import { formatDate } from "./date.js";
 import { heading, item, type Line, type Style, styled } from "./lines.js";
 import { shownNodes } from "./node-lines.js";
@@ -63,7 +63,7 @@ function operationName(record: OperationRecord): string {
   return isProbe(record) ? "probe" : record.operation;
 }
 
-export function failureLines(picture: StatusPicture, options: DisplayOptions): Line[] {
+export function failureLines(picture: StatusModel, options: DisplayOptions): Line[] {
   if (!options.sections.has("failures")) return [];
   const mine = failedActions(picture, options);
   const text = options.detail ? failureDetail : failureSentence;
@@ -100,7 +100,7 @@ function failureDetail({ node, record }: FailedAction): string {
   return `${start}: call=${record.callId}, status='${OUTCOMES[record.outcome]}', exitreason='${record.exitReason}', ${end}`;
 }
 
-export function failureBanLines(picture: StatusPicture, options: DisplayOptions): Line[] {
+export function failureBanLines(picture: StatusModel, options: DisplayOptions): Line[] {
   if (!options.sections.has("failures")) return [];
   const bans = failureBans(picture).filter(
     ({ node, resource }) => showsNode(node, picture, options) && showsHistory(resource, picture, options),

@@ -8,11 +8,11 @@ import { linkCount, nodesById } from "../../core/cib/layout.js";
 import type { ClusterState, LinkStatus } from "../../core/protocol/client-api.js";
 import type { DisplayOptions } from "../display-options.js";
 import { showsNode } from "../focus.js";
-import type { StatusPicture } from "../model.js";
+import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { heading, item, type Line, line, styled } from "./lines.js";
 
-export function failedLinkLines(picture: StatusPicture, options: DisplayOptions): Line[] {
+export function failedLinkLines(picture: StatusModel, options: DisplayOptions): Line[] {
   const { state } = picture;
   const failed = options.sections.has("links") ? failedLinks(state) : [];
   const mine = failed.filter(({ peer }) => showsNode(peer, picture, options));

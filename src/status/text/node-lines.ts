@@ -9,7 +9,7 @@ import type { NodeView } from "../../core/scheduler/current.js";
 import type { DisplayOptions } from "../display-options.js";
 import { nodeTrust } from "../fencing-trust.js";
 import { showsNode } from "../focus.js";
-import type { StatusPicture, ViewPicture } from "../model.js";
+import type { StatusModel, ViewPicture } from "../model.js";
 import { formatDate } from "./date.js";
 import { fencedAction } from "./fencing-lines.js";
 import { heading, item, type Line, naming, type Span, type Style, styled } from "./lines.js";
@@ -86,7 +86,7 @@ function nodeFacts({ name }: NodeView, picture: ViewPicture, options: DisplayOpt
   return facts.flatMap((fact) => [{ text: ", " }, fact]);
 }
 
-function isLive(picture: ViewPicture): picture is StatusPicture {
+function isLive(picture: ViewPicture): picture is StatusModel {
   return picture.state !== undefined;
 }
 
@@ -104,13 +104,13 @@ export function fencingWait(node: NodeView, picture: ViewPicture, depth: number)
 }
 
 /** By two clocks, this machine's and the DC's: what is said of the past is never in the future. */
-function awaitedText({ since, until }: Awaited, { now, view }: StatusPicture): string {
+function awaitedText({ since, until }: Awaited, { now, view }: StatusModel): string {
   const seconds = (ms: number) => `${(Math.max(0, ms) / 1000).toFixed(1)} s`;
   const then = view.settings.options["stonith-enabled"] ? "it is fenced" : "what it ran is recovered";
   return `its daemon ended ${seconds(now - since)} ago; it has until +${seconds(until - since)} to come back before ${then}`;
 }
 
-function fencingProgress(node: NodeName, { state, view, now }: StatusPicture): Span {
+function fencingProgress(node: NodeName, { state, view, now }: StatusModel): Span {
   if (!state.quorate && view.settings.options["no-quorum-policy"] !== "ignore")
     return styled("nothing is fenced without quorum: bring other nodes back first", "warning");
   if (!view.settings.hasFenceDevice) return styled(`there is no fence device; ${sayItIsOff(node)}`, "warning");

@@ -13,7 +13,7 @@ import { type ClusterView, type InstanceView, instanceViews, type ResourceView }
 import { DEFAULT_DISPLAY } from "../display-options.js";
 import { fencingTrust } from "../fencing-trust.js";
 import { failedActions, failureBans } from "../history.js";
-import type { StatusPicture } from "../model.js";
+import type { StatusModel } from "../model.js";
 import { backendsOn } from "./backend-lines.js";
 import { pinsInForce } from "./constraint-lines.js";
 import { printable, type Subject } from "./lines.js";
@@ -32,7 +32,7 @@ export interface Trouble {
   readonly about?: Subject;
 }
 
-export function simpleStatus(picture: StatusPicture): Verdict {
+export function simpleStatus(picture: StatusModel): Verdict {
   const troubles = troublesOf(picture);
   if (troubles.length === 0) return { exitCode: 0, text: `CLUSTER OK: ${goodFacts(picture)}` };
   const text = printable(troubles.map((trouble) => trouble.text).join(", "));
@@ -41,11 +41,11 @@ export function simpleStatus(picture: StatusPicture): Verdict {
     : { exitCode: 1, text: `CLUSTER WARN: ${text}` };
 }
 
-export function troublesOf(picture: StatusPicture): Trouble[] {
+export function troublesOf(picture: StatusModel): Trouble[] {
   return [...criticalTroubles(picture), ...warnings(picture)];
 }
 
-function criticalTroubles(picture: StatusPicture): Trouble[] {
+function criticalTroubles(picture: StatusModel): Trouble[] {
   const { state, view } = picture;
   const instances = view.resources.flatMap(instanceViews);
   const { schedulerError } = state.status;
@@ -65,7 +65,7 @@ function criticalTroubles(picture: StatusPicture): Trouble[] {
   ];
 }
 
-function warnings(picture: StatusPicture): Trouble[] {
+function warnings(picture: StatusModel): Trouble[] {
   const { state, view } = picture;
   const offline = view.nodes.filter((node) => !node.online && node.unclean === undefined);
   return [
@@ -92,7 +92,7 @@ function stoppedResources({ resources }: ClusterView): Trouble[] {
 }
 
 /** The proxy runs, and serves nothing. */
-function emptyBackends(picture: StatusPicture): Trouble[] {
+function emptyBackends(picture: StatusModel): Trouble[] {
   const nodesOf = new Map<string, NodeName[]>();
   for (const { name } of picture.view.nodes) {
     const empty = backendsOn(name, picture).filter(({ up, down }) => up === 0 && down > 0);
@@ -104,7 +104,7 @@ function emptyBackends(picture: StatusPicture): Trouble[] {
 }
 
 /** What the cluster would not do, or not there. */
-function handsTied(picture: StatusPicture): Trouble[] {
+function handsTied(picture: StatusModel): Trouble[] {
   const listed = failedActions(picture, DEFAULT_DISPLAY);
   const degraded = listed.filter(({ record }) => isDegraded(record));
   const failures = listed.length - degraded.length;
@@ -125,7 +125,7 @@ function handsTied(picture: StatusPicture): Trouble[] {
 }
 
 /** What may not work when it is needed. */
-function doubts(picture: StatusPicture): Trouble[] {
+function doubts(picture: StatusModel): Trouble[] {
   const fencing = fencingTrust(picture);
   const witness = witnessTrouble(picture.state);
   return [
@@ -158,7 +158,7 @@ function shouldRunAndDoesNot(resource: ResourceView): boolean {
   return resource.kind === "clone" ? instances.every(missing) : instances.some(missing);
 }
 
-function goodFacts({ view }: StatusPicture): string {
+function goodFacts({ view }: StatusModel): string {
   const standby = view.nodes.filter((node) => node.standby).length;
   const maintenance = view.nodes.filter((node) => node.maintenance).length;
   const online = view.nodes.filter((node) => node.online && !node.standby && !node.maintenance).length;

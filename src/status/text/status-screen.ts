@@ -1,7 +1,7 @@
 /** A whole status display: its sections in their order, as `crm_mon` prints them. */
-import type { Wish } from "../../core/cib/status.js";
+import type { OneShotRequest } from "../../core/cib/status.js";
 import type { DisplayOptions } from "../display-options.js";
-import type { StatusPicture } from "../model.js";
+import type { StatusModel } from "../model.js";
 import { attributeLines } from "./attribute-lines.js";
 import { backendLines } from "./backend-lines.js";
 import { banLines, pinLines } from "./constraint-lines.js";
@@ -13,7 +13,7 @@ import { fencingWait, nodeLines, nodeName, nodeWords, shownNodes } from "./node-
 import { inactiveLines, resourceLines, resourcesOnNode } from "./resource-lines.js";
 import { maintenanceLines, summaryLines } from "./summary-lines.js";
 
-export function statusScreen(picture: StatusPicture, options: DisplayOptions): readonly Line[] {
+export function statusScreen(picture: StatusModel, options: DisplayOptions): readonly Line[] {
   return joinSections([
     summaryLines(picture, options),
     maintenanceLines(picture, options),
@@ -33,7 +33,7 @@ export function statusScreen(picture: StatusPicture, options: DisplayOptions): r
 }
 
 /** Nodes, then resources; or each node with what it runs. */
-function placeSections(picture: StatusPicture, options: DisplayOptions): Line[][] {
+function placeSections(picture: StatusModel, options: DisplayOptions): Line[][] {
   const nodes = options.sections.has("nodes");
   const resources = options.sections.has("resources");
   if (options.groupByNode && resources) {
@@ -42,7 +42,7 @@ function placeSections(picture: StatusPicture, options: DisplayOptions): Line[][
   return [nodes ? nodeLines(picture, options) : [], resources ? resourceLines(picture, options) : []];
 }
 
-function nodesWithResources(picture: StatusPicture, options: DisplayOptions): Line[] {
+function nodesWithResources(picture: StatusModel, options: DisplayOptions): Line[] {
   const below = shownNodes(picture, options).flatMap((node) => [
     item(1, ...nodeName(node, picture, options), ": ", nodeWords(node), ":"),
     ...fencingWait(node, picture, 2),
@@ -52,13 +52,13 @@ function nodesWithResources(picture: StatusPicture, options: DisplayOptions): Li
   return [heading("Node List:"), ...below];
 }
 
-function requestLines({ state }: StatusPicture, options: DisplayOptions): Line[] {
+function requestLines({ state }: StatusModel, options: DisplayOptions): Line[] {
   const { wishes } = state.status;
   if (!options.sections.has("resources") || wishes.length === 0) return [];
   return [heading("Requests under way:"), ...wishes.map((wish) => item(1, styled(wishText(wish), "warning")))];
 }
 
-export function wishText(wish: Wish): string {
+export function wishText(wish: OneShotRequest): string {
   switch (wish.kind) {
     case "move":
       return `move ${wish.resource} ${wish.to === undefined ? `away from ${wish.from}` : `to ${wish.to}`}`;

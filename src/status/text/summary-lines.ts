@@ -4,14 +4,14 @@ import { schedulerText } from "../../core/cib/status.js";
 import { instanceViews } from "../../core/scheduler/current.js";
 import type { DisplayOptions, Section } from "../display-options.js";
 import { ADD_DEVICE, fencingTrust } from "../fencing-trust.js";
-import type { StatusPicture, ViewPicture } from "../model.js";
+import type { StatusModel, ViewPicture } from "../model.js";
 import { formatDate } from "./date.js";
 import { keyRotationWarnings } from "./key-rotation.js";
 import { heading, item, type Line, line, type Span, styled } from "./lines.js";
 import { stallLines } from "./stall-lines.js";
 import { witnessLines } from "./witness-lines.js";
 
-export function summaryLines(picture: StatusPicture, options: DisplayOptions): Line[] {
+export function summaryLines(picture: StatusModel, options: DisplayOptions): Line[] {
   const shown = (section: Section, lines: () => readonly Line[]) => (options.sections.has(section) ? lines() : []);
   const items = [
     ...shown("stack", () => [item(1, "Stack: quorate")]),
@@ -34,14 +34,14 @@ export function maintenanceLines({ view }: ViewPicture, options: DisplayOptions)
   ];
 }
 
-function dcLines({ state }: StatusPicture, options: DisplayOptions): Line[] {
+function dcLines({ state }: StatusModel, options: DisplayOptions): Line[] {
   if (state.dc === undefined) return [item(1, "Current DC: ", styled("NONE", "bad"))];
   const id = options.detail ? ` (${state.layout.nodes[state.dc]?.id ?? "?"})` : "";
   const quorum: Span = state.quorate ? styled("with quorum", "good") : styled("WITHOUT quorum", "bad");
   return [item(1, `Current DC: ${state.dc}${id} (version ${state.version}) - partition `, quorum)];
 }
 
-function timeLines({ state, now }: StatusPicture): Line[] {
+function timeLines({ state, now }: StatusModel): Line[] {
   const { time, author, comment } = state.revision;
   const updated = item(1, `Last updated: ${formatDate(now)}`);
   if (time === 0) return [updated];
@@ -49,7 +49,7 @@ function timeLines({ state, now }: StatusPicture): Line[] {
   return [updated, item(1, `Last change:  ${formatDate(time)} by ${author}${via}`)];
 }
 
-export function resourceCounts({ view }: StatusPicture): { total: number; disabled: number; blocked: number } {
+export function resourceCounts({ view }: StatusModel): { total: number; disabled: number; blocked: number } {
   const instances = view.resources.flatMap(instanceViews).filter((instance) => !instance.orphan);
   return {
     total: instances.length,
@@ -58,7 +58,7 @@ export function resourceCounts({ view }: StatusPicture): { total: number; disabl
   };
 }
 
-function countLines(picture: StatusPicture): Line[] {
+function countLines(picture: StatusModel): Line[] {
   const { total, disabled, blocked } = resourceCounts(picture);
   const notes = [
     ...(disabled > 0 ? [`${disabled} DISABLED`] : []),
@@ -75,7 +75,7 @@ export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-function optionLines({ view }: StatusPicture): Line[] {
+function optionLines({ view }: StatusModel): Line[] {
   const { options } = view.settings;
   return [
     item(1, `STONITH of failed nodes ${options["stonith-enabled"] ? "enabled" : "disabled"}`),
@@ -87,7 +87,7 @@ function optionLines({ view }: StatusPicture): Line[] {
 const NO_DEVICE_YET = { style: "warning", text: ADD_DEVICE } as const;
 
 /** What nobody may overlook, and whether fencing would work. */
-function warningLines(picture: StatusPicture): Line[] {
+function warningLines(picture: StatusModel): Line[] {
   const { state, view } = picture;
   const { schedulerError } = state.status;
   // Also of a cluster that has nothing to run yet: it is the next thing to do there.

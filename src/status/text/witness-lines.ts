@@ -3,11 +3,11 @@ import { nodesById, type TieBreaker } from "../../core/cib/layout.js";
 import { memberNames } from "../../core/membership/view.js";
 import { assertNever } from "../../core/model/invariant.js";
 import type { ClusterState, WitnessStatus } from "../../core/protocol/client-api.js";
-import type { StatusPicture } from "../model.js";
+import type { StatusModel } from "../model.js";
 import { item, type Line, printable, styled } from "./lines.js";
 
 /** With details always; without them when it cannot be asked. */
-export function witnessLines({ state }: StatusPicture, detail: boolean): Line[] {
+export function witnessLines({ state }: StatusModel, detail: boolean): Line[] {
   const { witness } = state;
   if (!witness) return [];
   const trouble = witnessTrouble(state);

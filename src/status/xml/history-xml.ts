@@ -7,12 +7,12 @@ import type { XmlElement } from "../../formats/cib-xml/xml-element.js";
 import type { DisplayOptions } from "../display-options.js";
 import { showsNode } from "../focus.js";
 import { type FailedAction, failedActions, historyOn, OUTCOMES, type ResourceRecords } from "../history.js";
-import type { StatusPicture } from "../model.js";
+import type { StatusModel } from "../model.js";
 import { formatDate, formatStamp } from "../text/date.js";
 import { shownNodes } from "../text/node-lines.js";
 import { xml } from "./xml.js";
 
-export function historyXml(picture: StatusPicture, options: DisplayOptions): XmlElement {
+export function historyXml(picture: StatusModel, options: DisplayOptions): XmlElement {
   const nodes = shownNodes(picture, options).filter(({ online }) => online);
   const histories = nodes.flatMap(({ name }) => {
     const resources = historyOn(name, picture, options).filter(({ records }) => records.length > 0);
@@ -49,7 +49,7 @@ function operationXml(record: OperationRecord): XmlElement {
   });
 }
 
-export function failuresXml(picture: StatusPicture, options: DisplayOptions): XmlElement {
+export function failuresXml(picture: StatusModel, options: DisplayOptions): XmlElement {
   return xml("failures", {}, failedActions(picture, options).map(failureXml));
 }
 
@@ -71,7 +71,7 @@ function failureXml({ node, record }: FailedAction): XmlElement {
 }
 
 /** Newest first. */
-export function fencingXml(picture: StatusPicture, options: DisplayOptions): XmlElement {
+export function fencingXml(picture: StatusModel, options: DisplayOptions): XmlElement {
   const records = shownFencing(picture.state.status).filter(({ target }) => showsNode(target, picture, options));
   return xml("fence_history", { status: 0 }, [...records].reverse().map(fenceEvent));
 }

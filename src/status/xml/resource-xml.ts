@@ -1,13 +1,13 @@
 /** Resources as XML, with what they are in, and where they are. */
 import { formatAgent } from "../../core/cib/configuration.js";
-import type { Layout } from "../../core/cib/layout.js";
+import type { MembershipConfig } from "../../core/cib/layout.js";
 import { type GroupView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
 import type { XmlElement } from "../../formats/cib-xml/xml-element.js";
-import type { StatusPicture } from "../model.js";
+import type { StatusModel } from "../model.js";
 import { shownRole } from "../text/resource-lines.js";
 import { xml } from "./xml.js";
 
-export function resourcesXml(resources: readonly ResourceView[], picture: StatusPicture): XmlElement {
+export function resourcesXml(resources: readonly ResourceView[], picture: StatusModel): XmlElement {
   return xml(
     "resources",
     {},
@@ -15,7 +15,7 @@ export function resourcesXml(resources: readonly ResourceView[], picture: Status
   );
 }
 
-function resourceXml(resource: ResourceView, picture: StatusPicture, promotable = false): XmlElement {
+function resourceXml(resource: ResourceView, picture: StatusModel, promotable = false): XmlElement {
   if (resource.kind === "primitive") return instanceXml(resource, picture, promotable);
   if (resource.kind === "group") return groupXml(resource, picture, promotable);
   const { id, promotable: multi_state, unique, managed, disabled } = resource;
@@ -23,16 +23,16 @@ function resourceXml(resource: ResourceView, picture: StatusPicture, promotable 
   return xml("clone", { id, multi_state, unique, managed, disabled, ...failureOf(resource) }, copies);
 }
 
-export function nodeId(name: string, { nodes }: Layout): number {
+export function nodeId(name: string, { nodes }: MembershipConfig): number {
   return nodes[name]?.id ?? 0;
 }
 
-function groupXml({ id, members, managed, disabled }: GroupView, picture: StatusPicture, promotable: boolean) {
+function groupXml({ id, members, managed, disabled }: GroupView, picture: StatusModel, promotable: boolean) {
   const parts = members.map((member) => instanceXml(member, picture, promotable));
   return xml("group", { id, number_resources: members.length, managed, disabled }, parts);
 }
 
-function instanceXml(instance: InstanceView, { state }: StatusPicture, promotable: boolean): XmlElement {
+function instanceXml(instance: InstanceView, { state }: StatusModel, promotable: boolean): XmlElement {
   const { on, targetRole } = instance;
   const unsure = new Set(on.flatMap((place) => (place.unclean ? [place.node] : [])));
   const places = on.map(({ node }) =>

@@ -10,7 +10,7 @@ import type { XmlElement } from "../../formats/cib-xml/xml-element.js";
 import { printXml } from "../../formats/cib-xml/xml-printer.js";
 import type { DisplayOptions, Section } from "../display-options.js";
 import { focusedResources } from "../focus.js";
-import type { StatusPicture } from "../model.js";
+import type { StatusModel } from "../model.js";
 import { listedAttributes } from "../text/attribute-lines.js";
 import { shownBans } from "../text/constraint-lines.js";
 import { formatDate } from "../text/date.js";
@@ -21,7 +21,7 @@ import { failuresXml, fencingXml, historyXml } from "./history-xml.js";
 import { nodeId, resourcesXml } from "./resource-xml.js";
 import { xml } from "./xml.js";
 
-export function statusXml(picture: StatusPicture, options: DisplayOptions): string {
+export function statusXml(picture: StatusModel, options: DisplayOptions): string {
   const shown = (section: Section, part: () => XmlElement) => (options.sections.has(section) ? [part()] : []);
   const nodes = shownNodes(picture, options);
   const parts = [
@@ -55,7 +55,7 @@ export function statusXml(picture: StatusPicture, options: DisplayOptions): stri
 /** Readers look for these without asking. */
 const REQUIRED: readonly string[] = ["nodes", "resources"];
 
-function summaryXml(picture: StatusPicture, { sections }: DisplayOptions): XmlElement[] {
+function summaryXml(picture: StatusModel, { sections }: DisplayOptions): XmlElement[] {
   const parts = [
     ...(sections.has("stack") ? [xml("stack", { type: "quorate" })] : []),
     ...(sections.has("dc") ? [dcXml(picture)] : []),
@@ -66,20 +66,20 @@ function summaryXml(picture: StatusPicture, { sections }: DisplayOptions): XmlEl
   return parts.length > 0 ? [xml("summary", {}, parts)] : [];
 }
 
-function dcXml({ state }: StatusPicture): XmlElement {
+function dcXml({ state }: StatusModel): XmlElement {
   const { dc, version, layout, quorate } = state;
   if (dc === undefined) return xml("current_dc", { present: false });
   const id = nodeId(dc, layout);
   return xml("current_dc", { present: true, version, name: dc, id, with_quorum: quorate, mixed_version: false });
 }
 
-function timesXml({ state, now }: StatusPicture): XmlElement[] {
+function timesXml({ state, now }: StatusModel): XmlElement[] {
   const { time, author, comment } = state.revision;
   const change = { time: time > 0 ? formatDate(time) : "", user: author, client: comment, origin: "" };
   return [xml("last_update", { time: formatDate(now) }), xml("last_change", change)];
 }
 
-function countsXml(picture: StatusPicture): XmlElement[] {
+function countsXml(picture: StatusModel): XmlElement[] {
   const { total, disabled, blocked } = resourceCounts(picture);
   return [
     xml("nodes_configured", { number: Object.keys(picture.state.layout.nodes).length }),
@@ -87,7 +87,7 @@ function countsXml(picture: StatusPicture): XmlElement[] {
   ];
 }
 
-function optionsXml({ view }: StatusPicture): XmlElement {
+function optionsXml({ view }: StatusModel): XmlElement {
   const { options } = view.settings;
   return xml("cluster_options", {
     "stonith-enabled": options["stonith-enabled"],
@@ -100,7 +100,7 @@ function optionsXml({ view }: StatusPicture): XmlElement {
   });
 }
 
-function nodeXml(node: NodeView, { state, view }: StatusPicture): XmlElement {
+function nodeXml(node: NodeView, { state, view }: StatusModel): XmlElement {
   const instances = view.resources.flatMap(instanceViews);
   return xml("node", {
     name: node.name,
@@ -129,7 +129,7 @@ function healthColor(attributes: Values): string {
   return values.includes("yellow") ? "yellow" : "green";
 }
 
-function attributesXml({ name }: NodeView, picture: StatusPicture): XmlElement[] {
+function attributesXml({ name }: NodeView, picture: StatusModel): XmlElement[] {
   const shown = listedAttributes(name, picture);
   const attributes = sortedKeys(shown).map((each) => xml("attribute", { name: each, value: shown[each] }));
   return attributes.length > 0 ? [xml("node", { name }, attributes)] : [];

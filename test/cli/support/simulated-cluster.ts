@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DEFAULT_QUORUM } from "../../../src/core/cib/layout.js";
 import type { NodeState } from "../../../src/core/node/node.js";
-import { think } from "../../../src/core/planner/scheduler-job.js";
+import { runSchedulerJob } from "../../../src/core/planner/scheduler-job.js";
 import type { ClusterState, Request, Response } from "../../../src/core/protocol/client-api.js";
 import { IpcServer } from "../../../src/daemon/ipc/ipc-server.js";
 import { newToken } from "../../../src/daemon/join-server.js";
@@ -143,7 +143,7 @@ export class SimulatedCluster {
 
   private delivering(step: ReturnType<typeof productionCore.step>, asked: Map<number, Request>): typeof step {
     for (const effect of step.effects) {
-      if (effect.kind === "think") this.decisions.note(effect.question, think(effect.question));
+      if (effect.kind === "think") this.decisions.note(effect.question, runSchedulerJob(effect.question));
       const request = effect.kind === "reply" ? asked.get(effect.id) : undefined;
       if (effect.kind !== "reply" || !request) continue;
       const asker = this.askers.get(request);

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { stringify } from "yaml";
 import { activeNode, Cluster } from "../../../lab/cluster.js";
-import type { StatusPicture } from "../../../src/status/model.js";
+import type { StatusModel } from "../../../src/status/model.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 
@@ -79,11 +79,11 @@ function configuration(agent: string, host: string, powerDirectory: string, node
   });
 }
 
-function reach(picture: StatusPicture, node: string): string | undefined {
+function reach(picture: StatusModel, node: string): string | undefined {
   return picture.state.status.nodes[node]?.attributes.pingd;
 }
 
-function placesOf(picture: StatusPicture, resource: string): readonly string[] {
+function placesOf(picture: StatusModel, resource: string): readonly string[] {
   return picture.view.resources
     .flatMap((each) => (each.id === resource && each.kind === "primitive" ? each.on : []))
     .map(({ node }) => node);

@@ -10,7 +10,7 @@ import { holdsAddress } from "../../../lab/address-watch.js";
 import { activeNode, Cluster } from "../../../lab/cluster.js";
 import type { Machine } from "../../../lab/machine.js";
 import { monotonicMs } from "../../../lab/monotonic.js";
-import type { StatusPicture } from "../../../src/status/model.js";
+import type { StatusModel } from "../../../src/status/model.js";
 import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { Announcements } from "../support/announcements.js";
 import { eventually } from "../support/eventually.js";
@@ -179,12 +179,12 @@ function configuration(powerDirectory: string, nodes: string): string {
   });
 }
 
-function failCounts(picture: StatusPicture): readonly string[] {
+function failCounts(picture: StatusModel): readonly string[] {
   const rows = Object.values(picture.state.status.nodes);
   return rows.flatMap(({ attributes }) => Object.keys(attributes).filter((name) => name.startsWith("fail-count-")));
 }
 
-function startOf(picture: StatusPicture, resource: string): number {
+function startOf(picture: StatusModel, resource: string): number {
   const records = Object.values(picture.state.status.nodes).flatMap(({ operations }) => Object.values(operations));
   return Math.max(
     ...records.filter((each) => each.resource === resource && each.operation === "start").map((each) => each.callId),

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { type TestContext, test } from "node:test";
 import { connect } from "node:tls";
 import { askToJoin, readJoinToken } from "../../../src/client/joining.js";
-import { DEFAULT_QUORUM, type Layout } from "../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM, type MembershipConfig } from "../../../src/core/cib/layout.js";
 import type { Request, Response } from "../../../src/core/protocol/client-api.js";
 import { type DeskHost, GuestDesk, newToken } from "../../../src/daemon/join-server.js";
 import { PeerLinks } from "../../../src/daemon/links/peer-links.js";
@@ -24,7 +24,10 @@ const KEY = randomBytes(32);
 /** A member that has recorded one token. The DC answers every request with `response`. */
 async function member(context: TestContext, response: Response = { kind: "done", message: "" }) {
   const settings = { cluster: "web", self: "lb1", port: await freePort(), tokenMs: 1000, linkMode: "passive" } as const;
-  const layout: Layout = { nodes: { lb1: { id: 1, addresses: ["127.0.0.1"], votes: 1 } }, quorum: DEFAULT_QUORUM };
+  const layout: MembershipConfig = {
+    nodes: { lb1: { id: 1, addresses: ["127.0.0.1"], votes: 1 } },
+    quorum: DEFAULT_QUORUM,
+  };
   const token = readJoinToken(newToken(settings, layout));
   assert.ok(token);
   const secret = Buffer.from(token.secret).toString("hex");

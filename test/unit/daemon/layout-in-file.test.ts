@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import type { Layout } from "../../../src/core/cib/layout.js";
+import type { MembershipConfig } from "../../../src/core/cib/layout.js";
 import { LayoutInFile } from "../../../src/daemon/layout-in-file.js";
 import { parseQuorateYaml } from "../../../src/formats/node-config/quorate-yaml.js";
 import { printQuorateYaml } from "../../../src/formats/node-config/quorate-yaml-printer.js";
@@ -11,7 +11,12 @@ import { logLines } from "./log-lines.js";
 import { temporaryDirectory } from "./temporary-directory.js";
 
 /** What the file says after the cluster has gone from one layout to another. */
-async function after(context: TestContext, written: Layout, inForce: Layout, ...later: Layout[]) {
+async function after(
+  context: TestContext,
+  written: MembershipConfig,
+  inForce: MembershipConfig,
+  ...later: MembershipConfig[]
+) {
   const directory = temporaryDirectory(context);
   const path = join(directory, "quorate.yaml");
   const config = { cluster: "web", tokenMs: 1000, port: 5405, linkMode: "passive", layout: written } as const;

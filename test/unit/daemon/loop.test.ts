@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../src/core/cib/layout.js";
-import { think } from "../../../src/core/planner/scheduler-job.js";
+import { runSchedulerJob } from "../../../src/core/planner/scheduler-job.js";
 import type { DiskRecord } from "../../../src/core/protocol/host-io.js";
 import { Loop, type World } from "../../../src/daemon/loop.js";
 import { eventually } from "../../lab/support/eventually.js";
@@ -33,7 +33,7 @@ function play(change: Partial<World> = {}) {
     persist: (record) => new Promise((done) => writes.put({ record, done })),
     runOperation: () => Promise.reject(new Error("no operation is asked for")),
     runFenceAgent: () => Promise.reject(new Error("no fence agent is asked for")),
-    think: (question) => Promise.resolve(think(question)),
+    think: (question) => Promise.resolve(runSchedulerJob(question)),
     reply: nothing,
     keyring: () => undefined,
     updateWitnessKey: async () => false,

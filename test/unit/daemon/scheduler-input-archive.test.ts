@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { decidedOn } from "../../../src/client/decided-on.js";
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
-import { type Question, think } from "../../../src/core/planner/scheduler-job.js";
+import { runSchedulerJob, type SchedulerJob } from "../../../src/core/planner/scheduler-job.js";
 import { DecisionFiles } from "../../../src/daemon/scheduler-input-archive.js";
 import { temporaryDirectory } from "./temporary-directory.js";
 
@@ -14,7 +14,7 @@ const agent = { class: "ocf", provider: "heartbeat", type: "Dummy" } as const;
 const vip = { kind: "primitive", id: "vip", agent, params: {}, meta: {}, operations: [] } as const;
 
 /** With a resource there is something to do: it is looked for. */
-function question(now: number, resources: readonly (typeof vip)[] = [vip]): Question {
+function question(now: number, resources: readonly (typeof vip)[] = [vip]): SchedulerJob {
   const row = { state: "member", incarnation: 1, epoch: 1, attributes: {}, operations: {} } as const;
   const configuration = { ...EMPTY_CONFIGURATION, resources };
   const status = { nodes: { lb1: row }, fencing: [], wishes: [] };
@@ -24,7 +24,7 @@ function question(now: number, resources: readonly (typeof vip)[] = [vip]): Ques
 test("the question of each decision that led to something, and no more than a hundred", async (context) => {
   const directory = temporaryDirectory(context);
   const files = DecisionFiles.open(join(directory, "state"), directory, assert.fail);
-  const note = (asked: Question) => files.note(asked, think(asked));
+  const note = (asked: SchedulerJob) => files.note(asked, runSchedulerJob(asked));
   for (let index = 0; index < 102; index++) note(question(BEGAN + 10 * index));
   note(question(BEGAN + 5000, []));
   await files.write();
@@ -53,7 +53,7 @@ test("where they cannot be written that is said once, and nobody is kept waiting
   const said: string[] = [];
   const files = DecisionFiles.open(join(directory, "state"), directory, (why) => said.push(why));
   for (const now of [BEGAN, BEGAN + 1]) {
-    files.note(question(now), think(question(now)));
+    files.note(question(now), runSchedulerJob(question(now)));
     await files.write();
   }
   assert.equal(said.length, 1);

@@ -4,12 +4,12 @@ import { test } from "node:test";
 import pino from "pino";
 import { EMPTY_CONFIGURATION, type Primitive } from "../../../src/core/cib/configuration.js";
 import type { NodeStatus } from "../../../src/core/cib/status.js";
-import { type Question, think } from "../../../src/core/planner/scheduler-job.js";
+import { runSchedulerJob, type SchedulerJob } from "../../../src/core/planner/scheduler-job.js";
 import { Thinker } from "../../../src/daemon/scheduler-worker.js";
 
 const NODES = ["lb1", "lb2", "lb3"];
 
-function question(resources: number): Question {
+function question(resources: number): SchedulerJob {
   const agent = { class: "ocf", provider: "heartbeat", type: "Dummy" } as const;
   const primitives = Array.from({ length: resources }, (_, index): Primitive => {
     return { kind: "primitive", id: `rsc${index}`, agent, params: {}, meta: {}, operations: [] };
@@ -34,9 +34,9 @@ test("questions are answered in order, also after an exception", async (t) => {
   const thinker = new Thinker(logger);
   t.after(() => thinker.close());
   const [first, failed, last] = await Promise.all([3, 10_001, 4].map((size) => thinker.think(question(size))));
-  assert.deepEqual(first, think(question(3)));
+  assert.deepEqual(first, runSchedulerJob(question(3)));
   assert.deepEqual(failed, { kind: "failed", error: "too many resource instances: 10001, and the limit is 10000" });
-  assert.deepEqual(last, think(question(4)));
+  assert.deepEqual(last, runSchedulerJob(question(4)));
 });
 
 for (const [name, fault, error] of [

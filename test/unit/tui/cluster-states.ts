@@ -9,7 +9,7 @@ import {
   parseAgent,
   type Values,
 } from "../../../src/core/cib/configuration.js";
-import { DEFAULT_QUORUM, type Layout } from "../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM, type MembershipConfig } from "../../../src/core/cib/layout.js";
 import {
   type FencingRecord,
   lastFailureKey,
@@ -105,7 +105,7 @@ export interface Picture {
   readonly status?: Partial<ClusterState["status"]>;
 }
 
-const LAYOUT: Layout = {
+const LAYOUT: MembershipConfig = {
   nodes: Object.fromEntries(
     ["lb1", "lb2", "lb3"].map((name, index) => [
       name,

@@ -12,16 +12,16 @@ import type {
   Template,
 } from "../../../src/core/cib/configuration.js";
 import type { Credentials } from "../../../src/core/cib/credentials.js";
-import type { Layout, TieBreaker } from "../../../src/core/cib/layout.js";
+import type { MembershipConfig, TieBreaker } from "../../../src/core/cib/layout.js";
 import type { Revision } from "../../../src/core/cib/revision.js";
 import type {
   ClusterStatus,
   FencingRecord,
   NodeState,
   NodeStatus,
+  OneShotRequest,
   OperationRecord,
-  QuorumWord,
-  Wish,
+  QuorumStatus,
 } from "../../../src/core/cib/status.js";
 import type { JournalEntry, JournalNote } from "../../../src/core/journal/entry.js";
 import type { JournalEvent } from "../../../src/core/journal/event.js";
@@ -228,7 +228,7 @@ const tieBreaker = oneOf<TieBreaker>({
   nodes: fc.record({ nodes: fc.array(text, few) }),
 });
 
-const layout: fc.Arbitrary<Layout> = some(
+const layout: fc.Arbitrary<MembershipConfig> = some(
   {
     nodes: table(fc.record({ id: number, addresses: fc.array(text, few), votes: count })),
     quorum: some(
@@ -326,13 +326,13 @@ const fencingRecord: fc.Arbitrary<FencingRecord> = some(
   { until: number, tookMs: number, seen: fc.boolean() },
 );
 
-const wish = oneOf<Wish>({
+const wish = oneOf<OneShotRequest>({
   move: some({ resource: text }, { to: text, from: text }),
   restart: fc.record({ resource: text, after: table(count) }),
   fence: some({ node: text }, { action: fc.constantFrom("reboot", "off") }),
 });
 
-const quorumWord: fc.Arbitrary<QuorumWord> = fc.record({
+const quorumWord: fc.Arbitrary<QuorumStatus> = fc.record({
   view: viewId,
   quorate: fc.boolean(),
   votes: count,

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { reason } from "../../../src/wire/reason-shape.js";
-import { WireRefusal } from "../../../src/wire/shape.js";
+import { DecodeError } from "../../../src/wire/shape.js";
 
 test("a reason is written in the form that earlier versions display verbatim", () => {
   assert.deepEqual(reason.toWire("lb1 is offline"), { requested: { what: "lb1 is offline" } });
@@ -15,5 +15,5 @@ test("structured reasons of earlier versions are read as text", () => {
 });
 
 test("an empty reason is refused", () => {
-  for (const wire of [null, {}, { requested: null }]) assert.throws(() => reason.fromWire(wire), WireRefusal);
+  for (const wire of [null, {}, { requested: null }]) assert.throws(() => reason.fromWire(wire), DecodeError);
 });

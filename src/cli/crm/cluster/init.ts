@@ -4,7 +4,7 @@
  * Options are those that operators know from the crm shell. What would need SSH to other machines is refused with what to do
  * instead: each machine joins by itself.
  */
-import type { Layout } from "../../../core/cib/layout.js";
+import type { MembershipConfig } from "../../../core/cib/layout.js";
 import { DEFAULT_QUORUM } from "../../../core/cib/layout.js";
 import { firstConfiguration } from "../../../core/joining/first-configuration.js";
 import { isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
@@ -121,7 +121,10 @@ function refuseElsewhere(options: Readonly<Record<string, unknown>>): void {
 async function newConfig(options: Readonly<Record<string, unknown>>): Promise<Pick<QuorateConfig, NewKeys>> {
   const cluster = readClusterName(String(options.name ?? DEFAULT_NAME));
   const addresses = await chooseAddresses((options.interface as string[] | undefined) ?? []);
-  const layout: Layout = { nodes: { [machineName()]: { id: 1, addresses, votes: 1 } }, quorum: DEFAULT_QUORUM };
+  const layout: MembershipConfig = {
+    nodes: { [machineName()]: { id: 1, addresses, votes: 1 } },
+    quorum: DEFAULT_QUORUM,
+  };
   const watchdog = options.watchdog === undefined ? {} : { watchdog: { device: String(options.watchdog) } };
   return { cluster, tokenMs: STANDARD_TOKEN_MS, port: STANDARD_PORT, linkMode: "passive", layout, ...watchdog };
 }

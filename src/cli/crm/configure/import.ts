@@ -6,7 +6,7 @@
  */
 import { lookup } from "node:dns/promises";
 import { hostname } from "node:os";
-import type { Layout } from "../../../core/cib/layout.js";
+import type { MembershipConfig } from "../../../core/cib/layout.js";
 import { isNodeName } from "../../../core/quorum/layout-checks.js";
 import { formatProblem, type Problem } from "../../../formats/common/problem.js";
 import { type Remark, remarkLines } from "../../../formats/common/remark.js";
@@ -65,7 +65,7 @@ async function importMachines(call: Call, files: readonly NamedFile[]): Promise<
 }
 
 /** The nodes are no part of the configuration, but of what a cluster begins with. */
-async function layoutComment(layout: Layout): Promise<readonly string[]> {
+async function layoutComment(layout: MembershipConfig): Promise<readonly string[]> {
   const { printQuorateYaml } = await import("../../../formats/node-config/quorate-yaml-printer.js");
   const { STANDARD_PORT: port, STANDARD_TOKEN_MS: tokenMs } = await import(
     "../../../formats/node-config/quorate-config.js"

@@ -10,7 +10,7 @@ import type { Configuration } from "../../cib/configuration.js";
 import type { Credentials } from "../../cib/credentials.js";
 import { newestFeatureUsed } from "../../cib/feature-level.js";
 import { isEmpty } from "../../cib/history.js";
-import type { Layout } from "../../cib/layout.js";
+import type { MembershipConfig } from "../../cib/layout.js";
 import { formatVersion, type Revision } from "../../cib/revision.js";
 import { type SecretValues, secretsFor } from "../../cib/secret-values.js";
 import { isError, validateChange } from "../../cib/validation.js";
@@ -19,8 +19,8 @@ import { type NodeName, sortedKeys } from "../../model/names.js";
 import { judgeQuorum } from "../../quorum/quorum.js";
 import { answer, type Refusal } from "../context/reply.js";
 import type { Client, Continuation } from "../context/state.js";
-import { layoutInForce, type Turn } from "../context/step-context.js";
-import { want } from "../controller/abort.js";
+import { layoutInForce, type StepContext } from "../context/step-context.js";
+import { abortTransition } from "../controller/abort.js";
 import { NO_BACKOFF } from "../controller/backoff.js";
 import { driveFencer } from "../fencer/dispatch.js";
 import { journalRevision } from "../journal/replication.js";
@@ -38,8 +38,8 @@ export interface Draft {
   readonly secrets?: SecretValues;
   /** Defaults to the current credentials. */
   readonly credentials?: Credentials | undefined;
-  readonly layout?: Layout | undefined;
-  readonly layoutBefore?: Layout | undefined;
+  readonly layout?: MembershipConfig | undefined;
+  readonly layoutBefore?: MembershipConfig | undefined;
 }
 
 /**
@@ -47,7 +47,7 @@ export interface Draft {
  * change that one of them acknowledged meanwhile could be lost, so the one that is alone waits until the other is known to
  * be off.
  */
-export function writeObstacle(turn: Turn): string | undefined {
+export function writeObstacle(turn: StepContext): string | undefined {
   if (!isQuorate(turn.state)) return "this part of the cluster has no quorum";
   if (!turn.state.layout.quorum.twoNode) return undefined;
   const { nodes } = turn.state.table;
@@ -57,7 +57,7 @@ export function writeObstacle(turn: Turn): string | undefined {
 
 /** Refuses a change that introduces a validation error. `nodes`: those of the cluster after the change. */
 export function validationRefusal(
-  turn: Turn,
+  turn: StepContext,
   configuration: Configuration,
   nodes: readonly NodeName[],
 ): Refusal | undefined {
@@ -75,7 +75,7 @@ export function validationRefusal(
 }
 
 /** Until it is written, or taken back, no other one is begun: `dc.writing`. */
-export function propose(turn: Turn, draft: Draft, then: (revision: Revision) => Continuation): void {
+export function propose(turn: StepContext, draft: Draft, then: (revision: Revision) => Continuation): void {
   const {
     layout,
     layoutBefore,
@@ -105,16 +105,22 @@ export function propose(turn: Turn, draft: Draft, then: (revision: Revision) => 
 }
 
 /** Those that it still needs. */
-function secretsOf(turn: Turn, { configuration, secrets }: Draft): Revision["secrets"] {
+function secretsOf(turn: StepContext, { configuration, secrets }: Draft): Revision["secrets"] {
   const before = turn.dc.revision;
   if (!secrets && configuration === before.configuration) return before.secrets;
   return secretsFor(configuration, secrets ?? before.secrets).secrets;
 }
 
 /** Every member has the revision on its disk, or one could not write it. */
-export function adopt(turn: Turn, to: Client | undefined, revision: Revision, message: string, error: string): void {
+export function commitRevision(
+  turn: StepContext,
+  to: Client | undefined,
+  revision: Revision,
+  message: string,
+  error: string,
+): void {
   if (error) {
-    takeBack(turn, to, revision, error);
+    rollBackRevision(turn, to, revision, error);
     return;
   }
   if (!isRemembered(turn)) {
@@ -126,16 +132,16 @@ export function adopt(turn: Turn, to: Client | undefined, revision: Revision, me
 }
 
 /** What rests on the witness's votes is confirmed when the witness remembers it. True when something was. */
-export function adoptRemembered(turn: Turn): boolean {
+export function adoptRemembered(turn: StepContext): boolean {
   const { unremembered } = turn.dc;
   if (!unremembered || !isQuorate(turn.state) || !isRemembered(turn)) return false;
   turn.updateDc({ unremembered: undefined });
-  adopt(turn, unremembered.to, unremembered.revision, unremembered.message, "");
+  commitRevision(turn, unremembered.to, unremembered.revision, unremembered.message, "");
   return true;
 }
 
 /** Only when that is written, too, the client learns that nothing has changed. */
-export function takeBack(turn: Turn, to: Client | undefined, failed: Revision, error: string): void {
+export function rollBackRevision(turn: StepContext, to: Client | undefined, failed: Revision, error: string): void {
   const number = failed.version.number + 1;
   const { requestId: _, ...current } = turn.dc.revision;
   const revision: Revision = {
@@ -154,7 +160,7 @@ export function takeBack(turn: Turn, to: Client | undefined, failed: Revision, e
 }
 
 /** Every member has stored the reverting revision, or has failed to. `error` is why the change was reverted. */
-export function takenBack(turn: Turn, to: Client | undefined, revision: Revision, error: string): void {
+export function takenBack(turn: StepContext, to: Client | undefined, revision: Revision, error: string): void {
   enforce(turn, revision);
   const refusal: Refusal = isRevertFinal(turn, revision)
     ? { code: "failed", message: `not changed: ${error}` }
@@ -166,7 +172,7 @@ export function takenBack(turn: Turn, to: Client | undefined, revision: Revision
  * False if a crash could bring the reverted change back: a member may have it on disk without the revert, or an absent
  * node that was sent the change (`tellOutsider`) could form a quorum with members that lack the revert.
  */
-function isRevertFinal(turn: Turn, { version, parent = version }: Revision): boolean {
+function isRevertFinal(turn: StepContext, { version, parent = version }: Revision): boolean {
   const mayKeepChange = (node: NodeName) =>
     !hasOnDisk(turn, node, version) && (hasOnDisk(turn, node, parent) || turn.dc.writesInDoubt.includes(node));
   return !memberNames(turn.dc.view).some(mayKeepChange) && (hasAllNodes(turn) || isDurable(turn));
@@ -179,7 +185,7 @@ function isRevertFinal(turn: Turn, { version, parent = version }: Revision): boo
  * And an absent node may hold an unacknowledged revision with a higher version, which would win when that node returns,
  * so a view that has not written a revision yet writes an unchanged one (like the no-op entry of a new Raft leader).
  */
-export function confirmCurrent(turn: Turn, to: Client, message: string): Refusal | undefined {
+export function confirmCurrent(turn: StepContext, to: Client, message: string): Refusal | undefined {
   const obstacle = writeObstacle(turn);
   if (obstacle) return { code: "no-quorum", message: `${obstacle}: the configuration cannot be confirmed now` };
   const { version, configuration, layout, layoutBefore } = turn.dc.revision;
@@ -198,12 +204,12 @@ export function confirmCurrent(turn: Turn, to: Client, message: string): Refusal
   return undefined;
 }
 
-function hasAllNodes(turn: Turn): boolean {
+function hasAllNodes(turn: StepContext): boolean {
   return sortedKeys(turn.state.nodeIds).every((node) => turn.dc.reports[node]);
 }
 
 /** Whether every future quorum will know of the current revision. */
-function isDurable(turn: Turn): boolean {
+function isDurable(turn: StepContext): boolean {
   const { version, layoutBefore } = turn.dc.revision;
   const members = memberNames(turn.dc.view);
   const holders = members.filter((node) => isEmpty(version) || hasOnDisk(turn, node, version));
@@ -214,12 +220,12 @@ function isDurable(turn: Turn): boolean {
 }
 
 /** A change of the layout alone is no reason to decide anew: what runs where depends on quorum, not on votes. */
-export function enforce(turn: Turn, revision: Revision): void {
+export function enforce(turn: StepContext, revision: Revision): void {
   const { configuration, secrets } = turn.dc.revision;
   turn.updateDc({ writing: false, revision });
   journalRevision(turn, revision);
   if (revision.configuration === configuration && revision.secrets === secrets) return;
   driveFencer(turn, { kind: "changed" });
   turn.updateDc({ backoff: NO_BACKOFF });
-  want(turn, `configuration ${formatVersion(revision.version)}`);
+  abortTransition(turn, `configuration ${formatVersion(revision.version)}`);
 }

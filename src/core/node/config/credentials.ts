@@ -12,7 +12,7 @@ import { formatDuration } from "../../model/duration.js";
 import type { CredentialChange, Request } from "../../protocol/client-api.js";
 import type { Refusal } from "../context/reply.js";
 import type { QueuedRequest } from "../context/state.js";
-import { layoutInForce, newestRevision, type Turn } from "../context/step-context.js";
+import { layoutInForce, newestRevision, type StepContext } from "../context/step-context.js";
 import { type Draft, propose, writeObstacle } from "./commit.js";
 import { advanceRotation, type CredentialUpdate, offlineParticipants } from "./key-rotation.js";
 import { changeLayout } from "./reconfiguration.js";
@@ -20,7 +20,7 @@ import { changeLayout } from "./reconfiguration.js";
 type Change<Kind> = Extract<CredentialChange, { kind: Kind }>;
 
 export function changeCredentials(
-  turn: Turn,
+  turn: StepContext,
   queued: QueuedRequest,
   { change, comment }: Extract<Request, { kind: "change-credentials" }>,
 ): Refusal | undefined {
@@ -47,7 +47,7 @@ export function changeCredentials(
   return undefined;
 }
 
-function applyChange(turn: Turn, author: string, change: CredentialChange): Credentials | Refusal {
+function applyChange(turn: StepContext, author: string, change: CredentialChange): Credentials | Refusal {
   const stored = credentialsOf(turn.dc.revision);
   const credentials = { ...stored, tokens: unexpiredTokens(stored.tokens, turn.now.wall) };
   switch (change.kind) {
@@ -93,7 +93,7 @@ function revokeToken(credentials: Credentials, { id }: Change<"revoke-token">): 
 }
 
 function redeemToken(
-  turn: Turn,
+  turn: StepContext,
   credentials: Credentials,
   { id, node }: Change<"redeem-token">,
 ): Credentials | Refusal {
@@ -116,7 +116,7 @@ function redeemToken(
 }
 
 function requestRotation(
-  turn: Turn,
+  turn: StepContext,
   credentials: Credentials,
   { excludeOffline }: Change<"rotate-key">,
 ): Credentials | Refusal {
@@ -128,13 +128,13 @@ function requestRotation(
   return { code: "unsafe", message };
 }
 
-export function listJoinTokens({ state, now }: Turn): readonly JoinTokenInfo[] {
+export function listJoinTokens({ state, now }: StepContext): readonly JoinTokenInfo[] {
   const tokens = unexpiredTokens(credentialsOf(newestRevision(state)).tokens, now.wall);
   return tokens.map(({ id, author, expires, maxUses, usedBy }) => ({ id, author, expires, maxUses, usedBy }));
 }
 
 /** Writes the next revision that the DC owes by itself, if any. It shares the layout's backoff after a failed write. */
-export function maintainCredentials(turn: Turn): void {
+export function maintainCredentials(turn: StepContext): void {
   const { phase, writing, layoutRests, revision } = turn.dc;
   if (!revision.credentials || revision.layoutBefore || phase !== "ready" || writing) return;
   if (layoutRests > turn.now.mono || writeObstacle(turn)) return;
@@ -148,7 +148,7 @@ export function maintainCredentials(turn: Turn): void {
 }
 
 /** Once a node has been a member, its token no longer yields the key in its name, even while its daemon is stopped. */
-function completeJoins(turn: Turn, credentials: Credentials): CredentialUpdate | undefined {
+function completeJoins(turn: StepContext, credentials: Credentials): CredentialUpdate | undefined {
   const joined = memberNames(turn.dc.view).filter((node) =>
     credentials.tokens.some(({ pending }) => pending.includes(node)),
   );
@@ -160,7 +160,7 @@ function completeJoins(turn: Turn, credentials: Credentials): CredentialUpdate |
   return { comment: `join completed: ${joined.join(" ")}`, credentials: { ...credentials, tokens } };
 }
 
-function draftOf(turn: Turn, author: string, update: CredentialUpdate): Draft {
+function draftOf(turn: StepContext, author: string, update: CredentialUpdate): Draft {
   const { configuration, layout, layoutBefore } = turn.dc.revision;
   return { author, configuration, layout, layoutBefore, ...update };
 }

@@ -29,7 +29,7 @@ import { sortedKeys } from "../../model/names.js";
 import type { ClusterState } from "../../protocol/client-api.js";
 import type { WitnessKeyUpdate } from "../../protocol/host-io.js";
 import type { NodeState } from "../context/state.js";
-import { layoutInForce, newestRevision, type Turn } from "../context/step-context.js";
+import { layoutInForce, newestRevision, type StepContext } from "../context/step-context.js";
 import { hasOnDisk } from "../replication/history-sync.js";
 
 const WITNESS_RETRY_MS = 1000;
@@ -55,7 +55,7 @@ export interface CredentialUpdate {
 }
 
 /** On every node: tells the host which keys the newest revision calls for. */
-export function followKeys(turn: Turn): void {
+export function followKeys(turn: StepContext): void {
   const stored = newestRevision(turn.state).credentials?.keys;
   const { keys } = turn.state;
   if (!stored && !keys.ring.alternate) return;
@@ -81,7 +81,7 @@ export function rotationStatus(state: NodeState): Pick<ClusterState, "keyRotatio
 }
 
 /** On the DC: the next phase, if it may start now. Otherwise requests whatever is missing. */
-export function advanceRotation(turn: Turn, credentials: Credentials): CredentialUpdate | undefined {
+export function advanceRotation(turn: StepContext, credentials: Credentials): CredentialUpdate | undefined {
   if (!isRotating(credentials) || !isOnAllDisks(turn, credentials)) return undefined;
   followKeys(turn);
   const { keys } = credentials;
@@ -102,14 +102,14 @@ function phase(description: string, credentials: Credentials, keys: ClusterKeys)
   return { comment: `key rotation, step ${description}`, credentials: { ...credentials, keys } };
 }
 
-function isOnAllDisks(turn: Turn, { excluded }: Credentials): boolean {
+function isOnAllDisks(turn: StepContext, { excluded }: Credentials): boolean {
   const members = memberNames(turn.dc.view);
   return sortedKeys(layoutInForce(turn.state).nodes).every((node) =>
     members.includes(node) ? hasOnDisk(turn, node, turn.dc.revision.version) : excluded.includes(node),
   );
 }
 
-function stage(turn: Turn, credentials: Credentials): CredentialUpdate | undefined {
+function stage(turn: StepContext, credentials: Credentials): CredentialUpdate | undefined {
   const { ring, generated } = turn.state.keys;
   if (!generated) {
     turn.update({ keys: { ring, generated: {} } });
@@ -124,13 +124,13 @@ function stage(turn: Turn, credentials: Credentials): CredentialUpdate | undefin
   return phase("1 of 3: new key staged", { ...credentials, rotationRequested: false }, keys);
 }
 
-export function keyGenerated(turn: Turn, key: ClusterKey): void {
+export function keyGenerated(turn: StepContext, key: ClusterKey): void {
   turn.update({ keys: { ...turn.state.keys, generated: { key } } });
 }
 
 /** True once the witness has stored the update, or if the rotation does not involve a witness. */
 function updateWitness(
-  turn: Turn,
+  turn: StepContext,
   { excluded }: Credentials,
   action: WitnessKeyUpdate["action"],
   key: ClusterKey,
@@ -147,7 +147,7 @@ function updateWitness(
   return false;
 }
 
-export function witnessKeyUpdated(turn: Turn, ticket: number, stored: boolean): void {
+export function witnessKeyUpdated(turn: StepContext, ticket: number, stored: boolean): void {
   const { keys } = turn.state;
   if (keys.witness?.ticket !== ticket) return;
   const outcome = stored ? { stored } : { retryAt: turn.now.mono + WITNESS_RETRY_MS };

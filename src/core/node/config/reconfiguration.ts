@@ -24,10 +24,10 @@
  */
 import type { Configuration } from "../../cib/configuration.js";
 import { type Credentials, credentialsOf, withRotationRequested } from "../../cib/credentials.js";
-import type { Layout } from "../../cib/layout.js";
+import type { MembershipConfig } from "../../cib/layout.js";
 import { devicesNaming, mentionsOf, withoutNode } from "../../cib/node-mentions.js";
 import { compareVersions, type Revision } from "../../cib/revision.js";
-import { type ClusterStatus, NEW_NODE_STATUS, type Wish } from "../../cib/status.js";
+import { type ClusterStatus, NEW_NODE_STATUS, type OneShotRequest } from "../../cib/status.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
 import { sameData } from "../../model/deep-equal.js";
@@ -39,15 +39,23 @@ import { editLayout } from "../../quorum/layout-edits.js";
 import { judgeAlike } from "../../quorum/quorum.js";
 import { answer, type Refusal } from "../context/reply.js";
 import type { Client, DcState, QueuedRequest } from "../context/state.js";
-import { layoutInForce, newestRevision, nodesToRemove, type Turn } from "../context/step-context.js";
-import { want } from "../controller/abort.js";
+import { layoutInForce, newestRevision, nodesToRemove, type StepContext } from "../context/step-context.js";
+import { abortTransition } from "../controller/abort.js";
 import { markFenced } from "../fencer/dispatch.js";
 import { isQuorate, judge, judgeBy, quorumWord } from "../quorum/quorum-status.js";
 import { replacesWitness } from "../quorum/witness-client.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
 import { takeWritten } from "../replication/revision-store.js";
-import { adopt, confirmCurrent, enforce, propose, takeBack, validationRefusal, writeObstacle } from "./commit.js";
+import {
+  commitRevision,
+  confirmCurrent,
+  enforce,
+  propose,
+  rollBackRevision,
+  validationRefusal,
+  writeObstacle,
+} from "./commit.js";
 
 /** After a member could not write a step. */
 const REST_MS = 10_000;
@@ -59,7 +67,7 @@ const PREPARES = "prepares: ";
 
 /** `credentials` are written in the same revision. A removal requests a key rotation, to revoke the node's access. */
 export function changeLayout(
-  turn: Turn,
+  turn: StepContext,
   queued: QueuedRequest,
   request: Extract<Request, { kind: "change-layout" }>,
   credentials?: Credentials,
@@ -102,7 +110,7 @@ function removedNodes(edits: readonly LayoutEdit[]): readonly NodeName[] {
   return edits.flatMap((edit) => (edit.kind === "remove-node" ? [edit.node] : []));
 }
 
-function removalObstacle(turn: Turn, removed: readonly NodeName[], force: boolean): string | undefined {
+function removalObstacle(turn: StepContext, removed: readonly NodeName[], force: boolean): string | undefined {
   const { configuration } = turn.dc.revision;
   for (const node of removed) {
     if (isMember(turn, node)) return `${node} is a member of the cluster: stop its daemon first`;
@@ -117,19 +125,19 @@ function removalObstacle(turn: Turn, removed: readonly NodeName[], force: boolea
   return undefined;
 }
 
-function isOff({ state }: Turn, node: NodeName): boolean {
+function isOff({ state }: StepContext, node: NodeName): boolean {
   return ["left", "fenced"].includes(state.table.nodes[node]?.state ?? "");
 }
 
-function isMember({ dc }: Turn, node: NodeName): boolean {
+function isMember({ dc }: StepContext, node: NodeName): boolean {
   return memberNames(dc.view).includes(node);
 }
 
 /** Whoever removes them by force says that they are. */
-function countAsOff(turn: Turn, nodes: readonly NodeName[]): void {
+function countAsOff(turn: StepContext, nodes: readonly NodeName[]): void {
   const doubtful = nodes.filter((node) => !isOff(turn, node));
   for (const node of doubtful) markFenced(turn, node, turn.state.table.nodes[node]?.incarnation ?? 0);
-  if (doubtful.length > 0) want(turn, `${doubtful.join(" ")} counts as off`);
+  if (doubtful.length > 0) abortTransition(turn, `${doubtful.join(" ")} counts as off`);
 }
 
 function leftNotes(configuration: Configuration, removed: readonly NodeName[]): readonly string[] {
@@ -147,7 +155,7 @@ function leftNotes(configuration: Configuration, removed: readonly NodeName[]): 
  * A part without quorum may change the layout only when an administrator has confirmed that every other node is off, and
  * forces it: how a cluster goes on that has lost most of its nodes for good.
  */
-function changeObstacle(turn: Turn, layout: Layout, force: boolean): Refusal | undefined {
+function changeObstacle(turn: StepContext, layout: MembershipConfig, force: boolean): Refusal | undefined {
   const obstacle = writeObstacle(turn);
   if (obstacle && (isQuorate(turn.state) || !force)) {
     return { code: "no-quorum", message: `${obstacle}: nodes and votes cannot be changed now` };
@@ -162,7 +170,7 @@ function changeObstacle(turn: Turn, layout: Layout, force: boolean): Refusal | u
   return { code: "unsafe", message };
 }
 
-function doubtOf(turn: Turn): Refusal | undefined {
+function doubtOf(turn: StepContext): Refusal | undefined {
   const members = memberNames(turn.dc.view);
   const doubtful = sortedKeys(turn.state.nodeIds).filter((node) => !members.includes(node) && !isOff(turn, node));
   if (doubtful.length === 0) return undefined;
@@ -171,13 +179,13 @@ function doubtOf(turn: Turn): Refusal | undefined {
 }
 
 /** An administrator knows that whoever was not seen yet is off. */
-export function cancelWaitForAll(turn: Turn, client: Client): Refusal | undefined {
+export function cancelWaitForAll(turn: StepContext, client: Client): Refusal | undefined {
   const { layout, membership } = turn.state;
   if (!layout.quorum.waitForAll) return { code: "already-so", message: "wait_for_all is off" };
   if (membership.allSeen) return { code: "already-so", message: "all nodes were seen already" };
   turn.update({ membership: { ...membership, allSeen: true } });
   changeStatus(turn, [], { kind: "answer", to: client, message: "waits for no more nodes" });
-  want(turn, "an administrator has cancelled wait_for_all");
+  abortTransition(turn, "an administrator has cancelled wait_for_all");
   return undefined;
 }
 
@@ -188,7 +196,7 @@ interface Change {
   readonly author: string;
   readonly comment: string;
   readonly configuration: Configuration;
-  readonly layout: Layout;
+  readonly layout: MembershipConfig;
   readonly credentials?: Credentials | undefined;
   /** For the client that waits for it; a DC that adapts the layout has none. */
   readonly message: string;
@@ -198,7 +206,7 @@ interface Change {
 }
 
 function begin(
-  turn: Turn,
+  turn: StepContext,
   { requestId, author, comment, configuration, layout, credentials, message, to, atOnce }: Change,
 ): void {
   const before = layoutInForce(turn.state);
@@ -230,8 +238,8 @@ function begin(
 /** For the last step of a change. Until then a node may come back, and then it must still be possible to fence it. */
 function withoutRemovedNodes(
   configuration: Configuration,
-  before: Layout | undefined,
-  after: Layout | undefined,
+  before: MembershipConfig | undefined,
+  after: MembershipConfig | undefined,
 ): Configuration {
   return sortedKeys(before?.nodes ?? {})
     .filter((node) => !after?.nodes[node])
@@ -239,10 +247,16 @@ function withoutRemovedNodes(
 }
 
 /** The first step is on every disk, or one member could not write it. */
-export function prepared(turn: Turn, to: Client | undefined, revision: Revision, message: string, error: string): void {
+export function prepared(
+  turn: StepContext,
+  to: Client | undefined,
+  revision: Revision,
+  message: string,
+  error: string,
+): void {
   if (error) {
     rest(turn);
-    takeBack(turn, to, revision, error);
+    rollBackRevision(turn, to, revision, error);
     return;
   }
   enforce(turn, revision);
@@ -251,7 +265,7 @@ export function prepared(turn: Turn, to: Client | undefined, revision: Revision,
 }
 
 /** In the name of who began it; unless something else was written in between. */
-function complete(turn: Turn, to: Client | undefined, message: string): void {
+function complete(turn: StepContext, to: Client | undefined, message: string): void {
   const { author, comment, configuration, layout, layoutBefore } = turn.dc.revision;
   const by = comment.startsWith(PREPARES)
     ? { author, comment: comment.slice(PREPARES.length) }
@@ -264,7 +278,7 @@ function complete(turn: Turn, to: Client | undefined, message: string): void {
  * Whoever was to be removed was started again, out of sight of who removed it. The way back takes two steps, too: the last one of the removal may be on the disk
  * of somebody who is not here.
  */
-function keep(turn: Turn, to: Client | undefined, nodes: readonly NodeName[], layout: Layout): void {
+function keep(turn: StepContext, to: Client | undefined, nodes: readonly NodeName[], layout: MembershipConfig): void {
   const { configuration } = turn.dc.revision;
   const comment = `does not remove ${nodes.join(" ")}: started again meanwhile`;
   answer(turn, to, { kind: "refused", code: "outcome-unknown", message: `the cluster ${comment}` });
@@ -273,7 +287,7 @@ function keep(turn: Turn, to: Client | undefined, nodes: readonly NodeName[], la
 
 /** The second step; or the only one. */
 export function completed(
-  turn: Turn,
+  turn: StepContext,
   to: Client | undefined,
   revision: Revision,
   message: string,
@@ -281,7 +295,7 @@ export function completed(
 ): void {
   if (!error && !turn.dc.revision.layoutBefore && isQuorate(turn.state)) {
     // No first step has told the witness of this change, so it is acknowledged like any other revision.
-    adopt(turn, to, revision, message, "");
+    commitRevision(turn, to, revision, message, "");
     return;
   }
   if (!error) {
@@ -291,22 +305,22 @@ export function completed(
   }
   rest(turn);
   if (!turn.dc.revision.layoutBefore) {
-    takeBack(turn, to, revision, error);
+    rollBackRevision(turn, to, revision, error);
     return;
   }
   const begun = "not every member could write the last step, and the cluster will try again";
   answer(turn, to, { kind: "refused", code: "outcome-unknown", message: `${begun}: ${error}` });
-  takeBack(turn, undefined, revision, error);
+  rollBackRevision(turn, undefined, revision, error);
 }
 
-function rest(turn: Turn): void {
+function rest(turn: StepContext): void {
   turn.updateDc({ layoutRests: turn.now.mono + REST_MS });
 }
 
 // --- by itself ------------------------------------------------------------------------------------------------------
 
 /** At a DC whose view is ready, after each step: completes what is half done, else adapts the layout to who is here. */
-export function tendLayout(turn: Turn): void {
+export function tendLayout(turn: StepContext): void {
   const { writing, layoutRests, revision, view } = turn.dc;
   if (writing || layoutRests > turn.now.mono) return;
   if (revision.layoutBefore) {
@@ -331,16 +345,16 @@ export function tendLayout(turn: Turn): void {
   begin(turn, { ...change, message: "", atOnce: false });
 }
 
-function adapts({ quorum, standing }: Layout): boolean {
+function adapts({ quorum, standing }: MembershipConfig): boolean {
   return quorum.lastManStanding || quorum.autoTieBreaker?.kind === "nodes" || standing !== undefined;
 }
 
-function windowEnd({ installedAt }: DcState, layout: Layout): number {
+function windowEnd({ installedAt }: DcState, layout: MembershipConfig): number {
   return installedAt + layout.quorum.lastManStandingWindowMs;
 }
 
 /** Monotonic time at which the layout is looked at again; asked after a step. */
-export function layoutDeadline(dc: DcState, layout: Layout, steppedAt: number): number {
+export function layoutDeadline(dc: DcState, layout: MembershipConfig, steppedAt: number): number {
   const window = layout.quorum.lastManStanding ? windowEnd(dc, layout) : 0;
   const times = [dc.layoutRests, window].filter((time) => time > steppedAt);
   return Math.min(Number.POSITIVE_INFINITY, ...times);
@@ -352,7 +366,7 @@ export function layoutDeadline(dc: DcState, layout: Layout, steppedAt: number): 
  * The rows of the status follow the list of nodes. A node that was added has never run anything of ours: it is as one that
  * took leave, not one to be shot.
  */
-export function rowsFor(table: ClusterStatus, before: Layout, now: Layout): ClusterStatus {
+export function rowsFor(table: ClusterStatus, before: MembershipConfig, now: MembershipConfig): ClusterStatus {
   const added = sortedKeys(now.nodes).filter((node) => !before.nodes[node] && !table.nodes[node]);
   const rows = added.map((node) => [node, { ...NEW_NODE_STATUS, state: "left" }] as const);
   const known = Object.entries(table.nodes).filter(([node]) => now.nodes[node]);
@@ -360,7 +374,7 @@ export function rowsFor(table: ClusterStatus, before: Layout, now: Layout): Clus
   return { ...table, nodes: Object.fromEntries([...known, ...rows]), wishes };
 }
 
-function concerns(wish: Wish, removed: (node: NodeName) => boolean): boolean {
+function concerns(wish: OneShotRequest, removed: (node: NodeName) => boolean): boolean {
   switch (wish.kind) {
     case "fence":
       return removed(wish.node);
@@ -375,7 +389,7 @@ function concerns(wish: Wish, removed: (node: NodeName) => boolean): boolean {
  * That node is outside of the view, and follows an older layout. Every member tells it, for it hears only those that its
  * own layout knows, and the DC may not be one of them.
  */
-export function tellOutsider(turn: Turn, node: NodeName, heartbeat: Heartbeat): void {
+export function sendRevisionToNonMember(turn: StepContext, node: NodeName, heartbeat: Heartbeat): void {
   const { layoutSince, settings, outsidersTold, membership } = turn.state;
   if (!layoutSince || compareVersions(heartbeat.revision, layoutSince) >= 0 || !mayTell(turn)) return;
   if (memberNames(actingView(membership)).includes(node)) return;
@@ -386,7 +400,7 @@ export function tellOutsider(turn: Turn, node: NodeName, heartbeat: Heartbeat): 
 }
 
 /** Whether this node is synchronised with its view. Quorum is not required: it may depend on the outsider's vote. */
-function mayTell(turn: Turn): boolean {
+function mayTell(turn: StepContext): boolean {
   return turn.state.dc ? turn.state.dc.phase === "ready" : quorumWord(turn.state) !== undefined;
 }
 
@@ -394,7 +408,7 @@ function mayTell(turn: Turn): boolean {
  * A member of a view with quorum hears of revisions from its DC only, and so does a DC that has others to follow it: it
  * has brought them to one revision. They come out of that view one by one, as the others learn of the new nodes.
  */
-export function takeTold(turn: Turn, revision: Revision): void {
+export function takeTold(turn: StepContext, revision: Revision): void {
   if (compareVersions(revision.version, newestRevision(turn.state).version) <= 0 || isBound(turn)) return;
   const underWay = Object.values(turn.state.writes).some(
     (write) => write.kind === "told" && compareVersions(write.revision.version, revision.version) >= 0,
@@ -402,20 +416,20 @@ export function takeTold(turn: Turn, revision: Revision): void {
   if (!underWay) turn.persist({ kind: "revision", revision }, { kind: "told", revision });
 }
 
-function isBound(turn: Turn): boolean {
+function isBound(turn: StepContext): boolean {
   const members = memberNames(actingView(turn.state.membership));
   return isQuorate(turn.state) || (turn.state.dc !== undefined && members.length > 1);
 }
 
-export function toldPersisted(turn: Turn, revision: Revision, error: string | undefined): void {
+export function toldPersisted(turn: StepContext, revision: Revision, error: string | undefined): void {
   takeWritten(turn, revision, error);
   if (turn.state.dc?.phase !== "ready" || memberNames(turn.dc.view).length > 1) return;
   turn.updateDc({ revision: newestRevision(turn.state) });
-  want(turn, "a newer configuration");
+  abortTransition(turn, "a newer configuration");
 }
 
 /** This node is not in the layout: then it goes by the last one that it was in, and has no vote. */
-export function isRemoved(turn: Turn, layout: Layout): boolean {
+export function isRemoved(turn: StepContext, layout: MembershipConfig): boolean {
   if (Object.hasOwn(layout.nodes, turn.self)) return false;
   turn.trace("node", "error", `${turn.self} was removed from this cluster: it takes no part in it any longer`);
   return true;

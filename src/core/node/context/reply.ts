@@ -1,7 +1,7 @@
 /** How the DC answers the command of a member's client. */
 import type { RefusalCode, Response } from "../../protocol/client-api.js";
 import type { Client } from "./state.js";
-import type { Turn } from "./step-context.js";
+import type { StepContext } from "./step-context.js";
 
 export interface Refusal {
   readonly code: RefusalCode;
@@ -9,6 +9,6 @@ export interface Refusal {
 }
 
 /** `client` is absent when the DC did it by itself: then nobody waits. */
-export function answer(turn: Turn, client: Client | undefined, response: Response): void {
+export function answer(turn: StepContext, client: Client | undefined, response: Response): void {
   if (client) turn.send([client.node], { kind: "response", view: turn.dc.view.id, id: client.id, response });
 }

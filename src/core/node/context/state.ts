@@ -5,29 +5,35 @@
  * that are all of one shape are copied several times faster, and each heartbeat makes copies.
  */
 
-import type { Layout } from "../../cib/layout.js";
+import type { MembershipConfig } from "../../cib/layout.js";
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
 import type { ClusterStatus, OperationRecord } from "../../cib/status.js";
 import type { FencerState } from "../../fencing/fencer-state.js";
-import type { JournalDesk, JournalState } from "../../journal/state.js";
+import type { JournalState, JournalWriter } from "../../journal/state.js";
 import type { LinksState } from "../../links/links.js";
 import type { MembershipState } from "../../membership/membership.js";
 import type { Member, View, ViewId } from "../../membership/view.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { Move } from "../../planner/scheduler-job.js";
 import type { Request } from "../../protocol/client-api.js";
-import type { FenceAgentResult, FenceAgentSpec, Memory, NodeSettings, OperationSpec } from "../../protocol/host-io.js";
+import type {
+  FenceAgentResult,
+  FenceAgentSpec,
+  NodeSettings,
+  OperationSpec,
+  StorageHealth,
+} from "../../protocol/host-io.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
 import type { TableFacts } from "../../scheduler/table-input.js";
-import type { Walk } from "../../transition/transition.js";
+import type { Transition } from "../../transition/transition.js";
 import type { AskingState } from "../../witness/asking.js";
 import type { KeyState } from "../config/key-rotation.js";
 import type { Dampened } from "../controller/attribute-dampening.js";
 import type { Backoff } from "../controller/backoff.js";
-import type { LeftBehind } from "../controller/in-flight-actions.js";
-import type { SecondThought } from "../controller/revalidation.js";
+import type { InFlightActions } from "../controller/in-flight-actions.js";
+import type { Revalidation } from "../controller/revalidation.js";
 import type { LeaseState } from "../executor/address-leases.js";
-import type { Bequests } from "../executor/handover-data.js";
+import type { HandoverData } from "../executor/handover-data.js";
 import type { Misses } from "../executor/monitor-tolerance.js";
 import type { Endings } from "../fencer/restart-grace.js";
 import type { WatchdogState } from "../fencer/watchdog.js";
@@ -40,7 +46,7 @@ export interface NodeState {
   readonly settings: NodeSettings;
   readonly membership: MembershipState;
   /** Of the newest revision in which this node is; that of the settings while none has one. */
-  readonly layout: Layout;
+  readonly layout: MembershipConfig;
   /** The revision whose layout was followed last. */
   readonly layoutOf: Revision | undefined;
   /** The revision since which this layout is in force, as far as is known here; absent while none has one. */
@@ -59,7 +65,7 @@ export interface NodeState {
   /** Of these the ones that this node's disk has refused. */
   readonly unwritten: readonly RevisionVersion[];
   /** What this node's disk is worth, and what was found damaged on it. */
-  readonly memory: Memory;
+  readonly memory: StorageHealth;
   readonly damage: readonly string[];
   /** The highest epoch that is on the disk: up to it they may be used. */
   readonly reserved: number;
@@ -77,7 +83,7 @@ export interface NodeState {
   readonly watchdog: WatchdogState;
   readonly vouching: VouchingState;
   readonly leases: LeaseState;
-  readonly bequests: Bequests;
+  readonly bequests: HandoverData;
   /** Daemons of other nodes that have ended, as far as is known here. */
   readonly endings: Endings;
   /** Nodes outside of the view that were told the newest revision, and when. */
@@ -244,9 +250,9 @@ export interface DcState {
   readonly revision: Revision;
   readonly nextNumber: number;
   /** Numbered changes that not all members have acknowledged. */
-  readonly waiting: Readonly<Record<number, Waiting>>;
-  readonly journal: JournalDesk;
-  readonly walk: Walk | undefined;
+  readonly waiting: Readonly<Record<number, PendingBroadcast>>;
+  readonly journal: JournalWriter;
+  readonly walk: Transition | undefined;
   readonly nextWalk: number;
   readonly backoff: Backoff;
   /** Consecutive scheduler runs that have failed. */
@@ -259,7 +265,7 @@ export interface DcState {
   readonly thinking: { readonly ticket: number; readonly why: string } | undefined;
   /** What the last decision rested on, and whether it would still be the same (controller/revalidation.ts). */
   readonly basis: TableFacts | undefined;
-  readonly secondThought: SecondThought | undefined;
+  readonly secondThought: Revalidation | undefined;
   /** Members to whom it gave nothing because they could be forgotten (quorum/uncommitted-members.ts). */
   readonly passedOver: readonly NodeName[];
   /** Moves of which it is being worked out whether they would do anything, by ticket. */
@@ -267,7 +273,7 @@ export interface DcState {
   /** Actions of the walk that are under way, by `callKey`. */
   readonly calls: Readonly<Record<string, number>>;
   /** Those of earlier ones that still are, likewise; and until when the next decision waits for such. Monotonic time. */
-  readonly leftBehind: LeftBehind;
+  readonly leftBehind: InFlightActions;
   readonly patienceEnds: number;
   /** The last of them that has ended since the present transition began. */
   readonly endedMeanwhile: string | undefined;
@@ -378,7 +384,7 @@ export interface QueuedRequest {
   readonly request: Request;
 }
 
-export interface Waiting {
+export interface PendingBroadcast {
   readonly members: readonly NodeName[];
   readonly error: string;
   readonly then: Continuation;

@@ -5,7 +5,7 @@
  * are heartbeats, which change little but several times.
  * What a node sends to itself (a DC is a member of its own view) does not leave the step: it waits in `inbox`.
  */
-import type { Layout, LayoutNode } from "../../cib/layout.js";
+import type { LayoutNode, MembershipConfig } from "../../cib/layout.js";
 import type { Revision } from "../../cib/revision.js";
 import type { ClusterStatus } from "../../cib/status.js";
 import type { JournalEntry } from "../../journal/entry.js";
@@ -24,7 +24,7 @@ import { machineWord } from "../peers/peer-info.js";
 import { watchWord } from "../quorum/membership-lease.js";
 import { type DcState, type Draft, draftOfDc, draftOfNode, type NodeState, type WritePurpose } from "./state.js";
 
-export class Turn {
+export class StepContext {
   readonly effects: NodeEffect[] = [];
   readonly inbox: PeerMessage[] = [];
   /** Daemons that are known to have ended: membership need not wait for their silence. */
@@ -145,7 +145,7 @@ export class Turn {
 }
 
 /** Of the newest revision; that of quorate.yaml while none has one. */
-export function layoutInForce(state: Pick<NodeState, "revisions" | "settings">): Layout {
+export function layoutInForce(state: Pick<NodeState, "revisions" | "settings">): MembershipConfig {
   return newestRevision(state).layout ?? state.settings.layout;
 }
 
@@ -153,7 +153,7 @@ export function layoutInForce(state: Pick<NodeState, "revisions" | "settings">):
  * By this one a node hears and is heard. Who is being removed is in it, without a vote, until that cannot be taken back any more: it may have come
  * back meanwhile, out of sight of whoever removes it.
  */
-export function layoutToFollow(state: Pick<NodeState, "revisions" | "settings">): Layout {
+export function layoutToFollow(state: Pick<NodeState, "revisions" | "settings">): MembershipConfig {
   const layout = layoutInForce(state);
   const leaving = nodesToRemove(newestRevision(state)).map(([node, facts]) => [node, { ...facts, votes: 0 }] as const);
   return leaving.length === 0 ? layout : { ...layout, nodes: { ...layout.nodes, ...Object.fromEntries(leaving) } };

@@ -2,12 +2,12 @@
 import { operationKey } from "../../cib/status.js";
 import type { NodeName } from "../../model/names.js";
 import { abortWalk, actionEnded } from "../../transition/transition.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { journalTrigger } from "../journal/dc-events.js";
 import { beginPatience } from "./in-flight-actions.js";
 
 /** Something is not as the last decision assumed. */
-export function want(turn: Turn, why: string): void {
+export function abortTransition(turn: StepContext, why: string): void {
   const walk = turn.dc.walk && abortWalk(turn.dc.walk, why);
   if (turn.dc.walk && turn.dc.walk.aborted === undefined) beginPatience(turn);
   if (turn.dc.wanted === undefined) journalTrigger(turn);
@@ -15,7 +15,7 @@ export function want(turn: Turn, why: string): void {
 }
 
 /** What was ordered is done, or has failed. */
-export function endAction(turn: Turn, id: number, succeeded: boolean): void {
+export function endAction(turn: StepContext, id: number, succeeded: boolean): void {
   if (turn.dc.walk) turn.updateDc({ walk: actionEnded(turn.dc.walk, id, succeeded) });
 }
 

@@ -4,17 +4,17 @@ import { type OperationRecord, operationKey } from "../../cib/status.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { tryView } from "../context/resource-view.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { journalResult } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { callKey, endAction, want } from "./abort.js";
+import { abortTransition, callKey, endAction } from "./abort.js";
 import { countFailure } from "./backoff.js";
 import { failureChanges } from "./fail-counts.js";
 import { endLeftBehind } from "./in-flight-actions.js";
 import { arrivedDuringStop, arrivesNow, lookAgainAt } from "./interrupted-migrations.js";
 import { scheduleInput } from "./scheduler-input.js";
 
-export function takeResult(turn: Turn, node: NodeName, record: OperationRecord): void {
+export function takeResult(turn: StepContext, node: NodeName, record: OperationRecord): void {
   if (turn.dc.phase !== "ready") {
     turn.updateDc({ early: [...turn.dc.early, { node, record }] });
     return;
@@ -47,23 +47,23 @@ export function takeResult(turn: Turn, node: NodeName, record: OperationRecord):
       lookAgainAt(turn, arrivedDuringStop(turn.state.table.nodes, node, record.resource));
     lookAgainAt(turn, arrivesNow(turn.state.table.nodes, record));
     const goesOn = endLeftBehind(turn, callKey(node, record.callId, record), text);
-    if (news || !goesOn) want(turn, text);
+    if (news || !goesOn) abortTransition(turn, text);
     return;
   }
   turn.updateDc({ calls });
   if (failed) countFailure(turn, node, record);
   endAction(turn, action, !failed || isProbe(record));
-  if (news) want(turn, text);
+  if (news) abortTransition(turn, text);
 }
 
 /** How long one of its failures counts; 0: until it is cleaned up. */
-function failureTimeoutOf(turn: Turn, id: ResourceId): Millis {
+function failureTimeoutOf(turn: StepContext, id: ResourceId): Millis {
   const instances = tryView(scheduleInput(turn))?.observation.instances;
   return instances?.find(({ historyId }) => historyId === id)?.resource.failureTimeout ?? 0;
 }
 
 /** A copy that could not be told something is no reason to stop: what it was told about goes on. */
-function takeNotified(turn: Turn, node: NodeName, record: OperationRecord): void {
+function takeNotified(turn: StepContext, node: NodeName, record: OperationRecord): void {
   const failed = isFailedOperation(record);
   turn.trace("operation", failed ? "warn" : "debug", `notify ${record.resource} on ${node}: ${describeResult(record)}`);
   const { [callKey(node, record.callId, record)]: action, ...calls } = turn.dc.calls;
@@ -77,7 +77,7 @@ function takeNotified(turn: Turn, node: NodeName, record: OperationRecord): void
 }
 
 /** Results that came while the view was being brought together. */
-export function takeEarlyResults(turn: Turn): void {
+export function takeEarlyResults(turn: StepContext): void {
   const { early } = turn.dc;
   turn.updateDc({ early: [] });
   for (const { node, record } of early) takeResult(turn, node, record);

@@ -12,7 +12,7 @@ import { attributeError } from "../../cib/limits.js";
 import { isValidDuration, MAX_DURATION_DAYS } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { DcState } from "../context/state.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { reconsider } from "./revalidation.js";
 
@@ -33,7 +33,7 @@ export interface AttributeChange {
 
 /** Why a change must be refused. Values that are held back count towards the node's limits. */
 export function attributeChangeError(
-  turn: Turn,
+  turn: StepContext,
   change: AttributeChange & { readonly delayMs?: number },
 ): string | undefined {
   const { node, set, remove, delayMs = 0 } = change;
@@ -45,7 +45,7 @@ export function attributeChangeError(
 }
 
 /** What is so already is no change, and ends one that is held. */
-export function holdBack(turn: Turn, change: AttributeChange, delayMs: number): void {
+export function holdBack(turn: StepContext, change: AttributeChange, delayMs: number): void {
   const before = turn.state.table.nodes[change.node]?.attributes ?? {};
   const dampened = { ...turn.dc.dampened };
   for (const [name, value] of words(change)) {
@@ -57,7 +57,7 @@ export function holdBack(turn: Turn, change: AttributeChange, delayMs: number): 
 }
 
 /** It counts at once: what was held of it is overtaken. */
-export function overtakeHeld(turn: Turn, change: AttributeChange): void {
+export function overtakeHeld(turn: StepContext, change: AttributeChange): void {
   const dampened = { ...turn.dc.dampened };
   for (const [name] of words(change)) letGo(dampened, change.node, name);
   turn.updateDc({ dampened });
@@ -67,7 +67,7 @@ export function dampeningDeadline({ phase, dampened }: DcState): number {
   return phase === "ready" ? Math.min(...Object.values(dampened).map(({ until }) => until)) : Number.POSITIVE_INFINITY;
 }
 
-export function dampeningTime(turn: Turn): void {
+export function dampeningTime(turn: StepContext): void {
   const all = Object.entries(turn.dc.dampened);
   const due = all.filter(([, { until }]) => until <= turn.now.mono);
   if (due.length === 0) return;

@@ -11,10 +11,10 @@ import { formatDuration, type Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import type { Action } from "../../scheduler/graph.js";
-import { describeAction, type Walk } from "../../transition/transition.js";
+import { describeAction, type Transition } from "../../transition/transition.js";
 import type { DcState } from "../context/state.js";
-import type { Turn } from "../context/step-context.js";
-import { want } from "./abort.js";
+import type { StepContext } from "../context/step-context.js";
+import { abortTransition } from "./abort.js";
 
 const IMMEDIATE_RETRIES = 2;
 const FIRST_DELAY_MS = 1000;
@@ -41,7 +41,7 @@ function keyOf(operation: string, resource: string, node: NodeName): string {
 }
 
 /** Counts the failure of an operation that a transition ordered. */
-export function countFailure(turn: Turn, node: NodeName, record: OperationRecord): void {
+export function countFailure(turn: StepContext, node: NodeName, record: OperationRecord): void {
   // A delayed probe would hold up other resources, and a delayed migrate_from would leave this one between two nodes.
   if (isProbe(record) || record.operation === "migrate_from") return;
   // If the first monitor fails, the start or promotion has not worked. Delaying the monitor would only hide that.
@@ -58,7 +58,7 @@ export function countFailure(turn: Turn, node: NodeName, record: OperationRecord
     turn.trace("transition", "warn", `${key} has failed ${failures} times: backing off for ${formatDuration(delay)}`);
 }
 
-export function isDelayed({ dc, now }: Turn, action: Action): boolean {
+export function isDelayed({ dc, now }: StepContext, action: Action): boolean {
   if (action.kind !== "resource") return false;
   const entry = dc.backoff.operations[keyOf(action.operation, action.resource, action.node)];
   return entry !== undefined && entry.retryAt > now.mono;
@@ -68,13 +68,13 @@ export function isDelayed({ dc, now }: Turn, action: Action): boolean {
  * Aborts a transition that has made progress and now only waits for a retry, because other resources may need a
  * further transition. Never aborts the same graph twice in a row. Call it when no action can start; true if aborted.
  */
-export function endIfOnlyDelayed(turn: Turn, { graph, progress, aborted }: Walk): boolean {
+export function endIfOnlyDelayed(turn: StepContext, { graph, progress, aborted }: Transition): boolean {
   if (aborted !== undefined || progress.anyRunning) return false;
   const progressed = graph.actions.some(({ kind, id }) => kind !== "pseudo" && progress.stateOf(id) === "done");
   const actions = graph.actions.map(describeAction).join();
   if (turn.dc.endedMeanwhile === undefined && (!progressed || actions === turn.dc.backoff.lastEnded)) return false;
   turn.updateDc({ backoff: { ...turn.dc.backoff, lastEnded: actions } });
-  want(turn, "only retries of failed operations remain");
+  abortTransition(turn, "only retries of failed operations remain");
   return true;
 }
 

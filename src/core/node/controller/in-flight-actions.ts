@@ -9,17 +9,17 @@
  */
 import type { Millis } from "../../model/duration.js";
 import type { Action, ResourceAction } from "../../scheduler/graph.js";
-import { runningActions, type Walk } from "../../transition/transition.js";
+import { runningActions, type Transition } from "../../transition/transition.js";
 import type { DcState } from "../context/state.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 
 /** For which the next decision waits. */
 const PATIENCE_MS: Millis = 200;
 
-export type LeftBehind = Readonly<Record<string, ResourceAction>>;
+export type InFlightActions = Readonly<Record<string, ResourceAction>>;
 
 /** The transition under way has been given up. */
-export function beginPatience(turn: Turn): void {
+export function beginPatience(turn: StepContext): void {
   turn.updateDc({ patienceEnds: turn.now.mono + PATIENCE_MS });
 }
 
@@ -27,13 +27,13 @@ export function patienceDeadline({ walk, patienceEnds }: DcState, steppedAt: num
   return walk?.aborted !== undefined && patienceEnds > steppedAt ? patienceEnds : Number.POSITIVE_INFINITY;
 }
 
-export function isWaitedFor({ dc, now }: Turn, action: Action): boolean {
+export function isWaitedFor({ dc, now }: StepContext, action: Action): boolean {
   if (action.kind === "fence") return false;
   if (now.mono < dc.patienceEnds || action.kind !== "resource" || action.operation.startsWith("migrate_")) return true;
   return Object.values(dc.waiting).some(({ then }) => then.kind === "execute");
 }
 
-export function leaveBehind(turn: Turn, walk: Walk): void {
+export function leaveBehind(turn: StepContext, walk: Transition): void {
   const running = new Map(runningActions(walk).flatMap((each) => (each.kind === "resource" ? [[each.id, each]] : [])));
   const left = Object.entries(turn.dc.calls).flatMap(([call, id]) => {
     const action = running.get(id);
@@ -46,7 +46,7 @@ export function leaveBehind(turn: Turn, walk: Walk): void {
  * False: nothing like that is under way. What is ordered instead follows what still is of that resource there, or ends it: from then on that is
  * over for the DC.
  */
-export function goOnWith(turn: Turn, action: ResourceAction): boolean {
+export function goOnWith(turn: StepContext, action: ResourceAction): boolean {
   const found = Object.entries(turn.dc.leftBehind).find(([, left]) => isSame(left, action));
   if (!found) {
     overtake(turn, action);
@@ -58,7 +58,7 @@ export function goOnWith(turn: Turn, action: ResourceAction): boolean {
 }
 
 /** What is cancelled may never say how it ended. */
-export function overtake(turn: Turn, { node, resource }: ResourceAction): void {
+export function overtake(turn: StepContext, { node, resource }: ResourceAction): void {
   const all = Object.entries(turn.dc.leftBehind);
   const others = all.filter(([, left]) => left.node !== node || left.resource !== resource);
   if (others.length < all.length) turn.updateDc({ leftBehind: Object.fromEntries(others) });
@@ -75,14 +75,14 @@ function isSame(a: ResourceAction, b: ResourceAction): boolean {
 }
 
 /** True: the transition under way goes on, and all is looked at anew when it is over. */
-export function endLeftBehind(turn: Turn, call: string, what: string): boolean {
+export function endLeftBehind(turn: StepContext, call: string, what: string): boolean {
   const { leftBehind, walk } = turn.dc;
   if (!Object.hasOwn(leftBehind, call)) return false;
   turn.updateDc({ leftBehind: without(leftBehind, call), endedMeanwhile: walk && what });
   return walk !== undefined;
 }
 
-function without(all: LeftBehind, call: string): LeftBehind {
+function without(all: InFlightActions, call: string): InFlightActions {
   const { [call]: _ended, ...others } = all;
   return others;
 }

@@ -9,12 +9,12 @@ import { type NodeStatus, type OperationRecord, operationKey } from "../../cib/s
 import { type NodeName, type ResourceId, sortedNames } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import type { SentHere, StatusChange } from "../../protocol/peer-messages.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { want } from "./abort.js";
+import { abortTransition } from "./abort.js";
 import { forgettingChanges } from "./clear-history.js";
 
-export interface Arrival {
+export interface UnconfirmedMigration {
   readonly node: NodeName;
   /** Keys of its operations that say nothing any more. */
   readonly operations: readonly string[];
@@ -22,7 +22,7 @@ export interface Arrival {
 
 type Nodes = Readonly<Record<NodeName, NodeStatus>>;
 
-function arrivalsInDoubt(nodes: Nodes, forgotten: NodeStatus): readonly Arrival[] {
+function arrivalsInDoubt(nodes: Nodes, forgotten: NodeStatus): readonly UnconfirmedMigration[] {
   return Object.values(forgotten.operations).flatMap((sent) => {
     const target = sent.operation === "migrate_to" ? sent.migrateTarget : undefined;
     const known = target === undefined ? undefined : nodes[target];
@@ -34,7 +34,7 @@ function arrivalsInDoubt(nodes: Nodes, forgotten: NodeStatus): readonly Arrival[
 }
 
 /** The same of a sender that nobody will hear any more of it: what was found at the target meanwhile may have been before it arrived. */
-export function arrivalsFrom(nodes: Nodes, sender: NodeStatus): readonly Arrival[] {
+export function arrivalsFrom(nodes: Nodes, sender: NodeStatus): readonly UnconfirmedMigration[] {
   return [
     ...arrivalsInDoubt(nodes, sender),
     ...Object.values(sender.operations).flatMap((sent) => arrivedLate(nodes, sent)),
@@ -42,7 +42,11 @@ export function arrivalsFrom(nodes: Nodes, sender: NodeStatus): readonly Arrival
 }
 
 /** That node has been told to stop the resource, which may have arrived while it did. */
-export function arrivedDuringStop(nodes: Nodes, target: NodeName, resource: ResourceId): readonly Arrival[] {
+export function arrivedDuringStop(
+  nodes: Nodes,
+  target: NodeName,
+  resource: ResourceId,
+): readonly UnconfirmedMigration[] {
   const key = operationKey(resource, "migrate_to", 0);
   const sent = Object.values(nodes).flatMap(({ operations }) => operations[key] ?? []);
   return sent
@@ -55,7 +59,7 @@ export function arrivedDuringStop(nodes: Nodes, target: NodeName, resource: Reso
  * could ask where the rest went; the scheduler goes by its last word, which says nothing of that. And that nothing was found at the target may have been before it
  * arrived: who was told to look again there may not have heard that.
  */
-export function arrivalsBefore(nodes: Nodes): readonly Arrival[] {
+export function arrivalsBefore(nodes: Nodes): readonly UnconfirmedMigration[] {
   return Object.values(nodes).flatMap((sender) => {
     const all = Object.entries(sender.operations);
     // Of tens of thousands of records few are of migrations, and a new view waits for this.
@@ -74,7 +78,7 @@ export function arrivalsBefore(nodes: Nodes): readonly Arrival[] {
 }
 
 /** What may run on a node that is about to leave, although nobody has found it there. */
-export function arrivalsAt(nodes: Nodes, target: NodeName): readonly Arrival[] {
+export function arrivalsAt(nodes: Nodes, target: NodeName): readonly UnconfirmedMigration[] {
   return Object.values(nodes).flatMap((sender) => arrivalsInDoubt(nodes, sender).filter(({ node }) => node === target));
 }
 
@@ -94,7 +98,11 @@ export function sentTo(self: NodeName, nodes: Nodes): readonly SentHere[] {
  * Of a node that was shot, or took leave, nobody keeps what it did; and one that was about to leave when the network tore has forgotten it, too. If that
  * happened out of sight of whom something was sent to, only he still knows that it was.
  */
-export function untoldArrivals(nodes: Nodes, target: NodeName, sent: readonly SentHere[]): readonly Arrival[] {
+export function untoldArrivals(
+  nodes: Nodes,
+  target: NodeName,
+  sent: readonly SentHere[],
+): readonly UnconfirmedMigration[] {
   const isForgotten = ({ node, incarnation, operations }: SentHere) => {
     const sender = nodes[node];
     if (sender?.incarnation !== incarnation || sender.state === "fenced" || sender.state === "left") return true;
@@ -110,14 +118,14 @@ export function untoldArrivals(nodes: Nodes, target: NodeName, sent: readonly Se
  * A migration has ended that an earlier view ordered, or out of sight. Its target may have been looked at meanwhile, and have said that nothing runs there, or have been told to
  * stop it without having looked: that was before it arrived.
  */
-function arrivedLate(nodes: Nodes, sent: OperationRecord): readonly Arrival[] {
+function arrivedLate(nodes: Nodes, sent: OperationRecord): readonly UnconfirmedMigration[] {
   return arrivedAfter(nodes, sent, ({ operation, outcome, rc }) => {
     return operation === "stop" || (operation === "monitor" && (outcome === "pending" || rc === OcfRc.notRunning));
   });
 }
 
 /** It has ended just now: what was stopped there meanwhile had not arrived either. */
-export function arrivesNow(nodes: Nodes, sent: OperationRecord): readonly Arrival[] {
+export function arrivesNow(nodes: Nodes, sent: OperationRecord): readonly UnconfirmedMigration[] {
   return arrivedAfter(nodes, sent, ({ operation }) => operation === "monitor" || operation === "stop");
 }
 
@@ -126,7 +134,7 @@ function arrivedAfter(
   nodes: Nodes,
   { operation, migrateTarget: target, resource, callId }: OperationRecord,
   isIdle: (operation: OperationRecord) => boolean,
-): readonly Arrival[] {
+): readonly UnconfirmedMigration[] {
   const known = operation === "migrate_to" && target !== undefined ? nodes[target] : undefined;
   if (target === undefined || !known) return [];
   const operations = keysOf(known, resource);
@@ -172,17 +180,20 @@ function keysOf({ operations }: NodeStatus, resource: ResourceId): readonly stri
   return sortedNames(Object.keys(operations).filter((key) => isPastOf(operations[key])));
 }
 
-export function lookAgain({ node, operations }: Arrival): readonly StatusChange[] {
+export function lookAgain({ node, operations }: UnconfirmedMigration): readonly StatusChange[] {
   return forgettingChanges(node, { attributes: [], operations });
 }
 
-export function lookAgainAt(turn: Turn, arrivals: readonly Arrival[]): void {
-  if (arrivals.length > 0) changeStatus(turn, doubt(turn, arrivals), { kind: "nothing" });
+export function lookAgainAt(turn: StepContext, arrivals: readonly UnconfirmedMigration[]): void {
+  if (arrivals.length > 0) changeStatus(turn, reprobeMigrationTargets(turn, arrivals), { kind: "nothing" });
 }
 
 /** The transition under way could start elsewhere what runs there: it is given up. What is returned all are to know. */
-export function doubt(turn: Turn, arrivals: readonly Arrival[]): readonly StatusChange[] {
+export function reprobeMigrationTargets(
+  turn: StepContext,
+  arrivals: readonly UnconfirmedMigration[],
+): readonly StatusChange[] {
   const nodes = sortedNames(new Set(arrivals.map(({ node }) => node)));
-  if (nodes.length > 0) want(turn, `${nodes.join(" and ")} may have got what was migrating`);
+  if (nodes.length > 0) abortTransition(turn, `${nodes.join(" and ")} may have got what was migrating`);
   return arrivals.flatMap(lookAgain);
 }

@@ -9,11 +9,11 @@ import type { ClusterStatus } from "../../cib/status.js";
 import type { EntryId } from "../../journal/entry.js";
 import type { Decision } from "../../planner/scheduler-job.js";
 import type { TableFacts } from "../../scheduler/table-input.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { changeDesk, lastEntry } from "../journal/replication.js";
-import { want } from "./abort.js";
+import { abortTransition } from "./abort.js";
 
-export interface SecondThought {
+export interface Revalidation {
   readonly why: string;
   /** What is in the journal of it. */
   readonly trigger: EntryId | undefined;
@@ -23,15 +23,15 @@ export interface SecondThought {
   readonly again: boolean;
 }
 
-export function reconsider(turn: Turn, why: string): void {
+export function reconsider(turn: StepContext, why: string): void {
   const { walk, wanted, secondThought: before } = turn.dc;
-  if (!walk || wanted !== undefined) want(turn, why);
+  if (!walk || wanted !== undefined) abortTransition(turn, why);
   else if (before) turn.updateDc({ secondThought: { ...before, again: before.ticket !== undefined } });
   else turn.updateDc({ secondThought: { why, trigger: lastEntry(turn), ticket: undefined, again: false } });
 }
 
 /** Once the change is in the table. */
-export function askAgain(turn: Turn): void {
+export function askAgain(turn: StepContext): void {
   const { secondThought, basis } = turn.dc;
   if (!secondThought || secondThought.ticket !== undefined || !basis) return;
   const ticket = turn.takeTicket();
@@ -47,7 +47,7 @@ function asKnownNow(basis: TableFacts, { nodes }: ClusterStatus): TableFacts {
 }
 
 /** False: that was asked for another reason. `decision` is undefined if the scheduler failed. */
-export function takeSecondThought(turn: Turn, ticket: number, decision: Decision | undefined): boolean {
+export function takeSecondThought(turn: StepContext, ticket: number, decision: Decision | undefined): boolean {
   const { secondThought, walk } = turn.dc;
   if (secondThought?.ticket !== ticket) return false;
   const holds = walk !== undefined && JSON.stringify(decision?.graph) === JSON.stringify(walk.graph);
@@ -58,14 +58,14 @@ export function takeSecondThought(turn: Turn, ticket: number, decision: Decision
   return true;
 }
 
-function wantAnyway(turn: Turn, { why, trigger }: SecondThought): void {
+function wantAnyway(turn: StepContext, { why, trigger }: Revalidation): void {
   const isFirst = turn.dc.wanted === undefined;
-  want(turn, why);
+  abortTransition(turn, why);
   if (isFirst && trigger) changeDesk(turn, { trigger });
 }
 
 /** The transition is over: what was asked is looked at with all the rest. */
-export function endSecondThought(turn: Turn): void {
+export function endSecondThought(turn: StepContext): void {
   const { secondThought } = turn.dc;
   if (!secondThought) return;
   turn.updateDc({ secondThought: undefined });

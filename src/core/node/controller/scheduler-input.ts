@@ -7,13 +7,13 @@ import type { ClusterStatus, NodeStatus } from "../../cib/status.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import type { ClusterState } from "../../protocol/client-api.js";
 import { leasesSeen, type TableFacts } from "../../scheduler/table-input.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { isQuorate } from "../quorum/quorum-status.js";
 import { forgettableNodes } from "../quorum/uncommitted-members.js";
 
 const ABSENT: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.notInstalled];
 
-export function scheduleInput(turn: Turn): TableFacts {
+export function scheduleInput(turn: StepContext): TableFacts {
   return {
     configuration: withSecretValues(turn.dc.revision),
     status: withoutForgettable(turn),
@@ -29,7 +29,7 @@ export function scheduleInput(turn: Turn): TableFacts {
  * Who could be forgotten is asked what it runs, but counts as in standby. Not where it runs something already: that was
  * given to it by who was certain of it.
  */
-function withoutForgettable(turn: Turn): ClusterStatus {
+function withoutForgettable(turn: StepContext): ClusterStatus {
   const { table } = turn.state;
   const passedOver = forgettableNodes(turn).flatMap((node) => {
     const row = table.nodes[node];

@@ -38,18 +38,18 @@ import {
   isOver,
   readyActions,
   runningActions,
-  type Walk,
+  type Transition,
 } from "../../transition/transition.js";
 import { tryView } from "../context/resource-view.js";
 import type { DcState } from "../context/state.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { driveFencer, fence } from "../fencer/dispatch.js";
 import { journalDecision, journalEnd, journalOrders } from "../journal/dc-events.js";
 import { journal } from "../journal/replication.js";
 import { isQuorate } from "../quorum/quorum-status.js";
 import { passOver } from "../quorum/uncommitted-members.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { callKey, endAction, want } from "./abort.js";
+import { abortTransition, callKey, endAction } from "./abort.js";
 import { backoffDeadline, endIfOnlyDelayed, isDelayed, retryDelay } from "./backoff.js";
 import { forgettingChanges } from "./clear-history.js";
 import { goOnWith, isWaitedFor, leaveBehind, overtake, patienceDeadline } from "./in-flight-actions.js";
@@ -64,12 +64,12 @@ const CLOCK_SET_MS = 5000;
 const ACTIONS_PER_STEP = 32;
 
 /** If true, the node must be stepped again at once. */
-export function isDispatchLimitReached(turn: Turn): boolean {
+export function isDispatchLimitReached(turn: StepContext): boolean {
   return turn.dispatched >= ACTIONS_PER_STEP;
 }
 
 /** Decides and orders as far as is possible now. */
-export function proceed(turn: Turn): void {
+export function advanceTransition(turn: StepContext): void {
   while (turn.state.dc?.phase === "ready" && !isDispatchLimitReached(turn)) {
     askAgain(turn);
     const walk = turn.dc.walk;
@@ -85,12 +85,12 @@ export function proceed(turn: Turn): void {
   }
 }
 
-function canFinish(turn: Turn, walk: Walk): boolean {
+function canFinish(turn: StepContext, walk: Transition): boolean {
   if (walk.aborted === undefined) return isOver(walk);
   return !anyReady(walk) && !runningActions(walk).some((action) => isWaitedFor(turn, action));
 }
 
-function finish(turn: Turn, walk: Walk): void {
+function finish(turn: StepContext, walk: Transition): void {
   const how = isComplete(walk)
     ? "complete"
     : walk.aborted === undefined
@@ -109,7 +109,7 @@ function finish(turn: Turn, walk: Walk): void {
   });
 }
 
-function decide(turn: Turn, why: string): void {
+function decide(turn: StepContext, why: string): void {
   turn.updateDc({ wanted: undefined });
   passOver(turn);
   const input = scheduleInput(turn);
@@ -124,7 +124,7 @@ function decide(turn: Turn, why: string): void {
 }
 
 /** The scheduler's answer. What it rests on may have changed meanwhile: then it is asked again. */
-export function takeDecision(turn: Turn, ticket: number, decision: Decision): void {
+export function takeDecision(turn: StepContext, ticket: number, decision: Decision): void {
   if (takeSecondThought(turn, ticket, decision)) return;
   const { thinking, wanted } = turn.dc;
   if (thinking?.ticket !== ticket) return;
@@ -134,7 +134,7 @@ export function takeDecision(turn: Turn, ticket: number, decision: Decision): vo
 }
 
 /** Leaves all resources as they are. The scheduler runs again after the next change, or after a backoff. */
-export function takeSchedulerFailure(turn: Turn, ticket: number, error: string): void {
+export function takeSchedulerFailure(turn: StepContext, ticket: number, error: string): void {
   if (takeSecondThought(turn, ticket, undefined) || turn.dc.thinking?.ticket !== ticket) return;
   const schedulerFailures = turn.dc.schedulerFailures + 1;
   turn.updateDc({ thinking: undefined, schedulerFailures, recheckAt: turn.now.mono + retryDelay(schedulerFailures) });
@@ -142,7 +142,7 @@ export function takeSchedulerFailure(turn: Turn, ticket: number, error: string):
 }
 
 /** Updates status, journal and log when the error changes. Undefined: the scheduler works. */
-function reportSchedulerError(turn: Turn, error: string | undefined): void {
+function reportSchedulerError(turn: StepContext, error: string | undefined): void {
   if (error === turn.state.table.schedulerError) return;
   const event = { kind: "scheduler", ...(error === undefined ? {} : { error }) } as const;
   changeStatus(turn, [event], { kind: "nothing" });
@@ -150,7 +150,7 @@ function reportSchedulerError(turn: Turn, error: string | undefined): void {
   turn.trace("transition", error === undefined ? "info" : "error", schedulerText(error));
 }
 
-function follow(turn: Turn, decision: Decision, why: string): void {
+function follow(turn: StepContext, decision: Decision, why: string): void {
   const targets = decision.graph.actions.flatMap((action) => (action.kind === "fence" ? [action.node] : []));
   driveFencer(turn, { kind: "decided", targets });
   turn.updateDc({ recheckAt: turn.now.mono + recheckDelay(turn, decision) });
@@ -166,14 +166,14 @@ function follow(turn: Turn, decision: Decision, why: string): void {
 }
 
 /** Time until the scheduler runs again without an event; Infinity for never. */
-function recheckDelay({ dc, now }: Turn, { recheckAt = Number.POSITIVE_INFINITY }: Decision): Millis {
+function recheckDelay({ dc, now }: StepContext, { recheckAt = Number.POSITIVE_INFINITY }: Decision): Millis {
   const interval = clusterProperty(dc.revision.configuration, "cluster-recheck-interval") || Number.POSITIVE_INFINITY;
   // A time that had already passed when the scheduler ran would make the DC spin.
   const isFuture = recheckAt > (dc.basis?.now ?? now.wall);
   return Math.min(interval, isFuture ? Math.max(0, recheckAt - now.wall) : retryDelay(1));
 }
 
-function logNewWarnings(turn: Turn, { warnings }: Decision): void {
+function logNewWarnings(turn: StepContext, { warnings }: Decision): void {
   for (const warning of warnings) if (!turn.dc.warnings.includes(warning)) turn.trace("transition", "warn", warning);
   turn.updateDc({ warnings });
 }
@@ -182,14 +182,14 @@ function logNewWarnings(turn: Turn, { warnings }: Decision): void {
  * How long to wait for nodes that were never seen. After a start of all some boot more slowly than others: they are
  * given dc-deadtime before they count as lost (and are fenced), and nothing is started that they might be running.
  */
-function waitsForNodes(turn: Turn, { configuration, status, quorate, now }: TableFacts): number {
+function waitsForNodes(turn: StepContext, { configuration, status, quorate, now }: TableFacts): number {
   const unseen = Object.values(status.nodes).some((node) => node.state === "unseen");
   const until = turn.state.startedAt + clusterProperty(configuration, "dc-deadtime");
   const mayRecover = quorate || clusterOptions(configuration, now)["no-quorum-policy"] === "ignore";
   return unseen && mayRecover ? until - turn.now.mono : 0;
 }
 
-function announce(turn: Turn, walk: Walk, decision: Decision, why: string): void {
+function announce(turn: StepContext, walk: Transition, decision: Decision, why: string): void {
   const forgets = decision.graph.actions.filter(({ kind }) => kind === "forget").map(describeAction);
   const changes = [...decision.summary.map(describeLine), ...forgets].join("; ") || "look and watch";
   turn.trace("transition", "info", `${walk.id} begins (${why}): ${changes}`);
@@ -212,11 +212,11 @@ function describeLine(line: SummaryLine): string {
 }
 
 /** Nothing is left to do: wishes are fulfilled (or cannot be), and who wishes to stop may. */
-function settle(turn: Turn): void {
+function settle(turn: StepContext): void {
   const status = turn.state.table;
   if (status.wishes.length > 0) {
     changeStatus(turn, [{ kind: "wishes", wishes: [] }], { kind: "nothing" });
-    want(turn, "what was asked for is done");
+    abortTransition(turn, "what was asked for is done");
     return;
   }
   const leaving = memberNames(turn.dc.view).filter((node) => status.nodes[node]?.attributes.shutdown !== undefined);
@@ -230,7 +230,7 @@ function settle(turn: Turn): void {
   if (node !== undefined) grantShutdown(turn, node);
 }
 
-function isAwaitingMore(turn: Turn, node: NodeName): boolean {
+function isAwaitingMore(turn: StepContext, node: NodeName): boolean {
   const coming = underWayTo(turn.state.table.nodes, node);
   if (coming.length > 0)
     turn.trace("node", "info", `${node} cannot stop yet: ${coming.join(", ")} is on its way there`);
@@ -241,7 +241,7 @@ function isAwaitingMore(turn: Turn, node: NodeName): boolean {
  * Nothing of what the cluster manages can be active there. Something may be, although nothing is left to do: its stop
  * failed and the node cannot be fenced. What an administrator has taken out of our hands may stay.
  */
-function isDrained(turn: Turn, node: NodeName): boolean {
+function isDrained(turn: StepContext, node: NodeName): boolean {
   const view = tryView(scheduleInput(turn));
   if (!view) return false;
   const left = view.resources
@@ -256,7 +256,7 @@ function isDrained(turn: Turn, node: NodeName): boolean {
 }
 
 /** It leaves with nothing running: when every member knows that, it may go. */
-function grantShutdown(turn: Turn, node: NodeName): void {
+function grantShutdown(turn: StepContext, node: NodeName): void {
   const known = turn.state.table.nodes[node];
   const granted = Object.values(turn.dc.waiting).some(
     ({ then }) => then.kind === "grant-shutdown" && then.node === node,
@@ -271,7 +271,7 @@ function grantShutdown(turn: Turn, node: NodeName): void {
 // --- orders -------------------------------------------------------------------------------------------------------
 
 /** Starts what is ready; false when nothing was. */
-function dispatch(turn: Turn, walk: Walk): boolean {
+function dispatch(turn: StepContext, walk: Transition): boolean {
   const ready = readyActions(walk, (action) => isDelayed(turn, action)).slice(0, ACTIONS_PER_STEP - turn.dispatched);
   if (ready.length === 0) return false;
   turn.dispatched += ready.length;
@@ -289,7 +289,7 @@ function dispatch(turn: Turn, walk: Walk): boolean {
   return true;
 }
 
-function order(turn: Turn, ready: readonly ResourceAction[]): void {
+function order(turn: StepContext, ready: readonly ResourceAction[]): void {
   const actions = ready.filter((action) => !isWithoutLease(turn, action));
   const cancels = actions.filter((action) => action.operation === "cancel");
   for (const action of cancels) orderCancel(turn, action);
@@ -314,7 +314,7 @@ function order(turn: Turn, ready: readonly ResourceAction[]): void {
  * The scheduler gives a leased address no new place without quorum, but may restart it where it is, or end a migration. Nothing is decided anew
  * because of that: the same could come out again, without end.
  */
-function isWithoutLease(turn: Turn, { id, operation, resource, node, params }: ResourceAction): boolean {
+function isWithoutLease(turn: StepContext, { id, operation, resource, node, params }: ResourceAction): boolean {
   if (params.CRM_meta_requires !== "lease" || !ARRIVALS.has(operation) || isQuorate(turn.state)) return false;
   turn.trace("operation", "warn", `no ${operation} of ${resource} on ${node}: there is no quorum, so it gets no lease`);
   endAction(turn, id, false);
@@ -331,7 +331,7 @@ function changesNothing(action: ResourceAction): boolean {
  * What recurs no longer must not look as if it did to whoever decides next. A stop says that by itself, and what was found before it
  * is told by those records.
  */
-function endedMonitors(turn: Turn, { node, resource, operation }: ResourceAction): readonly StatusChange[] {
+function endedMonitors(turn: StepContext, { node, resource, operation }: ResourceAction): readonly StatusChange[] {
   if (operation !== "promote" && operation !== "demote") return [];
   const keys = Object.entries(turn.state.table.nodes[node]?.operations ?? {})
     .filter(([key, record]) => record.resource === resource && record.interval > 0 && key !== lastFailureKey(resource))
@@ -339,13 +339,13 @@ function endedMonitors(turn: Turn, { node, resource, operation }: ResourceAction
   return forgettingChanges(node, { attributes: [], operations: keys });
 }
 
-function forget(turn: Turn, action: ForgetAction): void {
+function forget(turn: StepContext, action: ForgetAction): void {
   const status = turn.state.table.nodes[action.node];
   if (status) changeStatus(turn, forgettingChanges(action.node, forgottenBy(action, status)), { kind: "nothing" });
   endAction(turn, action.id, true);
 }
 
-function takeCallId(turn: Turn, action: ResourceAction): number {
+function takeCallId(turn: StepContext, action: ResourceAction): number {
   const callId = turn.dc.nextCallId ?? firstCallId(turn);
   turn.updateDc({
     nextCallId: callId + 1,
@@ -355,7 +355,7 @@ function takeCallId(turn: Turn, action: ResourceAction): number {
 }
 
 /** Higher than every recorded or running call, so that call ids order operations across nodes, which clocks cannot. */
-function firstCallId(turn: Turn): number {
+function firstCallId(turn: StepContext): number {
   let highest = Math.max(0, ...Object.values(turn.dc.reports).map(({ highestCallId }) => highestCallId));
   for (const { operations } of Object.values(turn.state.table.nodes)) {
     for (const { callId } of Object.values(operations)) highest = Math.max(highest, callId);
@@ -385,7 +385,10 @@ function intentOf(action: ResourceAction, callId: number, now: number): StatusCh
 }
 
 /** Every member has the intent: the nodes are told. */
-export function orderCalls(turn: Turn, calls: readonly { readonly action: number; readonly callId: number }[]): void {
+export function orderCalls(
+  turn: StepContext,
+  calls: readonly { readonly action: number; readonly callId: number }[],
+): void {
   for (const { action: id, callId } of calls) {
     const action = turn.dc.walk?.graph.actions.find((candidate) => candidate.id === id);
     invariant(action?.kind === "resource", "a transition waits for what it ordered", { id });
@@ -396,7 +399,7 @@ export function orderCalls(turn: Turn, calls: readonly { readonly action: number
   }
 }
 
-function orderCancel(turn: Turn, action: ResourceAction): void {
+function orderCancel(turn: StepContext, action: ResourceAction): void {
   const { node, resource, interval } = action;
   const operation = action.params.CRM_meta_name ?? "monitor";
   overtake(turn, action);
@@ -421,21 +424,21 @@ export function decisionDeadline(dc: DcState, fencer: FencerState, steppedAt: nu
 }
 
 /** Failures are forgiven, and pins end, by the wall clock; when that is set, what was worked out from it is worth nothing. */
-function clockOffset({ now }: Turn): number {
+function clockOffset({ now }: StepContext): number {
   return now.wall - now.mono;
 }
 
-export function decisionTime(turn: Turn): void {
+export function decisionTime(turn: StepContext): void {
   const { mono } = turn.now;
   if (fencerDeadline(turn.state.fencer) <= mono) driveFencer(turn, { kind: "time" });
   if (Math.abs(clockOffset(turn) - turn.dc.clockOffset) > CLOCK_SET_MS) {
     turn.updateDc({ clockOffset: clockOffset(turn) });
-    want(turn, "the clock of the DC was set");
+    abortTransition(turn, "the clock of the DC was set");
   }
   if (turn.dc.recheckAt <= mono) {
     turn.updateDc({ recheckAt: Number.POSITIVE_INFINITY });
-    want(turn, "a timeout or a pin has run out");
+    abortTransition(turn, "a timeout or a pin has run out");
   }
   if (nextFencingTry(turn.state.fencer, turn.state.steppedAt) <= mono)
-    want(turn, "a node that could not be fenced is tried again");
+    abortTransition(turn, "a node that could not be fenced is tried again");
 }

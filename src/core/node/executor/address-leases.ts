@@ -13,7 +13,7 @@ import { actingView } from "../../membership/membership.js";
 import type { ResourceId } from "../../model/names.js";
 import { tryView } from "../context/resource-view.js";
 import type { NodeState } from "../context/state.js";
-import { newestRevision, type Turn } from "../context/step-context.js";
+import { newestRevision, type StepContext } from "../context/step-context.js";
 import { quorateUntil, vouchedSince } from "../quorum/membership-lease.js";
 import { repair } from "./address-repair.js";
 import { stopMonitors } from "./operations.js";
@@ -38,14 +38,14 @@ export function holdsLeases({ leases }: Pick<NodeState, "leases">): boolean {
 }
 
 /** After every step. */
-export function tendLeases(turn: Turn): void {
+export function tendLeases(turn: StepContext): void {
   followRevision(turn);
   if (!holdsLeases(turn.state)) return;
   const until = mayHoldUntil(turn);
   for (const resource of turn.state.leases.leased) tend(turn, resource, until);
 }
 
-function followRevision(turn: Turn): void {
+function followRevision(turn: StepContext): void {
   const revision = newestRevision(turn.state);
   const { twoNode } = turn.state.layout.quorum;
   if (turn.state.leases.of === revision) return;
@@ -55,13 +55,13 @@ function followRevision(turn: Turn): void {
   }
 }
 
-function keepForGood(turn: Turn, resource: ResourceId): void {
+function keepForGood(turn: StepContext, resource: ResourceId): void {
   forget(turn, resource);
   turn.emit({ kind: "lease", resource, seconds: Number.POSITIVE_INFINITY });
 }
 
 /** As the scheduler reads it: `requires` may stand at a group, or in the defaults. */
-function leasedIn(turn: Turn, { configuration }: Revision): readonly ResourceId[] {
+function leasedIn(turn: StepContext, { configuration }: Revision): readonly ResourceId[] {
   if (!JSON.stringify(configuration).includes('"lease"')) return [];
   const { table: status, nodeIds } = turn.state;
   const view = tryView({
@@ -77,13 +77,13 @@ function leasedIn(turn: Turn, { configuration }: Revision): readonly ResourceId[
 }
 
 /** By this node's clock; what it can prove now is good for one lease. */
-function mayHoldUntil(turn: Turn): number {
+function mayHoldUntil(turn: StepContext): number {
   const view = actingView(turn.state.membership);
   if (!view || turn.state.fenced) return Number.NEGATIVE_INFINITY;
   return Math.min(vouchedSince(turn, view) + leaseMs(turn.state.settings.tokenMs), quorateUntil(turn));
 }
 
-function tend(turn: Turn, resource: ResourceId, until: number): void {
+function tend(turn: StepContext, resource: ResourceId, until: number): void {
   const { execution, leases, settings } = turn.state;
   const { mono } = turn.now;
   const held = leases.held[resource];
@@ -100,7 +100,7 @@ function tend(turn: Turn, resource: ResourceId, until: number): void {
   }
 }
 
-function renew(turn: Turn, resource: ResourceId, seconds: number): void {
+function renew(turn: StepContext, resource: ResourceId, seconds: number): void {
   const { mono } = turn.now;
   const { held } = turn.state.leases;
   set(turn, { held: { ...held, [resource]: { renewedAt: mono, endsAt: mono + 1000 * seconds } } });
@@ -108,7 +108,7 @@ function renew(turn: Turn, resource: ResourceId, seconds: number): void {
 }
 
 /** The kernel has done it; a renewal that was held up on its way may have undone that. */
-function giveUp(turn: Turn, resource: ResourceId): void {
+function giveUp(turn: StepContext, resource: ResourceId): void {
   const { lapsed } = turn.state.leases;
   forget(turn, resource);
   set(turn, { lapsed: [...lapsed, resource] });
@@ -117,19 +117,19 @@ function giveUp(turn: Turn, resource: ResourceId): void {
 }
 
 /** This node did not fall out of its view, so the address is still meant to be here. */
-function putBack(turn: Turn, resource: ResourceId): void {
+function putBack(turn: StepContext, resource: ResourceId): void {
   forget(turn, resource);
   repair(turn, resource, "its lease had run out");
 }
 
-function forget(turn: Turn, resource: ResourceId): void {
+function forget(turn: StepContext, resource: ResourceId): void {
   const { held, lapsed } = turn.state.leases;
   const { [resource]: _over, ...others } = held;
   set(turn, { held: others, lapsed: lapsed.filter((each) => each !== resource) });
 }
 
 /** Whether the kernel took it away rightly: nobody is to put it back before this node is wanted again. */
-export function noteRunOut(turn: Turn, resource: ResourceId): boolean {
+export function noteRunOut(turn: StepContext, resource: ResourceId): boolean {
   const { leased, lapsed } = turn.state.leases;
   if (!leased.includes(resource) || lifetimeUntil(mayHoldUntil(turn), turn.now.mono) > 0) return false;
   if (!lapsed.includes(resource)) giveUp(turn, resource);
@@ -137,7 +137,7 @@ export function noteRunOut(turn: Turn, resource: ResourceId): boolean {
 }
 
 /** For the next DC: of what has run out nothing is known here, so it looks. */
-export function withoutRunOut(turn: Turn, operations: NodeStatus["operations"]): NodeStatus["operations"] {
+export function withoutRunOut(turn: StepContext, operations: NodeStatus["operations"]): NodeStatus["operations"] {
   const over = turn.state.leases.lapsed;
   if (over.length === 0) return operations;
   for (const resource of over) {
@@ -150,6 +150,6 @@ export function withoutRunOut(turn: Turn, operations: NodeStatus["operations"]):
   return Object.fromEntries(Object.entries(operations).filter(([, { resource }]) => !over.includes(resource)));
 }
 
-function set(turn: Turn, changes: Partial<LeaseState>): void {
+function set(turn: StepContext, changes: Partial<LeaseState>): void {
   turn.update({ leases: { ...turn.state.leases, ...changes } });
 }

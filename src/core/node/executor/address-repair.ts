@@ -15,23 +15,23 @@ import type { OperationResult } from "../../protocol/host-io.js";
 import { instanceViews } from "../../scheduler/current.js";
 import { tryView } from "../context/resource-view.js";
 import type { Call } from "../context/state.js";
-import { newestRevision, type Turn } from "../context/step-context.js";
+import { newestRevision, type StepContext } from "../context/step-context.js";
 import { note } from "../journal/replication.js";
 import { isQuorate } from "../quorum/quorum-status.js";
 import { noteRunOut } from "./address-leases.js";
-import { lookAtOnce, start } from "./operations.js";
+import { start, triggerMonitor } from "./operations.js";
 
 const MOST = 5;
 const WINDOW_MS = 60_000;
 
 /** `what`: for a person, what was taken away from where. */
-export function addressGone(turn: Turn, resource: ResourceId, what: string): void {
+export function addressGone(turn: StepContext, resource: ResourceId, what: string): void {
   if (noteRunOut(turn, resource)) return;
   turn.trace("operation", "warn", `${resource}: ${what}`);
   repair(turn, resource, what);
 }
 
-export function repair(turn: Turn, resource: ResourceId, what: string): void {
+export function repair(turn: StepContext, resource: ResourceId, what: string): void {
   const spec = turn.state.execution.active[resource];
   if (!spec || isUnderWay(turn, resource) || isToBeStopped(turn, resource)) return;
   // An expired lease is known without a monitor, and nothing else would restore the address.
@@ -51,11 +51,11 @@ export function repair(turn: Turn, resource: ResourceId, what: string): void {
     return;
   }
   note(turn, { kind: "repair", resource, what, how: "left", why, tookMs: 0 });
-  lookAtOnce(turn, resource);
+  triggerMonitor(turn, resource);
 }
 
 /** False: it is the end of another operation. */
-export function repairFinished(turn: Turn, ticket: number, result: OperationResult): boolean {
+export function repairFinished(turn: StepContext, ticket: number, result: OperationResult): boolean {
   const { execution } = turn.state;
   const { [ticket]: call, ...calls } = execution.calls;
   if (!call?.repair) return false;
@@ -66,32 +66,32 @@ export function repairFinished(turn: Turn, ticket: number, result: OperationResu
   const why = how === "repaired" ? "" : result.exitReason || `exit code ${result.rc}`;
   note(turn, { kind: "repair", resource, what, how, why, tookMs: Math.round(turn.now.mono - since) });
   turn.trace("operation", "warn", `${resource}: ${how}${why && `: ${why}`}`);
-  lookAtOnce(turn, resource);
+  triggerMonitor(turn, resource);
   return true;
 }
 
 /** An operation other than a recurring one: it may be a stop, and after a start or a repair everything is as it should be. */
-function isUnderWay(turn: Turn, resource: ResourceId): boolean {
+function isUnderWay(turn: StepContext, resource: ResourceId): boolean {
   const isIt = ({ spec }: Call) => spec.resource === resource && spec.interval === 0;
   return Object.values(turn.state.execution.calls).some(isIt);
 }
 
 /** All members have the intent, and the order is on its way: a start that ended after it would be one that nobody knows of. */
-function isToBeStopped({ state, self }: Turn, resource: ResourceId): boolean {
+function isToBeStopped({ state, self }: StepContext, resource: ResourceId): boolean {
   return state.table.nodes[self]?.operations[operationKey(resource, "stop", 0)]?.outcome === "pending";
 }
 
 /** Without a monitor nobody would learn that the repair was not enough. */
-function isMonitored(turn: Turn, resource: ResourceId): boolean {
+function isMonitored(turn: StepContext, resource: ResourceId): boolean {
   return monitorsOf(turn, resource).length > 0;
 }
 
-function monitorsOf(turn: Turn, resource: ResourceId): readonly Call[] {
+function monitorsOf(turn: StepContext, resource: ResourceId): readonly Call[] {
   const calls = Object.values(turn.state.execution.recurring).map(({ call }) => call);
   return calls.filter(({ spec }) => spec.resource === resource);
 }
 
-function whyNot(turn: Turn, resource: ResourceId): string | undefined {
+function whyNot(turn: StepContext, resource: ResourceId): string | undefined {
   if (turn.state.fenced || !actingView(turn.state.membership)) return "this node does not act in a view";
   if (isPromoted(turn, resource)) return "it is promoted, which a start would not make it again";
   if (hasFailed(turn, resource)) return "its monitor has failed already";
@@ -100,11 +100,11 @@ function whyNot(turn: Turn, resource: ResourceId): string | undefined {
   return undefined;
 }
 
-function isPromoted(turn: Turn, resource: ResourceId): boolean {
+function isPromoted(turn: StepContext, resource: ResourceId): boolean {
   return monitorsOf(turn, resource).some(({ expectedRc }) => expectedRc === OcfRc.promoted);
 }
 
-function hasFailed(turn: Turn, resource: ResourceId): boolean {
+function hasFailed(turn: StepContext, resource: ResourceId): boolean {
   const records = turn.state.table.nodes[turn.self]?.operations ?? {};
   return monitorsOf(turn, resource).some(({ spec, expectedRc }) => {
     const record = records[operationKey(resource, spec.operation, spec.interval)];
@@ -113,7 +113,7 @@ function hasFailed(turn: Turn, resource: ResourceId): boolean {
 }
 
 /** By the very facts that decisions rest on; so this is the scheduler's word, and not a second rule. */
-function isManaged(turn: Turn, resource: ResourceId): boolean {
+function isManaged(turn: StepContext, resource: ResourceId): boolean {
   const { table: status, nodeIds } = turn.state;
   const { configuration } = newestRevision(turn.state);
   const now = tryView({ configuration, status, nodeIds, quorate: isQuorate(turn.state), now: turn.now.wall });
@@ -123,12 +123,12 @@ function isManaged(turn: Turn, resource: ResourceId): boolean {
   return here?.managed === true && !here.blocked;
 }
 
-function recentRepairs(turn: Turn, resource: ResourceId): readonly number[] {
+function recentRepairs(turn: StepContext, resource: ResourceId): readonly number[] {
   const since = turn.now.mono - WINDOW_MS;
   return (turn.state.execution.repairs[resource] ?? []).filter((at) => at > since);
 }
 
-function remember(turn: Turn, resource: ResourceId): void {
+function remember(turn: StepContext, resource: ResourceId): void {
   const { execution } = turn.state;
   const repairs = { ...execution.repairs, [resource]: [...recentRepairs(turn, resource), turn.now.mono] };
   turn.update({ execution: { ...execution, repairs } });

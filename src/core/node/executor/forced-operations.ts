@@ -10,14 +10,14 @@ import { OPERATION_OPTIONS } from "../../cib/option-tables.js";
 import { plainOptions, plainValues } from "../../cib/plain-values.js";
 import type { Request } from "../../protocol/client-api.js";
 import type { OperationResult, OperationSpec } from "../../protocol/host-io.js";
-import { newestRevision, type Turn } from "../context/step-context.js";
+import { newestRevision, type StepContext } from "../context/step-context.js";
 import { askedCommand, noteCommand } from "../journal/dc-events.js";
 
 type Asked = Extract<Request, { kind: "run-by-hand" }>;
 
 const LOOKING = ["monitor", "validate-all", "meta-data"];
 
-export function runByHand(turn: Turn, id: number, author: string, asked: Asked): void {
+export function runByHand(turn: StepContext, id: number, author: string, asked: Asked): void {
   const { configuration } = newestRevision(turn.state);
   const primitive = allResources(configuration).find((each) => each.id === asked.resource);
   if (primitive?.kind !== "primitive") {
@@ -39,7 +39,7 @@ function noResource({ resource }: Asked): string {
 }
 
 /** What runs here is asked with the parameters that it runs with. */
-function specOf(turn: Turn, primitive: Primitive, params: OperationSpec["params"], asked: Asked): OperationSpec {
+function specOf(turn: StepContext, primitive: Primitive, params: OperationSpec["params"], asked: Asked): OperationSpec {
   const { operation, level } = asked;
   const timeoutMs = asked.timeoutMs ?? timeoutOf(newestRevision(turn.state).configuration, primitive, operation);
   const active = turn.state.execution.active[primitive.id];
@@ -60,7 +60,7 @@ function timeoutOf({ opDefaults, opDefaultSets }: Configuration, { operations }:
 }
 
 /** False when nobody asked for it. */
-export function ranByHand(turn: Turn, ticket: number, { kind, rc, exitReason }: OperationResult): boolean {
+export function ranByHand(turn: StepContext, ticket: number, { kind, rc, exitReason }: OperationResult): boolean {
   const { [ticket]: id, ...others } = turn.state.runsByHand;
   if (id === undefined) return false;
   turn.update({ runsByHand: others });

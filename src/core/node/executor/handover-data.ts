@@ -7,29 +7,29 @@
  */
 import { memberNames } from "../../membership/view.js";
 import type { ResourceId } from "../../model/names.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 
 /** What agents of this node have left, and nobody elsewhere since. */
-export type Bequests = Readonly<Record<ResourceId, string>>;
+export type HandoverData = Readonly<Record<ResourceId, string>>;
 
-export function leave(turn: Turn, resource: ResourceId, text: string): void {
+export function publishHandoverData(turn: StepContext, resource: ResourceId, text: string): void {
   turn.update({ bequests: { ...turn.state.bequests, [resource]: text } });
   tellOthers(turn, resource, text);
 }
 
 /** In a new view: who has just come in has none. */
-export function leaveAnew(turn: Turn): void {
+export function leaveAnew(turn: StepContext): void {
   for (const [resource, text] of Object.entries(turn.state.bequests)) tellOthers(turn, resource, text);
 }
 
 /** Another node's agent has left something: it is the last that ran the resource. */
-export function inherit(turn: Turn, resource: ResourceId, text: string): void {
+export function inherit(turn: StepContext, resource: ResourceId, text: string): void {
   const { [resource]: _mine, ...bequests } = turn.state.bequests;
   turn.update({ bequests });
   turn.emit({ kind: "bequest", resource, text });
 }
 
-function tellOthers(turn: Turn, resource: ResourceId, text: string): void {
+function tellOthers(turn: StepContext, resource: ResourceId, text: string): void {
   const others = memberNames(turn.state.membership.view).filter((node) => node !== turn.self);
   turn.send(others, { kind: "bequest", resource, text });
 }

@@ -17,7 +17,7 @@ import type { OperationResult, OperationRun, OperationSpec } from "../../protoco
 import type { PeerMessage, StatusChange } from "../../protocol/peer-messages.js";
 import { digestOfNamed } from "../../scheduler/resolve/digest.js";
 import type { Call, ExecutionState, Recurring } from "../context/state.js";
-import { newestRevision, type Turn } from "../context/step-context.js";
+import { newestRevision, type StepContext } from "../context/step-context.js";
 import { tellOperation } from "../journal/alerts.js";
 import { NO_MISSES, withTolerance } from "./monitor-tolerance.js";
 
@@ -35,7 +35,7 @@ const ENDING: readonly string[] = ["stop", "demote"];
 /** Exit codes of what has not failed to run. */
 const RUNNING: readonly ExitCode[] = [OcfRc.ok, OcfRc.promoted, OcfRc.degraded, OcfRc.degradedPromoted];
 
-export function execute(turn: Turn, order: Extract<PeerMessage, { kind: "execute" }>): void {
+export function execute(turn: StepContext, order: Extract<PeerMessage, { kind: "execute" }>): void {
   const { callId, expectedRc, digest } = order;
   const spec = asItRuns(turn, order.operation);
   if (ENDING_MONITORS.has(spec.operation)) stopMonitors(turn, spec.resource);
@@ -49,7 +49,7 @@ export function execute(turn: Turn, order: Extract<PeerMessage, { kind: "execute
  * What is stopped because it is to have another address still has the old one, and what was removed from the configuration has no
  * parameters there any more.
  */
-function asItRuns({ state }: Turn, spec: OperationSpec): OperationSpec {
+function asItRuns({ state }: StepContext, spec: OperationSpec): OperationSpec {
   const active = state.execution.active[spec.resource];
   if (!active || !ENDING.includes(spec.operation)) return spec;
   const isMeta = ([name]: readonly [string, string]) => name.startsWith("CRM_meta_");
@@ -63,7 +63,7 @@ export function highestCallId({ calls, recurring }: ExecutionState): number {
 }
 
 /** The DC orders anew what it still wants. */
-export function stopMonitors(turn: Turn, resource: ResourceId): void {
+export function stopMonitors(turn: StepContext, resource: ResourceId): void {
   dropRecurring(turn, (recurring) => recurring.call.spec.resource === resource);
   const calls = Object.entries(turn.state.execution.calls).filter(
     ([, { spec }]) => spec.interval === 0 || spec.resource !== resource,
@@ -71,7 +71,7 @@ export function stopMonitors(turn: Turn, resource: ResourceId): void {
   setCalls(turn, Object.fromEntries(calls));
 }
 
-export function cancel(turn: Turn, resource: ResourceId, operation: string, interval: number): void {
+export function cancel(turn: StepContext, resource: ResourceId, operation: string, interval: number): void {
   stopRecurring(turn, operationKey(resource, operation, interval));
 }
 
@@ -79,7 +79,7 @@ export function cancel(turn: Turn, resource: ResourceId, operation: string, inte
  * All that runs here, at once and without being asked by a DC: this node is to run nothing any more. The stop of a resource
  * that is being started comes after its start.
  */
-export function stopEverything(turn: Turn): void {
+export function stopEverything(turn: StepContext): void {
   dropRecurring(turn, () => true);
   const { active, calls } = turn.state.execution;
   const underWay = Object.values(calls).map(({ spec }) => [spec.resource, spec] as const);
@@ -96,29 +96,29 @@ export function stopEverything(turn: Turn): void {
 }
 
 /** Nothing is under way. */
-export function isEmptied(turn: Turn): boolean {
+export function isEmptied(turn: StepContext): boolean {
   return Object.keys(turn.state.execution.calls).length === 0;
 }
 
-export function stopRecurring(turn: Turn, key: string): void {
+export function stopRecurring(turn: StepContext, key: string): void {
   dropRecurring(turn, (recurring) => keyOf(recurring.call.spec) === key);
 }
 
-export function start(turn: Turn, call: Call): void {
+export function start(turn: StepContext, call: Call): void {
   const ticket = turn.takeTicket();
   setCalls(turn, { ...turn.state.execution.calls, [ticket]: call });
   turn.emit({ kind: "run-operation", ticket, operation: withTrace(turn, call.spec) });
 }
 
 /** Asked for each run, so that it counts at once, and for what was ordered long ago, too. */
-function withTrace(turn: Turn, spec: OperationSpec): OperationRun {
+function withTrace(turn: StepContext, spec: OperationSpec): OperationRun {
   const { configuration } = newestRevision(turn.state);
   const resource = spec.resource.replace(/:\d+$/, "");
   const trace = traceOf(configuration, resource, spec);
   return trace ? { ...spec, trace: { ...trace, hidden: secretNames(configuration, resource) } } : spec;
 }
 
-export function operationFinished(turn: Turn, ticket: number, result: OperationResult): void {
+export function operationFinished(turn: StepContext, ticket: number, result: OperationResult): void {
   const { [ticket]: call, ...calls } = turn.state.execution.calls;
   if (!call) return;
   setCalls(turn, calls);
@@ -137,13 +137,13 @@ export function operationFinished(turn: Turn, ticket: number, result: OperationR
 }
 
 /** It is being put back, or will be. What a monitor finds now is known, and will be true no longer; the next look says what came of it. */
-function isMomentarilyAway({ state }: Turn, resource: ResourceId): boolean {
+function isMomentarilyAway({ state }: StepContext, resource: ResourceId): boolean {
   if (state.leases.lapsed.includes(resource)) return true;
   return Object.values(state.execution.calls).some(({ spec, repair }) => repair && spec.resource === resource);
 }
 
 /** What runs here, with the parameters that it was started, or found, with. */
-function noteActive(turn: Turn, spec: OperationSpec, { kind, rc }: OperationResult): void {
+function noteActive(turn: StepContext, spec: OperationSpec, { kind, rc }: OperationResult): void {
   const { execution } = turn.state;
   const { [spec.resource]: known, ...others } = execution.active;
   const runs = RUNNING.includes(rc) && kind === "exited" && SHOWING.includes(spec.operation);
@@ -158,7 +158,7 @@ function noteActive(turn: Turn, spec: OperationSpec, { kind, rc }: OperationResu
 }
 
 function recordOf(
-  turn: Turn,
+  turn: StepContext,
   call: Call,
   result: OperationResult,
   before: OperationRecord | undefined,
@@ -197,14 +197,14 @@ function sameResult(a: OperationRecord | undefined, b: OperationRecord): boolean
   return a?.outcome === b.outcome && a.rc === b.rc && a.callId === b.callId;
 }
 
-function report(turn: Turn, key: string, record: OperationRecord, first: boolean): void {
+function report(turn: StepContext, key: string, record: OperationRecord, first: boolean): void {
   if (leavesRecord(record)) remember(turn, key, record);
   tellOperation(turn, record, first);
   const view = actingView(turn.state.membership);
   if (view) turn.send([view.id.node], { kind: "executed", view: view.id, record });
 }
 
-function remember(turn: Turn, key: string, record: OperationRecord): void {
+function remember(turn: StepContext, key: string, record: OperationRecord): void {
   const known = turn.state.table.nodes[turn.self]?.operations[key];
   if (known && known.callId > record.callId) overtake(turn, key, record);
   else rememberOwn(turn, key, record);
@@ -214,7 +214,7 @@ function remember(turn: Turn, key: string, record: OperationRecord): void {
  * The status follows its DC. An intent takes the place of what came of the last such call; that stays true, and is kept, as long as the new one
  * is only meant.
  */
-export function followChanges(turn: Turn, changes: readonly StatusChange[]): void {
+export function followChanges(turn: StepContext, changes: readonly StatusChange[]): void {
   const { table, execution } = turn.state;
   const own = table.nodes[turn.self]?.operations ?? {};
   const meant = changes.flatMap((change) => {
@@ -230,7 +230,7 @@ export function followChanges(turn: Turn, changes: readonly StatusChange[]): voi
 }
 
 /** What this call left behind is true as long as the newer one is only meant. */
-function overtake(turn: Turn, key: string, record: OperationRecord): void {
+function overtake(turn: StepContext, key: string, record: OperationRecord): void {
   const { execution } = turn.state;
   turn.update({ execution: { ...execution, overtaken: { ...execution.overtaken, [key]: record } } });
 }
@@ -239,7 +239,7 @@ function overtake(turn: Turn, key: string, record: OperationRecord): void {
  * This node's operations as they are, without those that a former DC meant to run and never ordered: in place of such a
  * one stands what it would have replaced, an earlier call that is still under way or has ended meanwhile.
  */
-export function ownOperations(turn: Turn): NodeStatus["operations"] {
+export function ownOperations(turn: StepContext): NodeStatus["operations"] {
   const known = turn.state.table.nodes[turn.self]?.operations ?? {};
   const entries = Object.entries(known).flatMap(([key, record]) => {
     const last = isOnlyMeant(turn, record) ? beforeIntent(turn, key, record) : record;
@@ -248,11 +248,11 @@ export function ownOperations(turn: Turn): NodeStatus["operations"] {
   return Object.fromEntries(entries);
 }
 
-function isOnlyMeant(turn: Turn, { outcome, callId }: OperationRecord): boolean {
+function isOnlyMeant(turn: StepContext, { outcome, callId }: OperationRecord): boolean {
   return outcome === "pending" && !Object.values(turn.state.execution.calls).some((call) => call.callId === callId);
 }
 
-function beforeIntent(turn: Turn, key: string, intent: OperationRecord): OperationRecord | undefined {
+function beforeIntent(turn: StepContext, key: string, intent: OperationRecord): OperationRecord | undefined {
   const { calls, overtaken } = turn.state.execution;
   const underWay = Object.values(calls).filter((call) => keyOf(call.spec) === key);
   const callId = Math.max(...underWay.map((call) => call.callId));
@@ -260,14 +260,14 @@ function beforeIntent(turn: Turn, key: string, intent: OperationRecord): Operati
 }
 
 /** At first hand, also while there is no DC to tell: it will be in the report to the next one. */
-function rememberOwn(turn: Turn, key: string, record: OperationRecord): void {
+function rememberOwn(turn: StepContext, key: string, record: OperationRecord): void {
   const { table } = turn.state;
   const change = { kind: "operation" as const, node: turn.self, key, record };
   turn.update({ table: applyChanges(table, [change], "") });
 }
 
 /** The next run is due a whole number of intervals after the first: a slow run delays nothing but itself. */
-function rearm(turn: Turn, key: string, recurring: Recurring): void {
+function rearm(turn: StepContext, key: string, recurring: Recurring): void {
   const { interval } = recurring.call.spec;
   const behind = Math.max(0, turn.now.mono - recurring.due);
   const due = recurring.again ? turn.now.mono : recurring.due + (Math.floor(behind / interval) + 1) * interval;
@@ -276,7 +276,7 @@ function rearm(turn: Turn, key: string, recurring: Recurring): void {
   runDue(turn);
 }
 
-export function runDue(turn: Turn): void {
+export function runDue(turn: StepContext): void {
   for (const [key, recurring] of Object.entries(turn.state.execution.recurring)) {
     if (recurring.running || recurring.due > turn.now.mono) continue;
     setRecurring(turn, key, { ...recurring, running: true });
@@ -285,7 +285,7 @@ export function runDue(turn: Turn): void {
 }
 
 /** The process of a running resource is gone: its monitors look at once instead of at their next turn. */
-export function lookAtOnce(turn: Turn, resource: ResourceId): void {
+export function triggerMonitor(turn: StepContext, resource: ResourceId): void {
   for (const [key, recurring] of Object.entries(turn.state.execution.recurring)) {
     if (recurring.call.spec.resource !== resource) continue;
     const next = recurring.running ? { ...recurring, again: true } : { ...recurring, due: turn.now.mono };
@@ -304,17 +304,17 @@ export function executionDeadline({ recurring }: ExecutionState): number {
   return deadline;
 }
 
-function dropRecurring(turn: Turn, which: (recurring: Recurring) => boolean): void {
+function dropRecurring(turn: StepContext, which: (recurring: Recurring) => boolean): void {
   const kept = Object.entries(turn.state.execution.recurring).filter(([, recurring]) => !which(recurring));
   turn.update({ execution: { ...turn.state.execution, recurring: Object.fromEntries(kept) } });
 }
 
-function setRecurring(turn: Turn, key: string, recurring: Recurring): void {
+function setRecurring(turn: StepContext, key: string, recurring: Recurring): void {
   const all = { ...turn.state.execution.recurring, [key]: recurring };
   turn.update({ execution: { ...turn.state.execution, recurring: all } });
 }
 
-function setCalls(turn: Turn, calls: Readonly<Record<number, Call>>): void {
+function setCalls(turn: StepContext, calls: Readonly<Record<number, Call>>): void {
   turn.update({ execution: { ...turn.state.execution, calls } });
 }
 

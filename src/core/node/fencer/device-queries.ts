@@ -7,11 +7,11 @@ import { deviceRun, fenceDevices } from "../../fencing/device.js";
 import { isAnswer, portOf } from "../../fencing/targets.js";
 import type { Request, Response } from "../../protocol/client-api.js";
 import type { FenceAgentResult } from "../../protocol/host-io.js";
-import { newestRevision, type Turn } from "../context/step-context.js";
+import { newestRevision, type StepContext } from "../context/step-context.js";
 
 type Asked = Extract<Request, { kind: "ask-device" }>;
 
-export function askDevice(turn: Turn, id: number, { device: name, question, node }: Asked): void {
+export function askDevice(turn: StepContext, id: number, { device: name, question, node }: Asked): void {
   const configuration = withSecretValues(newestRevision(turn.state));
   const device = fenceDevices(configuration).find((each) => each.id === name);
   if (!device) {
@@ -29,7 +29,7 @@ export function askDevice(turn: Turn, id: number, { device: name, question, node
 }
 
 /** False when nobody asked for it. */
-export function deviceAnswered(turn: Turn, ticket: number, result: FenceAgentResult): boolean {
+export function deviceAnswered(turn: StepContext, ticket: number, result: FenceAgentResult): boolean {
   const { [ticket]: asked, ...others } = turn.state.deviceQuestions;
   if (!asked) return false;
   turn.update({ deviceQuestions: others });

@@ -4,7 +4,7 @@
  * Never: a device is told to shoot before every member knows of the shot; a node that is alone shoots itself.
  */
 import { withSecretValues } from "../../cib/secret-values.js";
-import { type FencingAction, NEW_NODE_STATUS, type NodeStatus, type Wish } from "../../cib/status.js";
+import { type FencingAction, NEW_NODE_STATUS, type NodeStatus, type OneShotRequest } from "../../cib/status.js";
 import { stepFencer } from "../../fencing/fencer.js";
 import type { FencerEffect, FencerInput, FencerWorld } from "../../fencing/fencer-state.js";
 import { memberNames } from "../../membership/view.js";
@@ -15,14 +15,14 @@ import type { StatusChange } from "../../protocol/peer-messages.js";
 import type { Action, FenceAction } from "../../scheduler/graph.js";
 import { runningActions } from "../../transition/transition.js";
 import { unfencedAttributes } from "../../transition/unfencing.js";
-import type { Turn } from "../context/step-context.js";
-import { endAction, want } from "../controller/abort.js";
-import { arrivalsFrom, doubt } from "../controller/interrupted-migrations.js";
+import type { StepContext } from "../context/step-context.js";
+import { abortTransition, endAction } from "../controller/abort.js";
+import { arrivalsFrom, reprobeMigrationTargets } from "../controller/interrupted-migrations.js";
 import { journalFencing } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { fenceDelays } from "./race-delay.js";
 
-export function fence(turn: Turn, action: FenceAction): void {
+export function fence(turn: StepContext, action: FenceAction): void {
   if (action.node === turn.self && isLastOne(turn)) {
     turn.trace("fencing", "warn", `nobody is left to fence ${turn.self}: it stops what it runs`);
     endAction(turn, action.id, false);
@@ -42,18 +42,18 @@ export function fence(turn: Turn, action: FenceAction): void {
   driveFencer(turn, { kind: "request", request });
 }
 
-function wishedAction(turn: Turn, node: NodeName): "reboot" | "off" | undefined {
+function wishedAction(turn: StepContext, node: NodeName): "reboot" | "off" | undefined {
   const wish = turn.state.table.wishes.find((each) => each.kind === "fence" && each.node === node);
   return wish?.kind === "fence" ? wish.action : undefined;
 }
 
 /** All other members have been shot: the view without them is on its way. */
-function isLastOne(turn: Turn): boolean {
+function isLastOne(turn: StepContext): boolean {
   const others = memberNames(turn.dc.view).filter((node) => node !== turn.self);
   return others.every((node) => turn.state.table.nodes[node]?.state === "fenced");
 }
 
-export function driveFencer(turn: Turn, input: FencerInput): void {
+export function driveFencer(turn: StepContext, input: FencerInput): void {
   const { revision, view } = turn.dc;
   const others = memberNames(view).filter((node) => node !== turn.self);
   const world: FencerWorld = {
@@ -69,7 +69,7 @@ export function driveFencer(turn: Turn, input: FencerInput): void {
   for (const effect of effects) carryOut(turn, effect);
 }
 
-function carryOut(turn: Turn, effect: FencerEffect): void {
+function carryOut(turn: StepContext, effect: FencerEffect): void {
   switch (effect.kind) {
     case "run": {
       const { node, ticket, run } = effect;
@@ -106,7 +106,7 @@ function isHarmless({ action }: FenceAgentSpec): boolean {
  * Every member knows of the shot: its record, which says `pending`, went before. So whoever is DC next knows it, too.
  * Nothing is ordered that the fencer has given up meanwhile.
  */
-export function orderFence(turn: Turn, node: NodeName, ticket: number, run: FenceAgentSpec): void {
+export function orderFence(turn: StepContext, node: NodeName, ticket: number, run: FenceAgentSpec): void {
   const wanted = Object.values(turn.state.fencer.attempts).some(
     ({ phase }) => phase.kind === "running" && phase.ticket === ticket,
   );
@@ -117,7 +117,7 @@ export function orderFence(turn: Turn, node: NodeName, ticket: number, run: Fenc
  * A shot may go on after the node came back (its devices turn it on again, one after another), and the node may be lost
  * anew meanwhile: that shot says nothing of the daemon that ran since.
  */
-function fencingEnded(turn: Turn, end: Extract<FencerEffect, { kind: "ended" }>): void {
+function fencingEnded(turn: StepContext, end: Extract<FencerEffect, { kind: "ended" }>): void {
   const { target, incarnation } = end.request;
   if (end.request.action === "on") {
     unfencingEnded(turn, end);
@@ -127,8 +127,8 @@ function fencingEnded(turn: Turn, end: Extract<FencerEffect, { kind: "ended" }>)
   if (end.succeeded) markFenced(turn, target, incarnation);
   const action = turn.dc.walk && runningActions(turn.dc.walk).find((a: Action) => isShotAt(a, target));
   if (action) endAction(turn, action.id, end.succeeded && !outlived);
-  if (action && outlived) want(turn, `${target} came back after it was shot`);
-  if (!action && end.succeeded) want(turn, `${target} is fenced`);
+  if (action && outlived) abortTransition(turn, `${target} came back after it was shot`);
+  if (!action && end.succeeded) abortTransition(turn, `${target} is fenced`);
 }
 
 function isShotAt(action: Action, target: NodeName): boolean {
@@ -137,7 +137,7 @@ function isShotAt(action: Action, target: NodeName): boolean {
 
 /** The node says so itself from now on: until it restarts, nobody need ask for it again. */
 function unfencingEnded(
-  turn: Turn,
+  turn: StepContext,
   { request: { target }, succeeded }: Extract<FencerEffect, { kind: "ended" }>,
 ): void {
   const action = turn.dc.walk && runningActions(turn.dc.walk).find((a) => isUnfencing(a) && a.node === target);
@@ -153,16 +153,16 @@ function isUnfencing(action: Action): action is FenceAction {
 }
 
 /** A daemon that started on the node after the shot was ordered is another one: it answers for itself. */
-export function markFenced(turn: Turn, node: NodeName, incarnation: number): void {
+export function markFenced(turn: StepContext, node: NodeName, incarnation: number): void {
   const known = turn.state.table.nodes[node];
-  const wishes = turn.state.table.wishes.filter((wish: Wish) => wish.kind !== "fence" || wish.node !== node);
+  const wishes = turn.state.table.wishes.filter((wish: OneShotRequest) => wish.kind !== "fence" || wish.node !== node);
   const changes: StatusChange[] = [{ kind: "wishes", wishes }];
   if (!known || known.incarnation === incarnation) {
     turn.evictions.push({ node, incarnation });
     const { awaited: _awaited, watchdogMs: _watchdog, ...row } = known ?? NEW_NODE_STATUS;
     const status: NodeStatus = { ...row, state: "fenced", attributes: {}, operations: {} };
     changes.push({ kind: "node", node, status });
-    if (known) changes.push(...doubt(turn, arrivalsFrom(turn.state.table.nodes, known)));
+    if (known) changes.push(...reprobeMigrationTargets(turn, arrivalsFrom(turn.state.table.nodes, known)));
   }
   changeStatus(turn, changes, { kind: "nothing" });
 }

@@ -18,7 +18,7 @@ import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { Heartbeat } from "../../protocol/peer-messages.js";
-import { newestRevision, type Turn } from "../context/step-context.js";
+import { newestRevision, type StepContext } from "../context/step-context.js";
 import { mayHaveArrived, underWayTo } from "../controller/interrupted-migrations.js";
 import { isEmptied, stopEverything } from "../executor/operations.js";
 import { journalFencing } from "../journal/dc-events.js";
@@ -28,7 +28,7 @@ import { changeStatus } from "../replication/broadcast.js";
 /** Tokens. */
 const TELL_AGAIN = 2;
 
-export function tellFenced(turn: Turn, node: NodeName, { incarnation }: Heartbeat): void {
+export function tellFenced(turn: StepContext, node: NodeName, { incarnation }: Heartbeat): void {
   const { table, settings, aliveAfterShot, membership } = turn.state;
   const row = table.nodes[node];
   if (row?.state !== "fenced" || row.incarnation !== incarnation || !isQuorate(turn.state)) return;
@@ -46,7 +46,7 @@ export function tellFenced(turn: Turn, node: NodeName, { incarnation }: Heartbea
 }
 
 /** What was taken for a success was none, and a device that did it once is not to be relied on. */
-function noteLie(turn: Turn, node: NodeName): void {
+function noteLie(turn: StepContext, node: NodeName): void {
   const record = turn.state.table.fencing.findLast(({ target, action }) => target === node && action !== "on");
   if (record?.state !== "succeeded") return;
   const who = record.device === "" ? record.origin : record.device;
@@ -61,11 +61,11 @@ function noteLie(turn: Turn, node: NodeName): void {
 }
 
 /** Whether this daemon is meant, and hears it for the first time: then it acts in no view any more. */
-export function isFencedHere(turn: Turn, incarnation: number): boolean {
+export function isFencedHere(turn: StepContext, incarnation: number): boolean {
   return incarnation === turn.state.settings.incarnation && !turn.state.fenced;
 }
 
-export function beginToEnd(turn: Turn, from: NodeName): void {
+export function beginToEnd(turn: StepContext, from: NodeName): void {
   turn.update({ fenced: true });
   turn.trace("fencing", "error", `${from} says that this node was fenced: it stops everything, and ends`);
   if (reactsByPanic(newestRevision(turn.state).configuration)) panic(turn);
@@ -73,7 +73,7 @@ export function beginToEnd(turn: Turn, from: NodeName): void {
   endIfEmptied(turn);
 }
 
-function panic(turn: Turn): void {
+function panic(turn: StepContext): void {
   if (turn.state.settings.canReboot) turn.emit({ kind: "reboot" });
   else turn.trace("fencing", "error", NO_REBOOT);
 }
@@ -85,14 +85,14 @@ function reactsByPanic(configuration: Configuration): boolean {
 }
 
 /** Of other nodes the DC does not know it. */
-export function panicObstacle(turn: Turn, configuration: Configuration): string | undefined {
+export function panicObstacle(turn: StepContext, configuration: Configuration): string | undefined {
   const isNew = reactsByPanic(configuration) && !reactsByPanic(turn.dc.revision.configuration);
   if (!isNew || turn.state.settings.canReboot) return undefined;
   return `fence-reaction: panic needs \`reboot\` in quorate.yaml on every node, such as \`reboot: systemctl reboot --force --force\`; ${turn.self} has none`;
 }
 
 /** Something was sent here, or may have been: a DC that wants to look here again has forgotten what was known. */
-function mayRunUnknown({ state, self }: Turn): boolean {
+function mayRunUnknown({ state, self }: StepContext): boolean {
   const known = Object.values(state.table.nodes[self]?.operations ?? {}).map(({ resource }) => resource);
   const isKnown = ({ id, agent }: Primitive) =>
     agent?.class === "stonith" || known.some((resource) => resource === id || resource.startsWith(`${id}:`));
@@ -102,7 +102,7 @@ function mayRunUnknown({ state, self }: Turn): boolean {
   return isMigrationTarget || !resources.flatMap(primitivesOf).every(isKnown);
 }
 
-export function endIfEmptied(turn: Turn): void {
+export function endIfEmptied(turn: StepContext): void {
   if (!turn.state.fenced || !isEmptied(turn)) return;
   const others = sortedKeys(turn.state.nodeIds).filter((node) => node !== turn.self);
   // where a stop has failed, or something may run of which this node knows nothing, its silence has to do

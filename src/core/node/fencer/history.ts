@@ -7,7 +7,7 @@
 import type { ClusterStatus, FencingRecord } from "../../cib/status.js";
 import { FENCING_HISTORY } from "../../cib/status-changes.js";
 import type { JournalEntry } from "../../journal/entry.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { changeStatus } from "../replication/broadcast.js";
 
 /**
@@ -37,7 +37,7 @@ function saysMore(record: FencingRecord, other: FencingRecord): boolean {
 }
 
 /** At the DC, when it was given entries that it lacked. */
-export function recallFencing(turn: Turn, entries: readonly JournalEntry[]): void {
+export function recallFencing(turn: StepContext, entries: readonly JournalEntry[]): void {
   if (turn.dc.phase !== "ready") return;
   const { fencing } = turn.state.table;
   const oldest = fencing.length < FENCING_HISTORY ? Number.NEGATIVE_INFINITY : (fencing[0]?.time ?? 0);

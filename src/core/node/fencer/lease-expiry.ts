@@ -10,8 +10,8 @@ import { runOutAfter } from "../../lease/lease.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { LastHeard } from "../../protocol/peer-messages.js";
 import type { DcState, NodeState } from "../context/state.js";
-import type { Turn } from "../context/step-context.js";
-import { want } from "../controller/abort.js";
+import type { StepContext } from "../context/step-context.js";
+import { abortTransition } from "../controller/abort.js";
 import { holdsLeases } from "../executor/address-leases.js";
 import { changeStatus } from "../replication/broadcast.js";
 
@@ -19,7 +19,7 @@ import { changeStatus } from "../replication/broadcast.js";
 const DRIFT_MS = 100;
 
 /** For the DC of a new view. Of what it confirmed before its start a daemon knows nothing, so that is when it heard everybody last. */
-export function lastHeard({ state, now }: Turn): readonly LastHeard[] {
+export function lastHeard({ state, now }: StepContext): readonly LastHeard[] {
   if (!holdsLeases(state)) return [];
   const { membership, startedAt } = state;
   return membership.roster.others.map((node) => {
@@ -28,7 +28,7 @@ export function lastHeard({ state, now }: Turn): readonly LastHeard[] {
   });
 }
 
-export function takeLastHeard(turn: Turn, reports: readonly LastHeard[]): void {
+export function takeLastHeard(turn: StepContext, reports: readonly LastHeard[]): void {
   if (reports.length === 0) return;
   const heardAt = { ...turn.dc.heardAt };
   for (const { node, agoMs } of reports) {
@@ -38,16 +38,16 @@ export function takeLastHeard(turn: Turn, reports: readonly LastHeard[]): void {
 }
 
 /** After every step of a DC whose view is ready. */
-export function tendLeaseEnd(turn: Turn): void {
+export function tendLeaseEnd(turn: StepContext): void {
   const before = turn.state.table.leases;
   const word = judge(turn);
   if (before?.over === word?.over && before?.until === word?.until) return;
   changeStatus(turn, [{ kind: "leases", ...(word ? { word } : {}) }], { kind: "nothing" });
-  if (word?.over) want(turn, `the leases of ${outsiders(turn.state, turn.dc).join(" and ")} have run out`);
+  if (word?.over) abortTransition(turn, `the leases of ${outsiders(turn.state, turn.dc).join(" and ")} have run out`);
 }
 
 /** Undefined where nobody but the members could hold any. */
-function judge({ state, dc, now }: Turn): LeaseWord | undefined {
+function judge({ state, dc, now }: StepContext): LeaseWord | undefined {
   const end = leaseEnd(state, dc);
   if (end === Number.NEGATIVE_INFINITY) return undefined;
   const over = end <= now.mono && dc.quorateSince !== undefined;

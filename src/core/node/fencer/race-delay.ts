@@ -13,32 +13,32 @@ import { nodePriority } from "../../scheduler/diff/fencing.js";
 import type { FenceAction } from "../../scheduler/graph.js";
 import { tryView } from "../context/resource-view.js";
 import type { NodeState } from "../context/state.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { scheduleInput } from "../controller/scheduler-input.js";
 
 /** So many of the last ones count. */
 const SHOTS = 10;
 
-export function fenceDelays(turn: Turn, { node: target, action, delayMs = 0 }: FenceAction): readonly Delay[] {
+export function fenceDelays(turn: StepContext, { node: target, action, delayMs = 0 }: FenceAction): readonly Delay[] {
   const asked = delayMs > 0 ? [{ ms: delayMs, why: "priority-fencing-delay" }] : [];
   return action === "on" || !mayShootBack(turn, target) ? asked : [...asked, ...inRace(turn, target)];
 }
 
 /** Both halves of a cluster of two can act, and the target is not in this one. */
-function mayShootBack(turn: Turn, target: NodeName): boolean {
+function mayShootBack(turn: StepContext, target: NodeName): boolean {
   const { layout } = turn.state;
   if (Object.keys(layout.nodes).length !== 2 || memberNames(turn.dc.view).includes(target)) return false;
   const noQuorumPolicy = clusterProperty(turn.dc.revision.configuration, "no-quorum-policy");
   return layout.quorum.twoNode || noQuorumPolicy === "ignore";
 }
 
-function inRace(turn: Turn, target: NodeName): readonly Delay[] {
+function inRace(turn: StepContext, target: NodeName): readonly Delay[] {
   const { configuration } = turn.dc.revision;
   const view = tryView(scheduleInput(turn));
   return raceDelay({
     own: racer(turn, view, turn.self),
     other: racer(turn, view, target),
-    blind: isBlind(turn.state),
+    blind: hasNoCarrier(turn.state),
     configured: hasDelays(configuration, [turn.self, target]),
     tokenMs: turn.state.settings.tokenMs,
     shotMs: longestShot(turn.state.table.fencing),
@@ -52,7 +52,7 @@ function longestShot(history: readonly FencingRecord[]): Millis | undefined {
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
-function racer(turn: Turn, view: ClusterView | undefined, node: NodeName): Racer {
+function racer(turn: StepContext, view: ClusterView | undefined, node: NodeName): Racer {
   const running = (view?.resources ?? []).flatMap(instanceViews).filter((one) => one.agent.class !== "stonith");
   return {
     id: turn.state.nodeIds[node] ?? 0,
@@ -70,7 +70,7 @@ function hasDelays(configuration: Configuration, nodes: readonly NodeName[]): bo
 }
 
 /** None of its own links has a carrier: it is this node that is cut off. */
-export function isBlind({ layout, settings, noCarrier }: NodeState): boolean {
+export function hasNoCarrier({ layout, settings, noCarrier }: NodeState): boolean {
   const links = layout.nodes[settings.self]?.addresses.length ?? 0;
   return links > 0 && noCarrier.length >= links;
 }

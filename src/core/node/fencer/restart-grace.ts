@@ -24,8 +24,8 @@ import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { EndingReport, StatusChange } from "../../protocol/peer-messages.js";
 import type { NodeState } from "../context/state.js";
-import type { Turn } from "../context/step-context.js";
-import { want } from "../controller/abort.js";
+import type { StepContext } from "../context/step-context.js";
+import { abortTransition } from "../controller/abort.js";
 import { journal } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
 
@@ -39,7 +39,7 @@ const JOIN_TOKENS = 1;
 const OVERTAKEN = 0.4;
 
 /** A daemon whose connections were closed by its own side. Monotonic times. */
-export interface Ending {
+export interface PeerExit {
   readonly incarnation: number;
   readonly at: number;
   /** Of this one, or of an earlier one of that node that was not in a view since. */
@@ -48,14 +48,14 @@ export interface Ending {
   readonly back?: number;
 }
 
-export type Endings = Readonly<Record<NodeName, Ending>>;
+export type Endings = Readonly<Record<NodeName, PeerExit>>;
 type NodeTable = Readonly<Record<NodeName, NodeStatus>>;
 
 export const NO_ENDINGS: Endings = {};
 
 // --- at every node --------------------------------------------------------------------------------------------------
 
-export function connectionClosed(turn: Turn, { node, incarnation }: Member): void {
+export function connectionClosed(turn: StepContext, { node, incarnation }: Member): void {
   if (!Object.hasOwn(turn.state.nodeIds, node) || node === turn.self) return;
   const known = turn.state.endings[node];
   if (known && known.incarnation >= incarnation) return;
@@ -64,7 +64,7 @@ export function connectionClosed(turn: Turn, { node, incarnation }: Member): voi
   remember(turn, node, { incarnation, at, since: known?.since ?? at });
 }
 
-export function hearAfterEnding(turn: Turn, from: NodeName, incarnation: number): void {
+export function hearAfterEnding(turn: StepContext, from: NodeName, incarnation: number): void {
   const ending = turn.state.endings[from];
   if (!ending) return;
   if (incarnation > ending.incarnation) {
@@ -76,8 +76,8 @@ export function hearAfterEnding(turn: Turn, from: NodeName, incarnation: number)
 }
 
 /** Who is a member again, as another daemon, has come back. */
-export function forgetEndings(turn: Turn, view: View): void {
-  const isOver = (node: NodeName, { incarnation }: Ending) =>
+export function forgetEndings(turn: StepContext, view: View): void {
+  const isOver = (node: NodeName, { incarnation }: PeerExit) =>
     view.members.some((member) => member.node === node && member.incarnation > incarnation);
   keepEndings(turn, (node, ending) => Object.hasOwn(turn.state.nodeIds, node) && !isOver(node, ending));
 }
@@ -90,7 +90,7 @@ export function endingReports({ endings }: NodeState, now: number): readonly End
   });
 }
 
-export function takeEndingReports(turn: Turn, reports: readonly EndingReport[]): void {
+export function takeEndingReports(turn: StepContext, reports: readonly EndingReport[]): void {
   for (const { node, incarnation, agoMs } of reports) {
     const known = turn.state.endings[node];
     const stranger = node === turn.self || !Object.hasOwn(turn.state.nodeIds, node);
@@ -100,11 +100,11 @@ export function takeEndingReports(turn: Turn, reports: readonly EndingReport[]):
   }
 }
 
-function remember(turn: Turn, node: NodeName, ending: Ending): void {
+function remember(turn: StepContext, node: NodeName, ending: PeerExit): void {
   turn.update({ endings: { ...turn.state.endings, [node]: ending } });
 }
 
-function keepEndings(turn: Turn, isKept: (node: NodeName, ending: Ending) => boolean): void {
+function keepEndings(turn: StepContext, isKept: (node: NodeName, ending: PeerExit) => boolean): void {
   const entries = Object.entries(turn.state.endings);
   const kept = entries.filter(([node, ending]) => isKept(node, ending));
   if (kept.length < entries.length) turn.update({ endings: Object.fromEntries(kept) });
@@ -113,7 +113,7 @@ function keepEndings(turn: Turn, isKept: (node: NodeName, ending: Ending) => boo
 // --- at the DC ------------------------------------------------------------------------------------------------------
 
 /** The table of a new view, with who is awaited in it. */
-export function withGrace(turn: Turn, nodes: NodeTable): NodeTable {
+export function withGrace(turn: StepContext, nodes: NodeTable): NodeTable {
   const graces = gracesOf(turn, nodes);
   for (const { node } of graces) {
     const again = nodes[node]?.awaited !== undefined;
@@ -128,7 +128,7 @@ export function withGrace(turn: Turn, nodes: NodeTable): NodeTable {
 }
 
 /** Whether somebody is to be awaited, or no longer, since the last step. */
-export function tendGrace(turn: Turn): void {
+export function tendGrace(turn: StepContext): void {
   const { table } = turn.state;
   if (turn.dc.graceEnds === Number.POSITIVE_INFINITY && !hasEndings(turn.state)) return;
   const graces = gracesOf(turn, table.nodes);
@@ -151,7 +151,7 @@ interface Grace {
   readonly until: number;
 }
 
-function gracesOf(turn: Turn, nodes: NodeTable): readonly Grace[] {
+function gracesOf(turn: StepContext, nodes: NodeTable): readonly Grace[] {
   if (!hasEndings(turn.state)) return [];
   const lost = sortedKeys(nodes).filter((node) => nodes[node]?.state === "lost");
   const epochOf = (node: NodeName) => nodes[node]?.epoch ?? 0;
@@ -166,13 +166,13 @@ function gracesOf(turn: Turn, nodes: NodeTable): readonly Grace[] {
 }
 
 /** The daemon of that row has, or one after it; and if there is yet another one, that is alive. */
-function hasEnded({ state, now }: Turn, node: NodeName, status: NodeStatus | undefined): boolean {
+function hasEnded({ state, now }: StepContext, node: NodeName, status: NodeStatus | undefined): boolean {
   const ending = state.endings[node];
   if (!ending || ending.incarnation < (status?.incarnation ?? 0)) return false;
   return ending.back === undefined || silenceOf(state.membership, node, now.mono) < state.settings.tokenMs;
 }
 
-function endOf({ state }: Turn, { since, back }: Ending): number {
+function endOf({ state }: StepContext, { since, back }: PeerExit): number {
   const { tokenMs } = state.settings;
   const grace = Math.max(GRACE_MS, GRACE_TOKENS * tokenMs);
   return since + grace + (back === undefined ? 0 : JOIN_TOKENS * tokenMs);
@@ -182,7 +182,7 @@ function earliestEnd(graces: readonly Grace[]): number {
   return Math.min(...graces.map(({ until }) => until));
 }
 
-function awaitedOf({ now }: Turn, node: NodeName, graces: readonly Grace[]): Awaited | undefined {
+function awaitedOf({ now }: StepContext, node: NodeName, graces: readonly Grace[]): Awaited | undefined {
   const grace = graces.find((each) => each.node === node);
   const wall = (mono: number) => Math.round(now.wall + mono - now.mono);
   return grace && { since: wall(grace.since), until: wall(grace.until) };
@@ -194,25 +194,25 @@ function withAwaited({ awaited: _awaited, ...status }: NodeStatus, awaited: Awai
 
 type NodeChange = Extract<StatusChange, { kind: "node" }>;
 
-function changeOf(turn: Turn, node: NodeName, graces: readonly Grace[]): readonly NodeChange[] {
+function changeOf(turn: StepContext, node: NodeName, graces: readonly Grace[]): readonly NodeChange[] {
   const status = turn.state.table.nodes[node];
   const awaited = awaitedOf(turn, node, graces);
   if (!status || (status.awaited === undefined) === (awaited === undefined)) return [];
   return [{ kind: "node", node, status: withAwaited(status, awaited) }];
 }
 
-function tell(turn: Turn, node: NodeName, graces: readonly Grace[]): void {
+function tell(turn: StepContext, node: NodeName, graces: readonly Grace[]): void {
   if (graces.some((grace) => grace.node === node)) {
     announce(turn, node, graces, false);
-    want(turn, `${node} may come back`);
+    abortTransition(turn, `${node} may come back`);
   } else if (turn.state.table.nodes[node]?.state === "lost") {
     const ending = turn.state.endings[node];
     const late = ending !== undefined && endOf(turn, ending) <= turn.now.mono;
-    want(turn, late ? `${node} has not come back in time` : `${node} is not waited for any longer`);
+    abortTransition(turn, late ? `${node} has not come back in time` : `${node} is not waited for any longer`);
   }
 }
 
-function announce(turn: Turn, node: NodeName, graces: readonly Grace[], again: boolean): void {
+function announce(turn: StepContext, node: NodeName, graces: readonly Grace[], again: boolean): void {
   const { mono } = turn.now;
   const { since, until } = graces.find((grace) => grace.node === node) ?? { since: mono, until: mono };
   if (!again) journal(turn, { kind: "awaited", peer: node, forMs: Math.round(until - mono) });

@@ -19,7 +19,7 @@ import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import type { NodeState } from "../context/state.js";
-import { newestRevision, type Turn } from "../context/step-context.js";
+import { newestRevision, type StepContext } from "../context/step-context.js";
 import { isEmptied } from "../executor/operations.js";
 import { isQuorateToDc, vouchedSince } from "../quorum/membership-lease.js";
 import { isQuorate } from "../quorum/quorum-status.js";
@@ -66,7 +66,7 @@ export function isWatching({ watchdog, vouching }: Pick<NodeState, "watchdog" | 
 }
 
 /** Every member of its view vouches for it, and the view is quorate; or nobody is left who could count on its reset. */
-function isWanted(turn: Turn): boolean {
+function isWanted(turn: StepContext): boolean {
   const view = actingView(turn.state.membership);
   if (view === undefined || vouchedSince(turn, view) < turn.now.mono - leaseMs(turn.state.settings.tokenMs))
     return false;
@@ -77,7 +77,7 @@ function isWanted(turn: Turn): boolean {
  * Everybody outside of the view has taken leave: no daemon is left there that knows this node as guarded. Only for who runs nothing, so
  * that it does no harm if one has not gone after all.
  */
-function isLeftAlone(turn: Turn, view: View): boolean {
+function isLeftAlone(turn: StepContext, view: View): boolean {
   const members = memberNames(view);
   const others = Object.entries(turn.state.table.nodes).filter(([node]) => !members.includes(node));
   return others.every(([, { state }]) => state === "left") && isIdle(turn);
@@ -86,7 +86,7 @@ function isLeftAlone(turn: Turn, view: View): boolean {
 // --- the device -----------------------------------------------------------------------------------------------------
 
 /** After every step. */
-export function tendWatchdog(turn: Turn): void {
+export function tendWatchdog(turn: StepContext): void {
   followTimeout(turn);
   releaseMembers(turn);
   followRelease(turn);
@@ -104,7 +104,7 @@ export function tendWatchdog(turn: Turn): void {
   }
 }
 
-function followTimeout(turn: Turn): void {
+function followTimeout(turn: StepContext): void {
   const revision = newestRevision(turn.state);
   if (turn.state.watchdog.of !== revision) {
     const { tokenMs, watchdog } = turn.state.settings;
@@ -113,7 +113,7 @@ function followTimeout(turn: Turn): void {
   }
 }
 
-function open(turn: Turn, deviceMs: Millis): void {
+function open(turn: StepContext, deviceMs: Millis): void {
   const { watchdog, settings, layout } = turn.state;
   const { twoNode } = layout.quorum;
   const why = whyNotRelied({ deviceMs, tokenMs: settings.tokenMs, timeoutMs: watchdog.timeoutMs, twoNode });
@@ -126,7 +126,7 @@ function open(turn: Turn, deviceMs: Millis): void {
   }
 }
 
-export function watchdogOpened(turn: Turn, error: string | undefined): void {
+export function watchdogOpened(turn: StepContext, error: string | undefined): void {
   if (error !== undefined) {
     set(turn, { device: "broken" });
     turn.trace("fencing", "error", `the watchdog is not used, so nobody will count on it: ${error}`);
@@ -137,7 +137,7 @@ export function watchdogOpened(turn: Turn, error: string | undefined): void {
   turn.trace("fencing", "info", "guarded by its watchdog from now on");
 }
 
-function keepFed(turn: Turn, timeoutMs: Millis): void {
+function keepFed(turn: StepContext, timeoutMs: Millis): void {
   const { watchdog } = turn.state;
   const { mono } = turn.now;
   if (!isWanted(turn)) {
@@ -152,7 +152,7 @@ function keepFed(turn: Turn, timeoutMs: Millis): void {
   tellGuarded(turn, timeoutMs);
 }
 
-function giveUp(turn: Turn): void {
+function giveUp(turn: StepContext): void {
   if (isIdle(turn)) {
     disarm(turn);
     turn.emit({ kind: "exit", why: "nobody vouches for this node, and nothing runs on it: it starts anew, unguarded" });
@@ -164,7 +164,7 @@ function giveUp(turn: Turn): void {
 }
 
 /** Again and again, until this node reads it in the table. */
-function tellGuarded(turn: Turn, watchdogMs: Millis): void {
+function tellGuarded(turn: StepContext, watchdogMs: Millis): void {
   const { watchdog, settings, table, membership } = turn.state;
   const view = actingView(membership);
   const known = table.nodes[turn.self]?.watchdogMs === watchdogMs;
@@ -174,7 +174,7 @@ function tellGuarded(turn: Turn, watchdogMs: Millis): void {
 }
 
 /** Its last step is taken when every member has taken the first. */
-function followRelease(turn: Turn): void {
+function followRelease(turn: StepContext): void {
   const { watchdog, table } = turn.state;
   if (watchdog.device !== "fed") return;
   const word = table.nodes[turn.self]?.watchdogMs;
@@ -185,24 +185,24 @@ function followRelease(turn: Turn): void {
   } else if (watchdog.releasing !== (word === RELEASED)) set(turn, { releasing: word === RELEASED });
 }
 
-export function isGuarded({ watchdog }: Pick<NodeState, "watchdog">): boolean {
+export function isWatchdogArmed({ watchdog }: Pick<NodeState, "watchdog">): boolean {
   return watchdog.device === "fed";
 }
 
 /** For the report to a new DC. */
 export function ownWatchdog(state: NodeState): { readonly watchdogMs?: Millis } {
-  return isGuarded(state) && state.settings.watchdog ? { watchdogMs: state.settings.watchdog.timeoutMs } : {};
+  return isWatchdogArmed(state) && state.settings.watchdog ? { watchdogMs: state.settings.watchdog.timeoutMs } : {};
 }
 
 /** This daemon ends, and is not to answer for what runs here: the machine may live without being fed. */
-export function disarm(turn: Turn): void {
+export function disarm(turn: StepContext): void {
   if (!turn.state.settings.watchdog) return;
   set(turn, { device: "closed" });
   turn.emit({ kind: "watchdog", act: "disarm", ...(isIdle(turn) ? { empty: true as const } : {}) });
 }
 
 /** Nothing was left running here by an earlier daemon, and what this one began has been stopped, or was found not to run. */
-function isIdle(turn: Turn): boolean {
+function isIdle(turn: StepContext): boolean {
   if (!turn.state.settings.watchdog?.emptyAtStart) return false;
   const runs = Object.values(turn.state.execution.active).some(({ agent }) => agent.class !== "stonith");
   if (!isEmptied(turn) || runs) return false;
@@ -219,7 +219,7 @@ function isIdle(turn: Turn): boolean {
 
 // --- at the DC ------------------------------------------------------------------------------------------------------
 
-export function takeGuarded(turn: Turn, node: NodeName, watchdogMs: Millis): void {
+export function takeGuarded(turn: StepContext, node: NodeName, watchdogMs: Millis): void {
   if (turn.dc.phase !== "ready" || turn.state.table.nodes[node]?.watchdogMs === watchdogMs) return;
   if (!countsOnWatchdogs(turn.dc.revision.configuration)) return;
   changeStatus(turn, [{ kind: "watchdog", node, watchdogMs }], { kind: "nothing" });
@@ -228,7 +228,7 @@ export function takeGuarded(turn: Turn, node: NodeName, watchdogMs: Millis): voi
 /** In place of the device's timeout: nobody counts on it. */
 const RELEASED = 0;
 
-function releaseMembers(turn: Turn): void {
+function releaseMembers(turn: StepContext): void {
   const { dc, watchdog, table } = turn.state;
   if (dc?.phase !== "ready" || watchdog.timeoutMs > 0 || !isQuorate(turn.state)) return;
   const members = memberNames(dc.view);
@@ -240,7 +240,7 @@ function releaseMembers(turn: Turn): void {
 }
 
 /** Every member knows it. Turned on again meanwhile, the option leaves the node guarded. */
-export function released(turn: Turn, node: NodeName): void {
+export function released(turn: StepContext, node: NodeName): void {
   const row = turn.state.table.nodes[node];
   if (row?.watchdogMs !== RELEASED || countsOnWatchdogs(turn.dc.revision.configuration)) return;
   const { watchdogMs: _released, ...status } = row;
@@ -248,7 +248,7 @@ export function released(turn: Turn, node: NodeName): void {
 }
 
 /** A time for which no watchdog would be used. Of a device that has never been started only its own node knows. */
-export function watchdogObstacle(turn: Turn, configuration: Configuration): string | undefined {
+export function watchdogObstacle(turn: StepContext, configuration: Configuration): string | undefined {
   const { settings, layout, table } = turn.state;
   const { tokenMs, watchdog } = settings;
   const known = Object.values(table.nodes).flatMap(({ watchdogMs }) => watchdogMs ?? []);
@@ -259,6 +259,6 @@ export function watchdogObstacle(turn: Turn, configuration: Configuration): stri
   return whyNotRelied({ deviceMs, tokenMs, timeoutMs, twoNode: layout.quorum.twoNode });
 }
 
-function set(turn: Turn, changes: Partial<WatchdogState>): void {
+function set(turn: StepContext, changes: Partial<WatchdogState>): void {
   turn.update({ watchdog: { ...turn.state.watchdog, ...changes } });
 }

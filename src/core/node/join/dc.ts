@@ -17,7 +17,7 @@ import { compareViewIds, memberNames, type View, type ViewId, viewKey } from "..
 import { invariant } from "../../model/invariant.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { MemberReport, StatusChange } from "../../protocol/peer-messages.js";
-import { EMPTY_STATUS, layoutToFollow, newestRevision, type Turn } from "../context/step-context.js";
+import { EMPTY_STATUS, layoutToFollow, newestRevision, type StepContext } from "../context/step-context.js";
 import { NO_BACKOFF } from "../controller/backoff.js";
 import { arrivalsBefore, arrivalsFrom, lookAgain, untoldArrivals } from "../controller/interrupted-migrations.js";
 import { mergedFencing } from "../fencer/history.js";
@@ -31,7 +31,7 @@ import { noteDamage } from "../replication/state-recovery.js";
 import { awaitsNewcomers } from "./new-node-wait.js";
 import { withDoubts } from "./stale-down-state.js";
 
-export function becomeDc(turn: Turn, view: View): void {
+export function becomeDc(turn: StepContext, view: View): void {
   turn.update({
     dc: {
       view,
@@ -83,7 +83,7 @@ export function becomeDc(turn: Turn, view: View): void {
   turn.trace("dc", "info", `this node is the DC of ${memberNames(view).join(" ")}`);
 }
 
-export function takeReport(turn: Turn, from: NodeName, report: MemberReport): void {
+export function takeReport(turn: StepContext, from: NodeName, report: MemberReport): void {
   turn.updateDc({ reports: { ...turn.dc.reports, [from]: report } });
   noteDamage(turn, from, report);
   takeEndingReports(turn, report.endings);
@@ -91,12 +91,12 @@ export function takeReport(turn: Turn, from: NodeName, report: MemberReport): vo
 }
 
 /** A revision that was asked for, from a member that has it. */
-export function takeRevision(turn: Turn, revision: Revision): void {
+export function takeRevision(turn: StepContext, revision: Revision): void {
   if (findRevision(turn.state.revisions, revision.version)) return;
   turn.persist({ kind: "revision", revision }, { kind: "fetched", view: turn.dc.view.id, revision });
 }
 
-export function takeTable(turn: Turn, from: NodeName, table: ClusterStatus): void {
+export function takeTable(turn: StepContext, from: NodeName, table: ClusterStatus): void {
   turn.updateDc({ tables: { ...turn.dc.tables, [from]: table } });
 }
 
@@ -104,7 +104,7 @@ export function takeTable(turn: Turn, from: NodeName, table: ClusterStatus): voi
  * Asked after every step. Goes on as soon as all reports, the newest revision and the tables are here, and a witness on
  * which all hangs has answered; asks for what is missing, once.
  */
-export function gather(turn: Turn): void {
+export function gather(turn: StepContext): void {
   const { view, reports, phase } = turn.dc;
   if (phase !== "gathering" || memberNames(view).some((node) => !reports[node])) return;
   const newest = newestReport(reports);
@@ -120,7 +120,7 @@ export function gather(turn: Turn): void {
   synchronise(turn, mergeTables(turn, nodes, newestFirst), inDoubt(turn, nodes, newestFirst));
 }
 
-function ask(turn: Turn, newest: { node: NodeName; report: MemberReport }, holders: readonly NodeName[]): void {
+function ask(turn: StepContext, newest: { node: NodeName; report: MemberReport }, holders: readonly NodeName[]): void {
   const { view } = turn.dc;
   const others = holders.filter((node) => node !== turn.self);
   const own = holders.includes(turn.self) ? { [turn.self]: turn.state.table } : {};
@@ -163,7 +163,7 @@ function tableHolders(reports: Readonly<Record<NodeName, MemberReport>>): readon
  * `doubts`: what is to be forgotten of its targets, so that they are looked at again. They learn of it before they get the table, in which nobody has sent them
  * anything any more: who is cut off between the two is asked again in the next view.
  */
-function synchronise(turn: Turn, table: ClusterStatus, doubts: readonly StatusChange[]): void {
+function synchronise(turn: StepContext, table: ClusterStatus, doubts: readonly StatusChange[]): void {
   const members = memberNames(turn.dc.view);
   const revision = newestRevision(turn.state);
   turn.updateDc({ phase: "syncing", revision });
@@ -180,14 +180,18 @@ function synchronise(turn: Turn, table: ClusterStatus, doubts: readonly StatusCh
  * Of a member its own word; of any other node the word of whoever saw it last. `tables`: newest first. The nodes are those of the newest
  * revision, which this node may have got a moment ago: of who was added meanwhile it is to know what runs there.
  */
-function knownNodes(turn: Turn, tables: readonly ClusterStatus[]): ClusterStatus["nodes"] {
+function knownNodes(turn: StepContext, tables: readonly ClusterStatus[]): ClusterStatus["nodes"] {
   const names = sortedKeys(layoutToFollow(turn.state).nodes);
   return Object.fromEntries(
     names.map((node) => [node, turn.dc.reports[node]?.own ?? withoutReport(lastWord(tables, node))]),
   );
 }
 
-function mergeTables(turn: Turn, nodes: ClusterStatus["nodes"], tables: readonly ClusterStatus[]): ClusterStatus {
+function mergeTables(
+  turn: StepContext,
+  nodes: ClusterStatus["nodes"],
+  tables: readonly ClusterStatus[],
+): ClusterStatus {
   return {
     nodes: withGrace(turn, withDoubts(turn, nodes)),
     fencing: mergedFencing(tables, turn.state.journal.entries, ownAttempts(turn)),
@@ -201,7 +205,11 @@ function lastWord(tables: readonly ClusterStatus[], node: NodeName): NodeStatus 
 }
 
 /** Where something may have arrived of which nobody knows any more that it was sent (controller/interrupted-migrations.ts). */
-function inDoubt(turn: Turn, nodes: ClusterStatus["nodes"], tables: readonly ClusterStatus[]): readonly StatusChange[] {
+function inDoubt(
+  turn: StepContext,
+  nodes: ClusterStatus["nodes"],
+  tables: readonly ClusterStatus[],
+): readonly StatusChange[] {
   const names = sortedKeys(nodes);
   // Daemons that have started anew know nothing of what their last ones did.
   const lost = names.flatMap((node) => {
@@ -212,7 +220,7 @@ function inDoubt(turn: Turn, nodes: ClusterStatus["nodes"], tables: readonly Clu
   return [...lost, ...arrivalsBefore(nodes), ...untold].flatMap(lookAgain);
 }
 
-function ownAttempts(turn: Turn): readonly string[] {
+function ownAttempts(turn: StepContext): readonly string[] {
   return Object.values(turn.state.fencer.attempts).map(({ id }) => id);
 }
 
@@ -229,7 +237,7 @@ function withoutReport(known: NodeStatus | undefined): NodeStatus {
 }
 
 /** A part of the synchronisation has reached everybody. */
-export function synchronised(turn: Turn, error: string): void {
+export function synchronised(turn: StepContext, error: string): void {
   invariant(turn.dc.phase !== "gathering", "a view is synchronised after it was gathered", { view: turn.dc.view.id });
   if (error) {
     turn.trace("config", "warn", `the newest configuration is not on every disk yet: ${error}`);

@@ -10,7 +10,7 @@ import type { Member, View } from "../../membership/view.js";
 import type { FenceAgentResult } from "../../protocol/host-io.js";
 import type { MemberReport, PeerMessage, StatusChange } from "../../protocol/peer-messages.js";
 import type { FenceRun, WritePurpose } from "../context/state.js";
-import { newestRevision, type Turn } from "../context/step-context.js";
+import { newestRevision, type StepContext } from "../context/step-context.js";
 import { sentTo } from "../controller/interrupted-migrations.js";
 import { withoutRunOut } from "../executor/address-leases.js";
 import { cancel, execute, followChanges, highestCallId, ownOperations, stopRecurring } from "../executor/operations.js";
@@ -42,7 +42,7 @@ export type Order = Extract<
   }
 >;
 
-export function reportToDc(turn: Turn, view: View): void {
+export function reportToDc(turn: StepContext, view: View): void {
   const own = ownStatus(turn, view);
   const nodes = { ...turn.state.table.nodes, [turn.self]: own };
   turn.update({ table: { ...turn.state.table, nodes } });
@@ -62,7 +62,7 @@ export function reportToDc(turn: Turn, view: View): void {
   turn.send([view.id.node], { kind: "report", view: view.id, report });
 }
 
-function ownStatus(turn: Turn, view: View): NodeStatus {
+function ownStatus(turn: StepContext, view: View): NodeStatus {
   const known = turn.state.table.nodes[turn.self] ?? NEW_NODE_STATUS;
   return {
     state: "member",
@@ -76,7 +76,7 @@ function ownStatus(turn: Turn, view: View): NodeStatus {
   };
 }
 
-export function obey(turn: Turn, order: Order): void {
+export function handleDcMessage(turn: StepContext, order: Order): void {
   const dc = order.view.node;
   switch (order.kind) {
     case "fetch-revision": {
@@ -114,14 +114,14 @@ export function obey(turn: Turn, order: Order): void {
 }
 
 /** A monitor that is forgotten is asked for again; if the old one went on, its results would count as older than the new probe. */
-function stopForgotten(turn: Turn, changes: readonly StatusChange[]): void {
+function stopForgotten(turn: StepContext, changes: readonly StatusChange[]): void {
   for (const change of changes) {
     if (change.kind !== "forget-operations" || change.node !== turn.self) continue;
     for (const key of change.keys) stopRecurring(turn, key);
   }
 }
 
-function takeChanges(turn: Turn, order: Extract<Order, { kind: "change-status" }>): void {
+function takeChanges(turn: StepContext, order: Extract<Order, { kind: "change-status" }>): void {
   const before = turn.state.table;
   // the DC itself had the change in its table before it sent it
   if (!turn.state.dc) followChanges(turn, order.changes);
@@ -130,7 +130,7 @@ function takeChanges(turn: Turn, order: Extract<Order, { kind: "change-status" }
 }
 
 /** The DC's table; but of its own operations a node knows more than anyone. */
-function takeSnapshot(turn: Turn, order: Extract<Order, { kind: "snapshot" }>): void {
+function takeSnapshot(turn: StepContext, order: Extract<Order, { kind: "snapshot" }>): void {
   const theirs = order.table.nodes[turn.self] ?? NEW_NODE_STATUS;
   const own = turn.state.table.nodes[turn.self]?.operations ?? {};
   const table = { ...order.table, nodes: { ...order.table.nodes, [turn.self]: { ...theirs, operations: own } } };
@@ -140,7 +140,7 @@ function takeSnapshot(turn: Turn, order: Extract<Order, { kind: "snapshot" }>): 
   acknowledge(turn, order, "");
 }
 
-function writeRevision(turn: Turn, order: Extract<Order, { kind: "write-revision" }>): void {
+function writeRevision(turn: StepContext, order: Extract<Order, { kind: "write-revision" }>): void {
   const { view, number, revision } = order;
   if (isOnDisk(turn.state, revision.version)) {
     acknowledge(turn, order, "");
@@ -153,14 +153,14 @@ function writeRevision(turn: Turn, order: Extract<Order, { kind: "write-revision
 }
 
 /** A DC that lost patience with this disk asks again, and is told when the write that is under way has ended. */
-function writesOf(turn: Turn, revision: Revision): readonly number[] {
+function writesOf(turn: StepContext, revision: Revision): readonly number[] {
   return Object.entries(turn.state.writes)
     .filter(([, write]) => write.kind === "revision" && isSameVersion(write.revision.version, revision.version))
     .map(([ticket]) => Number(ticket));
 }
 
 export function revisionPersisted(
-  turn: Turn,
+  turn: StepContext,
   purpose: Extract<WritePurpose, { kind: "revision" }>,
   error: string | undefined,
 ): void {
@@ -169,7 +169,7 @@ export function revisionPersisted(
 }
 
 export function recoveryPersisted(
-  turn: Turn,
+  turn: StepContext,
   purpose: Extract<WritePurpose, { kind: "recovered" }>,
   error: string | undefined,
 ): void {
@@ -177,12 +177,12 @@ export function recoveryPersisted(
   acknowledge(turn, purpose, error ?? "");
 }
 
-function acknowledge(turn: Turn, done: { view: View["id"]; number: number }, error: string): void {
+function acknowledge(turn: StepContext, done: { view: View["id"]; number: number }, error: string): void {
   if (!turn.actsIn(done.view)) return;
   turn.send([done.view.node], { kind: "acknowledge", view: done.view, number: done.number, error });
 }
 
-function runFenceAgent(turn: Turn, order: Extract<Order, { kind: "execute-fence" }>): void {
+function runFenceAgent(turn: StepContext, order: Extract<Order, { kind: "execute-fence" }>): void {
   const dc = dcOf(turn);
   if (!dc) return;
   const mine = Object.entries(turn.state.fenceRuns).filter(
@@ -198,7 +198,7 @@ function runFenceAgent(turn: Turn, order: Extract<Order, { kind: "execute-fence"
   turn.emit({ kind: "run-fence-agent", ticket, run: order.run });
 }
 
-export function fenceAgentFinished(turn: Turn, ticket: number, result: FenceAgentResult): void {
+export function fenceAgentFinished(turn: StepContext, ticket: number, result: FenceAgentResult): void {
   const run = turn.state.fenceRuns[ticket];
   if (!run) return;
   const done = { ...run, result };
@@ -207,7 +207,7 @@ export function fenceAgentFinished(turn: Turn, ticket: number, result: FenceAgen
 }
 
 /** Between two views it waits: the DC will ask again. */
-function deliverFenceResult(turn: Turn, { dc, ticket, result }: FenceRun): void {
+function deliverFenceResult(turn: StepContext, { dc, ticket, result }: FenceRun): void {
   const view = actingView(turn.state.membership);
   const present = dcOf(turn);
   if (!view || !result || !present || !sameMember(present, dc)) return;
@@ -218,7 +218,7 @@ function sameMember(a: Member, b: Member): boolean {
   return a.node === b.node && a.incarnation === b.incarnation;
 }
 
-function dcOf(turn: Turn): Member | undefined {
+function dcOf(turn: StepContext): Member | undefined {
   const view = actingView(turn.state.membership);
   return view?.members.find((member) => member.node === view.id.node);
 }

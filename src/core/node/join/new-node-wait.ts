@@ -12,9 +12,9 @@ import type { ClusterStatus } from "../../cib/status.js";
 import { memberNames } from "../../membership/view.js";
 import { sortedKeys } from "../../model/names.js";
 import type { DcState, NodeState } from "../context/state.js";
-import { layoutInForce, newestRevision, type Turn } from "../context/step-context.js";
+import { layoutInForce, newestRevision, type StepContext } from "../context/step-context.js";
 
-export function awaitsNewcomers({ state, now }: Turn, dc: DcState, tables: readonly ClusterStatus[]): boolean {
+export function awaitsNewcomers({ state, now }: StepContext, dc: DcState, tables: readonly ClusterStatus[]): boolean {
   if (now.mono >= meetingEnds(state, dc)) return false;
   const known = layoutInForce({ revisions: [dc.revision], settings: state.settings }).nodes;
   const members = memberNames(dc.view);

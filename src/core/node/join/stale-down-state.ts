@@ -10,12 +10,12 @@
 import { clusterProperty } from "../../cib/option-tables.js";
 import type { NodeStatus } from "../../cib/status.js";
 import type { NodeName } from "../../model/names.js";
-import { newestRevision, type Turn } from "../context/step-context.js";
+import { newestRevision, type StepContext } from "../context/step-context.js";
 import { scheduleInput } from "../controller/scheduler-input.js";
 
 type NodeTable = Readonly<Record<NodeName, NodeStatus>>;
 
-export function withDoubts(turn: Turn, nodes: NodeTable): NodeTable {
+export function withDoubts(turn: StepContext, nodes: NodeTable): NodeTable {
   const noQuorumPolicy = clusterProperty(newestRevision(turn.state).configuration, "no-quorum-policy");
   const outOfSight = Object.values(nodes).some(({ state }) => state === "lost" || state === "unseen");
   if (noQuorumPolicy !== "ignore" || !outOfSight || scheduleInput(turn).quorate) return nodes;

@@ -12,10 +12,10 @@ import { type AlertEvent, alertRuns, describeEvent } from "../../alerts/alert-ru
 import type { OperationRecord } from "../../cib/status.js";
 import type { JournalEntry } from "../../journal/entry.js";
 import type { StatusChange } from "../../protocol/peer-messages.js";
-import { newestRevision, type Turn } from "../context/step-context.js";
+import { newestRevision, type StepContext } from "../context/step-context.js";
 
 /** Entries of the view that have just been written. */
-export function tellEntries(turn: Turn, entries: readonly JournalEntry[]): void {
+export function tellEntries(turn: StepContext, entries: readonly JournalEntry[]): void {
   for (const { event, time } of entries) {
     const once = turn.state.dc !== undefined;
     if (event.kind === "fencing" && event.record.state !== "pending") tell(turn, event, { time, once });
@@ -28,14 +28,14 @@ export function tellEntries(turn: Turn, entries: readonly JournalEntry[]): void 
 }
 
 /** `first`: it has not been looked at before, or was ordered anew. */
-export function tellOperation(turn: Turn, record: OperationRecord, first: boolean): void {
+export function tellOperation(turn: StepContext, record: OperationRecord, first: boolean): void {
   const { operation, outcome, rc, expectedRc } = record;
   const expected = outcome === "complete" && rc === expectedRc;
   if (operation === "notify" || (operation === "monitor" && first && expected)) return;
   tell(turn, { kind: "resource", node: turn.self, record }, { time: turn.now.wall, once: true });
 }
 
-export function tellAttributes(turn: Turn, changes: readonly StatusChange[]): void {
+export function tellAttributes(turn: StepContext, changes: readonly StatusChange[]): void {
   for (const change of changes) {
     if (change.kind !== "attributes" || change.node !== turn.self) continue;
     const removed = change.remove.map((name) => [name, ""] as const);
@@ -44,7 +44,7 @@ export function tellAttributes(turn: Turn, changes: readonly StatusChange[]): vo
   }
 }
 
-function tell(turn: Turn, event: AlertEvent, when: { readonly time: number; readonly once: boolean }): void {
+function tell(turn: StepContext, event: AlertEvent, when: { readonly time: number; readonly once: boolean }): void {
   const { alerts } = newestRevision(turn.state).configuration;
   if (!alerts) return;
   const { settings, alertsTold: sequence } = turn.state;

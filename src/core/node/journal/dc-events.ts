@@ -14,21 +14,21 @@ import type { Edit, RefusalCode, Request } from "../../protocol/client-api.js";
 import { REQUEST_CLASSES } from "../../protocol/client-api.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import { type Action, LINES_TOLD } from "../../scheduler/graph.js";
-import { isComplete, type Walk } from "../../transition/transition.js";
+import { isComplete, type Transition } from "../../transition/transition.js";
 import type { QueuedRequest } from "../context/state.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { amend, changeDesk, journal, keepJournal, lastEntry, note } from "./replication.js";
 
 /** Actions in one entry. */
 const LISTED = 100;
 
 /** A new decision is wanted, because of what was written last in this step, if that is so. */
-export function journalTrigger(turn: Turn): void {
+export function journalTrigger(turn: StepContext): void {
   const trigger = lastEntry(turn);
   if (trigger) changeDesk(turn, { trigger });
 }
 
-export function journalDecision(turn: Turn, walk: Walk, { summary }: Decision, why: string): void {
+export function journalDecision(turn: StepContext, walk: Transition, { summary }: Decision, why: string): void {
   const { trigger, ...desk } = turn.dc.journal;
   const more = Math.max(0, summary.length - LINES_TOLD);
   const event: JournalEvent = {
@@ -43,7 +43,7 @@ export function journalDecision(turn: Turn, walk: Walk, { summary }: Decision, w
 }
 
 /** Probes, monitors and notifications are not listed: what came of them is, if it is news. */
-export function journalOrders(turn: Turn, actions: readonly Action[]): void {
+export function journalOrders(turn: StepContext, actions: readonly Action[]): void {
   const ordered = actions.flatMap(orderedAction);
   for (let from = 0; from < ordered.length; from += LISTED) {
     const event: JournalEvent = { kind: "ordered", actions: ordered.slice(from, from + LISTED) };
@@ -69,7 +69,7 @@ function orderedAction(action: Action): readonly OrderedAction[] {
 
 /** `ordered`: by the transition under way; else a node reports it by itself. `news`: not what was expected. */
 export function journalResult(
-  turn: Turn,
+  turn: StepContext,
   node: NodeName,
   record: OperationRecord,
   ordered: boolean,
@@ -86,7 +86,7 @@ export function journalResult(
   journal(turn, event, ordered ? transition : undefined);
 }
 
-export function journalEnd(turn: Turn, walk: Walk, stopped: string | undefined): void {
+export function journalEnd(turn: StepContext, walk: Transition, stopped: string | undefined): void {
   const { transition, looks, ...desk } = turn.dc.journal;
   const how = isComplete(walk) ? "complete" : stopped === undefined ? "failed" : "stopped";
   const why = how === "stopped" ? (stopped ?? "") : "";
@@ -95,27 +95,27 @@ export function journalEnd(turn: Turn, walk: Walk, stopped: string | undefined):
 }
 
 /** The node acts in the view no longer. What was not told yet is kept here, and goes to the others in the next view. */
-export function closeJournal(turn: Turn): void {
+export function closeJournal(turn: StepContext): void {
   if (!turn.state.dc) return;
   if (turn.dc.walk) journalEnd(turn, turn.dc.walk, "the view has ended");
   keepJournal(turn);
 }
 
 /** How it ended belongs to what was asked. */
-export function journalFencing(turn: Turn, record: FencingRecord): void {
+export function journalFencing(turn: StepContext, record: FencingRecord): void {
   const isIt = ({ event }: JournalEntry) => event.kind === "fencing" && event.record.id === record.id;
   const asked = turn.entries.findLast(isIt) ?? turn.state.journal.entries.findLast(isIt);
   journal(turn, { kind: "fencing", record }, asked?.id ?? turn.dc.journal.transition);
 }
 
 /** Before it is carried out, so that what follows from it follows it in the journal. */
-export function journalCommand(turn: Turn, { author, request }: QueuedRequest): EntryId {
+export function journalCommand(turn: StepContext, { author, request }: QueuedRequest): EntryId {
   const id = journal(turn, { kind: "command", author, command: askedCommand(request) });
   if (REQUEST_CLASSES[request.kind] === "revision") changeDesk(turn, { command: id });
   return id;
 }
 
-export function journalRefusal(turn: Turn, id: EntryId, refused: { code: RefusalCode; message: string }): void {
+export function journalRefusal(turn: StepContext, id: EntryId, refused: { code: RefusalCode; message: string }): void {
   const { command, ...desk } = turn.dc.journal;
   if (command === id) turn.updateDc({ journal: desk });
   const message = truncate(refused.message, PERMITTED_LIMITS.text);
@@ -125,12 +125,12 @@ export function journalRefusal(turn: Turn, id: EntryId, refused: { code: Refusal
 }
 
 /** At any node: what changes something, and is not for the DC. */
-export function noteCommand(turn: Turn, author: string, command: AskedCommand): void {
+export function noteCommand(turn: StepContext, author: string, command: AskedCommand): void {
   note(turn, { kind: "command", author, command });
 }
 
 /** At any node: it did not get as far as the DC. */
-export function noteRefusal(turn: Turn, input: Extract<NodeInput, { kind: "refused" }>): void {
+export function noteRefusal(turn: StepContext, input: Extract<NodeInput, { kind: "refused" }>): void {
   const { author, request, message } = input;
   const refused = { code: "not-permitted", message: truncate(message, DENIED_LIMITS.text) } as const;
   note(turn, { kind: "command", author, command: askedCommand(request, DENIED_LIMITS), refused });

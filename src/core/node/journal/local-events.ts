@@ -7,10 +7,10 @@ import { orphansOf } from "../../cib/history.js";
 import { formatVersion } from "../../cib/revision.js";
 import type { LinkStatus } from "../../protocol/client-api.js";
 import type { NodeState } from "../context/state.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { journalRevision, note } from "./replication.js";
 
-export function noteChanges(turn: Turn, before: NodeState): void {
+export function noteChanges(turn: StepContext, before: NodeState): void {
   const { state } = turn;
   if (before.membership.fit !== state.membership.fit) noteEpochs(turn, state.membership.fit);
   if (before.unwritten !== state.unwritten) noteRevisionWrites(turn, before);
@@ -18,11 +18,11 @@ export function noteChanges(turn: Turn, before: NodeState): void {
   if (before.revisions !== state.revisions && state.dc) journalOrphans(turn, before);
 }
 
-function noteEpochs(turn: Turn, works: boolean): void {
+function noteEpochs(turn: StepContext, works: boolean): void {
   note(turn, { kind: "disk", what: "epoch", condition: works ? "works" : "refuses", detail: "" });
 }
 
-function noteRevisionWrites(turn: Turn, before: NodeState): void {
+function noteRevisionWrites(turn: StepContext, before: NodeState): void {
   const works = turn.state.unwritten.length === 0;
   if (works === (before.unwritten.length === 0)) return;
   note(turn, { kind: "disk", what: "configuration", condition: works ? "works" : "refuses", detail: "" });
@@ -32,7 +32,7 @@ function noteRevisionWrites(turn: Turn, before: NodeState): void {
  * A link that is down while its peer is heard on another one, and the same link when it works again. When all links to a
  * peer are down the peer is silent: that is a matter of the views.
  */
-function noteLinks(turn: Turn, before: readonly LinkStatus[]): void {
+function noteLinks(turn: StepContext, before: readonly LinkStatus[]): void {
   const { shown } = turn.state.links;
   const known = turn.state.journal.downLinks;
   const heard = (peer: string) => shown.some((other) => other.peer === peer && other.up);
@@ -49,7 +49,7 @@ function nameOf({ peer, link }: LinkStatus): string {
   return `${link} ${peer}`;
 }
 
-function journalOrphans(turn: Turn, before: NodeState): void {
+function journalOrphans(turn: StepContext, before: NodeState): void {
   const known = orphansOf(before.revisions).map(({ revision }) => formatVersion(revision.version));
   for (const { revision } of orphansOf(turn.state.revisions)) {
     if (!known.includes(formatVersion(revision.version))) journalRevision(turn, revision, true);

@@ -16,12 +16,12 @@ import { KEPT_ENTRIES, newEntries, withEntries } from "../../journal/entries.js"
 import { compareEntryIds, type EntryId, type JournalEntry, type JournalNote } from "../../journal/entry.js";
 import type { JournalEvent } from "../../journal/event.js";
 import { entriesIn, type JournalSpan, newestOf, spansOf, spansSince, withoutSpans } from "../../journal/span.js";
-import { type Exchange, type JournalDesk, type JournalState, NEW_EXCHANGE } from "../../journal/state.js";
+import { type Exchange, type JournalState, type JournalWriter, NEW_EXCHANGE } from "../../journal/state.js";
 import { actingView } from "../../membership/membership.js";
 import { type Member, memberNames, type View } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { tellEntries } from "./alerts.js";
 
 /** Entries in one message: some 50 KiB. */
@@ -35,12 +35,12 @@ const WRITE_PAUSE_MS = 2000;
 const NOTES = 100;
 
 /** At the DC: an entry of its view. */
-export function journal(turn: Turn, event: JournalEvent, cause?: EntryId): EntryId {
+export function journal(turn: StepContext, event: JournalEvent, cause?: EntryId): EntryId {
   return write(turn, { time: turn.now.wall, node: turn.self, event }, cause);
 }
 
 /** At any node: what happened here. */
-export function note(turn: Turn, event: JournalEvent): void {
+export function note(turn: StepContext, event: JournalEvent): void {
   const { notes } = turn.state.journal;
   const fresh: JournalNote = { time: freeTime(notes, turn.now.wall), node: turn.self, event };
   const dropped = notes.length < NOTES ? 0 : 1;
@@ -49,24 +49,24 @@ export function note(turn: Turn, event: JournalEvent): void {
   handOver(turn);
 }
 
-export function changeDesk(turn: Turn, changes: Partial<JournalDesk>): void {
+export function changeDesk(turn: StepContext, changes: Partial<JournalWriter>): void {
   turn.updateDc({ journal: { ...turn.dc.journal, ...changes } });
 }
 
 /** What was written last in this step. */
-export function lastEntry(turn: Turn): EntryId | undefined {
+export function lastEntry(turn: StepContext): EntryId | undefined {
   return turn.entries.at(-1)?.id;
 }
 
 /** Within the step in which it was written, before anybody has seen it. */
-export function amend(turn: Turn, id: EntryId, change: (event: JournalEvent) => JournalEvent): void {
+export function amend(turn: StepContext, id: EntryId, change: (event: JournalEvent) => JournalEvent): void {
   const at = turn.entries.findIndex((entry) => compareEntryIds(entry.id, id) === 0);
   const entry = turn.entries[at];
   if (entry) turn.entries[at] = { ...entry, event: change(entry.event) };
 }
 
 /** It is in force; or it was written on the losing side of a split. */
-export function journalRevision(turn: Turn, revision: Revision, orphaned = false): void {
+export function journalRevision(turn: StepContext, revision: Revision, orphaned = false): void {
   const { version, author, comment, time } = revision;
   const { command, ...desk } = turn.dc.journal;
   const event: JournalEvent = { kind: "revision", version, author, comment, time, orphaned };
@@ -75,7 +75,7 @@ export function journalRevision(turn: Turn, revision: Revision, orphaned = false
 }
 
 /** What was written in this step. */
-export function keepJournal(turn: Turn): readonly JournalEntry[] {
+export function keepJournal(turn: StepContext): readonly JournalEntry[] {
   const entries = turn.entries.splice(0);
   if (entries.length === 0) return entries;
   changeDesk(turn, { nextNumber: turn.dc.journal.nextNumber + entries.length });
@@ -85,7 +85,7 @@ export function keepJournal(turn: Turn): readonly JournalEntry[] {
 }
 
 /** The last thing that a DC does in a step. How operations and transitions end is in the status, too, and may wait. */
-export function flushJournal(turn: Turn): void {
+export function flushJournal(turn: StepContext): void {
   const entries = keepJournal(turn);
   if (entries.length === 0) return;
   changeDesk(turn, { unsent: [...turn.dc.journal.unsent, ...entries] });
@@ -93,12 +93,12 @@ export function flushJournal(turn: Turn): void {
 }
 
 /** What may wait has waited. */
-export function sendJournalIfDue(turn: Turn): void {
+export function sendJournalIfDue(turn: StepContext): void {
   const { unsent, sentAt } = turn.dc.journal;
   if (unsent.length > 0 && turn.now.mono - sentAt >= SEND_PAUSE_MS) sendJournal(turn);
 }
 
-function sendJournal(turn: Turn): void {
+function sendJournal(turn: StepContext): void {
   const { unsent } = turn.dc.journal;
   changeDesk(turn, { unsent: [], sentAt: turn.now.mono });
   const others = memberNames(turn.dc.view).filter((node) => node !== turn.self);
@@ -107,13 +107,13 @@ function sendJournal(turn: Turn): void {
   }
 }
 
-function write(turn: Turn, happened: JournalNote, cause?: EntryId): EntryId {
+function write(turn: StepContext, happened: JournalNote, cause?: EntryId): EntryId {
   const id = { view: turn.dc.view.id, number: turn.dc.journal.nextNumber + turn.entries.length };
   turn.entries.push({ id, ...happened, ...(cause ? { cause } : {}) });
   return id;
 }
 
-function keep(turn: Turn, fresh: readonly JournalEntry[]): void {
+function keep(turn: StepContext, fresh: readonly JournalEntry[]): void {
   const { entries, notes, unwritten } = turn.state.journal;
   const added = newEntries(entries, fresh);
   if (added.length === 0) return;
@@ -122,19 +122,19 @@ function keep(turn: Turn, fresh: readonly JournalEntry[]): void {
 }
 
 /** Every now and then, and at the end: a disk is not made to sync each entry for itself. */
-export function writeJournalIfDue(turn: Turn): void {
+export function writeJournalIfDue(turn: StepContext): void {
   const { unwritten, writtenAt } = turn.state.journal;
   if (unwritten.length > 0 && turn.now.mono - writtenAt >= WRITE_PAUSE_MS) writeJournal(turn);
 }
 
-export function writeJournal(turn: Turn): void {
+export function writeJournal(turn: StepContext): void {
   const { unwritten } = turn.state.journal;
   if (unwritten.length === 0) return;
   changeJournal(turn, { unwritten: [], writtenAt: turn.now.mono });
   turn.persist({ kind: "journal", entries: unwritten }, { kind: "journal" });
 }
 
-function forgetNotes(turn: Turn, added: readonly JournalEntry[]): void {
+function forgetNotes(turn: StepContext, added: readonly JournalEntry[]): void {
   const { notes, exchange } = turn.state.journal;
   const left = notes.filter((waiting) => !added.some((entry) => isSame(entry, waiting)));
   if (left.length === notes.length) return;
@@ -162,7 +162,7 @@ function isSame(entry: JournalNote, other: JournalNote): boolean {
 }
 
 /** How the last write to the file ended. One that fails is told of once, until one succeeds. */
-export function journalWritten(turn: Turn, error: string | undefined): void {
+export function journalWritten(turn: StepContext, error: string | undefined): void {
   const written = error === undefined;
   if (written === turn.state.journal.written) return;
   changeJournal(turn, { written });
@@ -180,7 +180,7 @@ export function newestEntries(
 // --- a view begins ------------------------------------------------------------------------------------------------
 
 /** After the DC of the view has taken up its office. */
-export function openJournal(turn: Turn, view: View): void {
+export function openJournal(turn: StepContext, view: View): void {
   const former = turn.state.journal.members;
   changeJournal(turn, { members: view.members, exchange: NEW_EXCHANGE });
   if (turn.state.dc) {
@@ -192,7 +192,7 @@ export function openJournal(turn: Turn, view: View): void {
 }
 
 /** A daemon that was started again joins: it is another member. */
-function journalView(turn: Turn, view: View, former: readonly Member[]): EntryId {
+function journalView(turn: StepContext, view: View, former: readonly Member[]): EntryId {
   const members = memberNames(view);
   const gone = former.map(({ node }) => node).filter((node) => !members.includes(node));
   const left = gone.filter((node) => turn.state.table.nodes[node]?.state === "left");
@@ -204,7 +204,7 @@ function journalView(turn: Turn, view: View, former: readonly Member[]): EntryId
 }
 
 /** `quorate`, `note`: as this node shows them now. */
-export function followQuorum(turn: Turn, quorate: boolean, note: string): void {
+export function followQuorum(turn: StepContext, quorate: boolean, note: string): void {
   if (quorate === turn.state.journal.quorate || !actingView(turn.state.membership)) return;
   changeJournal(turn, { quorate });
   if (turn.state.dc) journal(turn, { kind: "quorum", quorate, note });
@@ -218,7 +218,7 @@ export type JournalMessage = Extract<
 >;
 
 /** Of the view in which this node acts. */
-export function takeJournalMessage(turn: Turn, from: NodeName, message: JournalMessage): void {
+export function takeJournalMessage(turn: StepContext, from: NodeName, message: JournalMessage): void {
   switch (message.kind) {
     case "journal":
       keep(turn, message.entries);
@@ -244,7 +244,7 @@ export function takeJournalMessage(turn: Turn, from: NodeName, message: JournalM
 }
 
 /** A note may come again from a node that does not know yet that an entry was made of it. */
-function takeNotes(turn: Turn, notes: readonly JournalNote[], from: NodeName): void {
+function takeNotes(turn: StepContext, notes: readonly JournalNote[], from: NodeName): void {
   for (const each of notes) {
     const known = [...turn.entries, ...turn.state.journal.entries].some((entry) => isSame(entry, each));
     if (!known && each.node === from) write(turn, each);
@@ -252,7 +252,7 @@ function takeNotes(turn: Turn, notes: readonly JournalNote[], from: NodeName): v
 }
 
 /** When all have said what they have: asks for what is lacking, one batch at a time; says what is here when nothing is. */
-export function fetchJournal(turn: Turn): void {
+export function fetchJournal(turn: StepContext): void {
   const view = actingView(turn.state.membership);
   const { asked, done, offers } = turn.state.journal.exchange;
   if (!view || asked !== undefined || done || (turn.state.dc && turn.state.dc.phase !== "ready")) return;
@@ -281,21 +281,21 @@ function lacking(
   return withoutSpans(spansSince(offer, oldest), here);
 }
 
-function answered(turn: Turn): void {
+function answered(turn: StepContext): void {
   const { asked: _asked, ...exchange } = turn.state.journal.exchange;
   changeJournal(turn, { exchange });
   fetchJournal(turn);
 }
 
 /** What the DC writes from here on it sends to all. */
-function complete(turn: Turn, view: View, others: readonly NodeName[], spans: readonly JournalSpan[]): void {
+function complete(turn: StepContext, view: View, others: readonly NodeName[], spans: readonly JournalSpan[]): void {
   exchanged(turn, { done: true });
   handOver(turn);
   if (!turn.state.dc || others.length === 0) return;
   turn.send(others, { kind: "journal-spans", view: view.id, spans });
 }
 
-function handOver(turn: Turn): void {
+function handOver(turn: StepContext): void {
   const { notes, exchange } = turn.state.journal;
   const view = actingView(turn.state.membership);
   if (!view || !exchange.done || notes.length === exchange.told) return;
@@ -305,10 +305,10 @@ function handOver(turn: Turn): void {
   else turn.send([view.id.node], { kind: "journal-notes", view: view.id, notes: fresh });
 }
 
-function changeJournal(turn: Turn, changes: Partial<JournalState>): void {
+function changeJournal(turn: StepContext, changes: Partial<JournalState>): void {
   turn.update({ journal: { ...turn.state.journal, ...changes } });
 }
 
-function exchanged(turn: Turn, changes: Partial<Exchange>): void {
+function exchanged(turn: StepContext, changes: Partial<Exchange>): void {
   changeJournal(turn, { exchange: { ...turn.state.journal.exchange, ...changes } });
 }

@@ -12,10 +12,10 @@ import { compareVersions, formatVersion, type RevisionVersion } from "../../cib/
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import type { Heartbeat, PeerMessage } from "../../protocol/peer-messages.js";
-import { newestRevision, type Turn } from "../context/step-context.js";
+import { newestRevision, type StepContext } from "../context/step-context.js";
 
 /** Why the DC must refuse this draft of a revision, or undefined if every member can store it. */
-export function featureObstacle(turn: Turn, draft: object): string | undefined {
+export function featureObstacle(turn: StepContext, draft: object): string | undefined {
   const feature = newestFeatureUsed(draft, turn.state.settings.features);
   if (!feature) return undefined;
   const levelOf = (node: NodeName) => turn.state.machines[node]?.featureLevel ?? BASE_FEATURE_LEVEL;
@@ -25,7 +25,7 @@ export function featureObstacle(turn: Turn, draft: object): string | undefined {
 }
 
 /** Why this node is too old for the configuration of a heartbeat's sender, or undefined if it is not. */
-export function checkRequiredLevel(turn: Turn, { machine, revision }: Heartbeat): string | undefined {
+export function checkRequiredLevel(turn: StepContext, { machine, revision }: Heartbeat): string | undefined {
   const own = supportedLevel(turn.state.settings.features);
   const required = machine?.requiredLevel ?? BASE_FEATURE_LEVEL;
   if (required <= own || !isNewer(turn, revision)) return undefined;
@@ -38,7 +38,10 @@ type UnreadableRevision = Extract<PeerMessage, { kind: "unreadable-revision" }>;
  * Answers the DC if it asked this node to write the revision. Returns why this node must leave the cluster if the
  * revision is the cluster's current one. A new proposal is only rejected, and a superseded revision is skipped.
  */
-export function rejectRevision(turn: Turn, { view, number, version, reason }: UnreadableRevision): string | undefined {
+export function rejectRevision(
+  turn: StepContext,
+  { view, number, version, reason }: UnreadableRevision,
+): string | undefined {
   if (view && !turn.actsIn(view)) return undefined;
   const advice = isNewer(turn, version) ? upgradeAdvice(turn, version, reason) : undefined;
   if (view && number !== undefined) turn.send([view.node], { kind: "acknowledge", view, number, error: advice ?? "" });
@@ -48,7 +51,7 @@ export function rejectRevision(turn: Turn, { view, number, version, reason }: Un
 
 /** Refuses a request that a newer member has forwarded to this DC. */
 export function rejectRequest(
-  turn: Turn,
+  turn: StepContext,
   from: NodeName,
   { view, id, reason }: Extract<PeerMessage, { kind: "unreadable-request" }>,
 ): void {
@@ -56,10 +59,10 @@ export function rejectRequest(
   turn.send([from], { kind: "response", view, id, response: { kind: "refused", code: "invalid", message } });
 }
 
-function isNewer(turn: Turn, version: RevisionVersion): boolean {
+function isNewer(turn: StepContext, version: RevisionVersion): boolean {
   return compareVersions(version, newestRevision(turn.state).version) > 0;
 }
 
-function upgradeAdvice(turn: Turn, version: RevisionVersion, reason: string): string {
+function upgradeAdvice(turn: StepContext, version: RevisionVersion, reason: string): string {
   return `cannot store revision ${formatVersion(version)} (${reason}): upgrade Quorate on ${turn.self}`;
 }

@@ -10,7 +10,7 @@
  * what theirs do: so they reserve more as soon as they hear of it.
  */
 import type { WritePurpose } from "../context/state.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 
 /** Views that one write lasts for; a restart leaves as many numbers out, at most. */
 export const RESERVE = 16;
@@ -18,7 +18,7 @@ export const RESERVE = 16;
 type EpochWrite = Extract<WritePurpose, { kind: "epoch" }>;
 
 /** Membership waits until the disk covers it. */
-export function coverEpoch(turn: Turn, epoch: number): void {
+export function coverEpoch(turn: StepContext, epoch: number): void {
   const [ticket, write] = writesUnderWay(turn).find(([, { epoch: upTo }]) => upTo >= epoch) ?? [];
   if (epoch <= turn.state.reserved) turn.covered.push(epoch);
   else if (write) awaitWrite(turn, Number(ticket), { ...write, awaited: [...write.awaited, epoch] });
@@ -26,30 +26,30 @@ export function coverEpoch(turn: Turn, epoch: number): void {
   reserveMore(turn, epoch);
 }
 
-function awaitWrite(turn: Turn, ticket: number, write: EpochWrite): void {
+function awaitWrite(turn: StepContext, ticket: number, write: EpochWrite): void {
   turn.update({ writes: { ...turn.state.writes, [ticket]: write } });
 }
 
 /** Somebody is at that epoch: the next ones will be needed. */
-export function reserveMore(turn: Turn, epoch: number): void {
+export function reserveMore(turn: StepContext, epoch: number): void {
   if (turn.state.reserved - epoch >= RESERVE / 2 || turn.now.mono < turn.state.reserveAfter) return;
   if (writesUnderWay(turn).length === 0) reserve(turn, epoch, []);
 }
 
-function writesUnderWay(turn: Turn): readonly (readonly [string, EpochWrite])[] {
+function writesUnderWay(turn: StepContext): readonly (readonly [string, EpochWrite])[] {
   return Object.entries(turn.state.writes).flatMap(([ticket, write]) =>
     write.kind === "epoch" ? [[ticket, write] as const] : [],
   );
 }
 
-function reserve(turn: Turn, epoch: number, awaited: readonly number[]): void {
+function reserve(turn: StepContext, epoch: number, awaited: readonly number[]): void {
   const upTo = epoch + RESERVE;
   turn.persist({ kind: "epoch", epoch: upTo }, { kind: "epoch", epoch: upTo, awaited });
 }
 
 /** What membership waits for. */
 export function epochsWritten(
-  turn: Turn,
+  turn: StepContext,
   { epoch, awaited }: EpochWrite,
   error: string | undefined,
 ): readonly number[] {

@@ -2,10 +2,10 @@
 import { beat, followLayout, heardOn, type LinksStep } from "../../links/links.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import type { Heartbeat } from "../../protocol/peer-messages.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 
 /** False when the heartbeat says nothing that this node has not heard: a copy that came over another link, or old news. */
-export function hearOnLink(turn: Turn, input: Extract<NodeInput, { kind: "heartbeat" }>): boolean {
+export function hearOnLink(turn: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): boolean {
   const before = turn.state.links;
   const step = heardOn(before, input.from, input.link, input.heartbeat, turn.now.wall);
   takeStep(turn, step);
@@ -13,20 +13,20 @@ export function hearOnLink(turn: Turn, input: Extract<NodeInput, { kind: "heartb
 }
 
 /** What the next heartbeat carries. */
-export function countHeartbeat(turn: Turn): Pick<Heartbeat, "number" | "deafOn"> {
+export function countHeartbeat(turn: StepContext): Pick<Heartbeat, "number" | "deafOn"> {
   const { links, membership, settings } = turn.state;
   takeStep(turn, beat(links, membership.heard, settings.tokenMs, turn.now));
   const { sent, deafOn } = turn.state.links;
   return { number: sent, deafOn };
 }
 
-export function followLinks(turn: Turn): void {
+export function followLinks(turn: StepContext): void {
   const { links, layout } = turn.state;
   turn.update({ links: followLayout(links, layout, turn.now.mono, turn.now.wall) });
 }
 
 /** What the machine says of its own interfaces. */
-export function noteCarrier(turn: Turn, lostOn: readonly number[]): void {
+export function noteCarrier(turn: StepContext, lostOn: readonly number[]): void {
   const before = turn.state.noCarrier;
   turn.update({ noCarrier: lostOn });
   for (const link of lostOn.filter((each) => !before.includes(each))) {
@@ -37,7 +37,7 @@ export function noteCarrier(turn: Turn, lostOn: readonly number[]): void {
   }
 }
 
-function takeStep(turn: Turn, { state, effects }: LinksStep): void {
+function takeStep(turn: StepContext, { state, effects }: LinksStep): void {
   if (state.peers === turn.state.links.peers) turn.state.links = state;
   else turn.update({ links: state });
   for (const effect of effects) turn.emit(effect);

@@ -12,7 +12,7 @@ import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { StallReport } from "../../protocol/client-api.js";
 import type { Heartbeat, Stall } from "../../protocol/peer-messages.js";
 import type { NodeState } from "../context/state.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { note } from "../journal/replication.js";
 
 /** Parts of a token. */
@@ -41,7 +41,7 @@ interface OwnStall extends Stall {
 export const NO_STALLS: StallState = { own: [], peers: {} };
 
 /** Milliseconds by which this step is late, when membership must know of it; else 0. */
-export function measureStall(turn: Turn): Millis {
+export function measureStall(turn: StepContext): Millis {
   const { wakeAt, settings } = turn.state;
   const lateMs = turn.now.mono - wakeAt;
   if (lateMs <= COUNTS * settings.tokenMs) return 0;
@@ -49,7 +49,7 @@ export function measureStall(turn: Turn): Millis {
   return lateMs > DISTURBS * settings.tokenMs ? lateMs : 0;
 }
 
-function count(turn: Turn, lateMs: Millis): void {
+function count(turn: StepContext, lateMs: Millis): void {
   const { mono, wall } = turn.now;
   const stall: OwnStall = { lateMs: Math.round(lateMs), time: wall, at: mono };
   const own = [...turn.state.stalls.own.filter((other) => other.lateMs > stall.lateMs && isRecent(other, mono)), stall];
@@ -61,7 +61,7 @@ function isRecent(stall: OwnStall, now: number): boolean {
 }
 
 /** After membership has drawn its conclusions. */
-export function journalStall(turn: Turn): void {
+export function journalStall(turn: StepContext): void {
   const { own, told } = turn.state.stalls;
   const last = own.at(-1);
   if (last?.at !== turn.now.mono) return;
@@ -80,7 +80,7 @@ export function worstStall({ stalls }: Pick<NodeState, "stalls">, now: number): 
   return worst && { lateMs: worst.lateMs, time: worst.time };
 }
 
-export function hearStall(turn: Turn, from: NodeName, { stall }: Heartbeat): void {
+export function hearStall(turn: StepContext, from: NodeName, { stall }: Heartbeat): void {
   const { peers } = turn.state.stalls;
   if (peers[from]?.time === stall?.time && peers[from]?.lateMs === stall?.lateMs) return;
   const { [from]: _known, ...others } = peers;

@@ -9,9 +9,9 @@ import { BASE_FEATURE_LEVEL, supportedLevel } from "../../cib/feature-level.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { MachineReport } from "../../protocol/client-api.js";
-import type { Heartbeat, MachineWord } from "../../protocol/peer-messages.js";
+import type { Heartbeat, PeerInfo } from "../../protocol/peer-messages.js";
 import type { NodeState } from "../context/state.js";
-import { newestRevision, type Turn } from "../context/step-context.js";
+import { newestRevision, type StepContext } from "../context/step-context.js";
 
 /** Logs of two nodes that are further apart are read in the wrong order. */
 const APART_MS: Millis = 1000;
@@ -27,7 +27,7 @@ export interface Machine {
   };
 }
 
-export function machineWord({ state, now }: Turn): MachineWord {
+export function machineWord({ state, now }: StepContext): PeerInfo {
   return {
     version: state.settings.version,
     clock: Math.max(0, Math.round(now.wall)),
@@ -36,7 +36,7 @@ export function machineWord({ state, now }: Turn): MachineWord {
   };
 }
 
-export function hearMachine(turn: Turn, from: NodeName, { machine }: Heartbeat): void {
+export function hearMachine(turn: StepContext, from: NodeName, { machine }: Heartbeat): void {
   const { machines } = turn.state;
   const known = machines[from];
   if (!machine) return;

@@ -22,7 +22,7 @@ import type { ConnectionSample, NodeInput } from "../../protocol/host-io.js";
 import type { Heartbeat } from "../../protocol/peer-messages.js";
 import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
 import type { NodeState } from "../context/state.js";
-import { newestRevision, type Turn } from "../context/step-context.js";
+import { newestRevision, type StepContext } from "../context/step-context.js";
 import { note } from "../journal/replication.js";
 import { includesVersion } from "../replication/revision-store.js";
 import { describeFault, type FaultReport, faultsExcept, isLocalFault, isPeerFault, type NodeFault } from "./faults.js";
@@ -89,7 +89,7 @@ export const INITIAL_PROGRESS: ProgressState = {
 const NONE: readonly never[] = [];
 
 /** Takes a heartbeat, before membership does. Returns true if `checkProgress` must run first. */
-export function observePeer(turn: Turn, input: Extract<NodeInput, { kind: "heartbeat" }>): boolean {
+export function observePeer(turn: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): boolean {
   const { from, heartbeat, connection } = input;
   const peer = turn.state.membership.peers[from];
   if (turn.state.membership.left || (peer && heartbeat.incarnation < peer.incarnation)) return false;
@@ -103,7 +103,7 @@ export function observePeer(turn: Turn, input: Extract<NodeInput, { kind: "heart
 }
 
 /** A restarted peer has forgotten the fault that only it had detected. Without this it would be admitted and fenced again. */
-function inheritConnectionFault(turn: Turn, peer: NodeName): void {
+function inheritConnectionFault(turn: StepContext, peer: NodeName): void {
   const { connections } = turn.state.progress;
   const known = connections[peer];
   if (!known || !isMutual(turn.state, turn.self, { kind: "connection", subject: peer })) return;
@@ -111,7 +111,7 @@ function inheritConnectionFault(turn: Turn, peer: NodeName): void {
 }
 
 /** The peer may be fenced before its own journal entries reach anybody. */
-function logPeerFaults(turn: Turn, from: NodeName, { fit, faults = NONE }: Heartbeat): void {
+function logPeerFaults(turn: StepContext, from: NodeName, { fit, faults = NONE }: Heartbeat): void {
   const { membership, progress } = turn.state;
   const hasWithdrawn = !fit && membership.peers[from]?.fit !== false;
   const aboutUs = faultsExcept(faults, progress.faults[from] ?? NONE).filter(
@@ -120,7 +120,7 @@ function logPeerFaults(turn: Turn, from: NodeName, { fit, faults = NONE }: Heart
   for (const fault of [...aboutUs, ...(hasWithdrawn ? faults.filter(isLocalFault) : NONE)]) logFault(turn, from, fault);
 }
 
-function sampleConnection(turn: Turn, from: NodeName, heartbeat: Heartbeat, sample: ConnectionSample): boolean {
+function sampleConnection(turn: StepContext, from: NodeName, heartbeat: Heartbeat, sample: ConnectionSample): boolean {
   const { progress, membership } = turn.state;
   const { incarnation } = heartbeat;
   const { receivedBytes, diagnosis } = sample;
@@ -141,7 +141,7 @@ function receivesHeartbeatsOf(self: NodeName, { heard, faults = NONE }: Heartbea
 }
 
 /** Shorter just after another connection has timed out, so that membership sees the whole fault at once. */
-function connectionTimeout({ state, now }: Turn): Millis {
+function connectionTimeout({ state, now }: StepContext): Millis {
   const { tokenMs } = state.settings;
   const timeoutMs = connectionBound(state);
   return now.mono - state.progress.alertedAt < tokenMs ? timeoutMs - SKEW_TOKENS * tokenMs : timeoutMs;
@@ -157,7 +157,7 @@ function atLeast(floorMs: Millis, { settings }: NodeState): Millis {
 }
 
 /** Records the agent runs that this step has started or finished. */
-export function trackAgentRuns(turn: Turn, input: NodeInput): void {
+export function trackAgentRuns(turn: StepContext, input: NodeInput): void {
   const finished = input.kind === "operation-finished" || input.kind === "fence-agent-finished";
   if (!finished && !turn.effects.some(({ kind }) => kind === "run-operation" || kind === "run-fence-agent")) return;
   const runs = { ...turn.state.progress.runs };
@@ -176,12 +176,12 @@ export function trackAgentRuns(turn: Turn, input: NodeInput): void {
 }
 
 /** True about once per heartbeat interval. */
-export function isCheckDue({ state, now }: Turn): boolean {
+export function isCheckDue({ state, now }: StepContext): boolean {
   return now.mono - state.progress.checkedAt >= state.settings.tokenMs / (2 * BEATS);
 }
 
 /** Updates this node's faults. Returns the exclusions for membership if they have changed. */
-export function checkProgress(turn: Turn): Exclusions | undefined {
+export function checkProgress(turn: StepContext): Exclusions | undefined {
   const { warned, expired } = advanceWaits(turn);
   const { progress, membership, leases } = turn.state;
   const { others } = membership.roster;
@@ -211,7 +211,7 @@ function faultsOf(kind: NodeFault["kind"], subjects: readonly string[]): readonl
   return subjects.map((subject) => ({ kind, subject }));
 }
 
-function advanceWaits(turn: Turn): Record<"warned" | "expired", readonly NodeFault[]> {
+function advanceWaits(turn: StepContext): Record<"warned" | "expired", readonly NodeFault[]> {
   const { state, now } = turn;
   const elapsed = Math.min(now.mono - state.progress.checkedAt, overdueAfter(state.membership));
   const waitedMs: Record<string, Millis> = {};
@@ -267,7 +267,7 @@ function answerWaits(state: NodeState): readonly Wait[] {
 }
 
 /** Nothing shows that such a peer has recovered, so it is tried again after a while. */
-function excludeUnresponsive(turn: Turn, expired: readonly NodeFault[]): readonly NodeName[] {
+function excludeUnresponsive(turn: StepContext, expired: readonly NodeFault[]): readonly NodeName[] {
   const { state, now } = turn;
   for (const { subject } of expired.filter(isPeerFault)) {
     const until = now.mono + 4 * atLeast(ANSWER_TIMEOUT_MS, state);
@@ -281,7 +281,7 @@ function excludeUnresponsive(turn: Turn, expired: readonly NodeFault[]): readonl
  * only stop the services. It forms a view of its own, to apply `no-quorum-policy`, unless that view could fence the
  * healthy nodes. In that case it forms none and relies on being fenced.
  */
-function chooseWithdrawal({ state, now }: Turn): Exclusions["withdrawal"] {
+function chooseWithdrawal({ state, now }: StepContext): Exclusions["withdrawal"] {
   const { layout, membership, progress } = state;
   if (membership.exclusions.withdrawal !== "none") return membership.exclusions.withdrawal;
   if (now.mono - progress.recoveredAt < DISK_TIMEOUT_MS / 2) return "none";
@@ -295,7 +295,7 @@ function chooseWithdrawal({ state, now }: Turn): Exclusions["withdrawal"] {
   return options["stonith-enabled"] ? "passive" : "none";
 }
 
-function setFaults(turn: Turn, node: NodeName, faults: readonly NodeFault[]): void {
+function setFaults(turn: StepContext, node: NodeName, faults: readonly NodeFault[]): void {
   const { progress } = turn.state;
   const before = progress.faults[node] ?? NONE;
   if (sameData(before, faults)) return;
@@ -305,7 +305,7 @@ function setFaults(turn: Turn, node: NodeName, faults: readonly NodeFault[]): vo
   turn.update({ progress: { ...progress, alertedAt, recoveredAt, faults: { ...progress.faults, [node]: faults } } });
 }
 
-function updateSilent(turn: Turn): void {
+function updateSilent(turn: StepContext): void {
   const { progress, membership, settings } = turn.state;
   const involved = Object.entries(progress.faults).flatMap(([node, faults]) =>
     faults.flatMap(({ subject }) => [node, subject]),
@@ -316,7 +316,7 @@ function updateSilent(turn: Turn): void {
   if (!sameData(silent, progress.silent)) set(turn, { silent });
 }
 
-function logChanges(turn: Turn, before: readonly NodeFault[], after: readonly NodeFault[]): void {
+function logChanges(turn: StepContext, before: readonly NodeFault[], after: readonly NodeFault[]): void {
   // executor/address-leases.ts and replication/revision-store.ts log their own.
   for (const fault of faultsExcept(after, before))
     if (isPeerFault(fault) || isLocalFault(fault)) logFault(turn, turn.self, fault);
@@ -327,7 +327,7 @@ function logChanges(turn: Turn, before: readonly NodeFault[], after: readonly No
   }
 }
 
-function logFault(turn: Turn, node: NodeName, fault: NodeFault): void {
+function logFault(turn: StepContext, node: NodeName, fault: NodeFault): void {
   const message = messageFor(turn.state, node, fault);
   turn.trace("node", "error", message);
   note(turn, { kind: "fault", peer: node === turn.self && isPeerFault(fault) ? fault.subject : node, message });
@@ -362,6 +362,6 @@ export function faultReports(state: NodeState): readonly FaultReport[] {
 }
 
 /** Bookkeeping does not mark the turn as changed: most heartbeats must stay cheap. */
-function set(turn: Turn, changes: Partial<ProgressState>): void {
+function set(turn: StepContext, changes: Partial<ProgressState>): void {
   turn.state.progress = { ...turn.state.progress, ...changes };
 }

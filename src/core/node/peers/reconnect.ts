@@ -6,9 +6,9 @@
  */
 import { memberNames } from "../../membership/view.js";
 import type { NodeState } from "../context/state.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 
-export function noticeHealing(turn: Turn, before: NodeState): void {
+export function noticeHealing(turn: StepContext, before: NodeState): void {
   if (hasCompany(before, turn.state) || hasMended(before, turn.state)) turn.emit({ kind: "network-healed" });
 }
 

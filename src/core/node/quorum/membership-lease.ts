@@ -11,11 +11,11 @@ import { actingView } from "../../membership/membership.js";
 import { sameViewId, type View, type ViewId } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
-import type { Heartbeat, Watch } from "../../protocol/peer-messages.js";
+import type { Heartbeat, HeartbeatAcks } from "../../protocol/peer-messages.js";
 import type { NodeState } from "../context/state.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { holdsLeases } from "../executor/address-leases.js";
-import { isGuarded, isWatching } from "../fencer/watchdog.js";
+import { isWatchdogArmed, isWatching } from "../fencer/watchdog.js";
 import { isQuorate } from "./quorum-status.js";
 import { votesLeft } from "./witness-client.js";
 
@@ -46,7 +46,7 @@ export interface Voucher {
 export const NO_VOUCHERS: VouchingState = { sent: [], peers: {} };
 
 /** What the heartbeat of that number says; undefined where nothing rests on it. */
-export function watchWord(turn: Turn, number: number): Watch | undefined {
+export function watchWord(turn: StepContext, number: number): HeartbeatAcks | undefined {
   const { vouching, membership, settings } = turn.state;
   if (!isNeeded(turn.state)) return undefined;
   const since = turn.now.mono - REMEMBERED * settings.tokenMs;
@@ -57,7 +57,7 @@ export function watchWord(turn: Turn, number: number): Watch | undefined {
   });
   const quorateMs = votesLeft(turn);
   return {
-    fed: isGuarded(turn.state),
+    fed: isWatchdogArmed(turn.state),
     quorate: isQuorate(turn.state),
     numbers,
     ...(quorateMs === undefined ? {} : { quorateMs }),
@@ -68,7 +68,7 @@ function isNeeded(state: NodeState): boolean {
   return isWatching(state) || holdsLeases(state);
 }
 
-export function hearWatch(turn: Turn, from: NodeName, heartbeat: Heartbeat): void {
+export function hearWatch(turn: StepContext, from: NodeName, heartbeat: Heartbeat): void {
   const { vouching } = turn.state;
   const { watch, incarnation, number } = heartbeat;
   if (!watch && !isNeeded(turn.state)) return;
@@ -108,7 +108,7 @@ function provenBy({ settings, vouching }: NodeState, { heard, watch }: Heartbeat
 }
 
 /** Since when every member of the view confirms this node: the sending of the oldest heartbeat that one of them has heard last. */
-export function vouchedSince({ state, now }: Turn, view: View): number {
+export function vouchedSince({ state, now }: StepContext, view: View): number {
   let since = now.mono;
   for (const { node, incarnation } of view.members) {
     if (node === state.settings.self) continue;
@@ -120,7 +120,7 @@ export function vouchedSince({ state, now }: Turn, view: View): number {
 }
 
 /** The DC's word goes to all as a change of the status, which may be late: what its heartbeats say is not. */
-export function isQuorateToDc({ state, self }: Turn, { id }: View): boolean {
+export function isQuorateToDc({ state, self }: StepContext, { id }: View): boolean {
   return isQuorate(state) && (id.node === self || state.vouching.peers[id.node]?.quorate === true);
 }
 
@@ -128,7 +128,7 @@ export function isQuorateToDc({ state, self }: Turn, { id }: View): boolean {
  * Until when the view is quorate for certain, by this node's clock: a witness lends its votes for a while only. Infinity where the
  * members alone have the quorum.
  */
-export function quorateUntil(turn: Turn): number {
+export function quorateUntil(turn: StepContext): number {
   const view = actingView(turn.state.membership);
   if (!view || !isQuorateToDc(turn, view)) return Number.NEGATIVE_INFINITY;
   if (view.id.node === turn.self) return turn.now.mono + (votesLeft(turn) ?? Number.POSITIVE_INFINITY);
@@ -136,6 +136,6 @@ export function quorateUntil(turn: Turn): number {
   return quorateMs === undefined ? Number.POSITIVE_INFINITY : provesAt + quorateMs;
 }
 
-function set(turn: Turn, changes: Partial<VouchingState>): void {
+function set(turn: StepContext, changes: Partial<VouchingState>): void {
   turn.update({ vouching: { ...turn.state.vouching, ...changes } });
 }

@@ -4,20 +4,20 @@
  * Only the DC of a view knows all that the verdict rests on: the newest layout among its members, and what the witness
  * lends. The word of a DC holds for its view only; a node that is in no view, or whose DC has not judged yet, has no quorum.
  */
-import type { Layout } from "../../cib/layout.js";
-import type { ClusterStatus, QuorumWord } from "../../cib/status.js";
+import type { MembershipConfig } from "../../cib/layout.js";
+import type { ClusterStatus, QuorumStatus } from "../../cib/status.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames, sameViewId, type ViewId } from "../../membership/view.js";
 import { judgeQuorum, type QuorumVerdict } from "../../quorum/quorum.js";
 import type { JudgedOn, NodeState } from "../context/state.js";
-import { layoutInForce, newestRevision, type Turn } from "../context/step-context.js";
-import { want } from "../controller/abort.js";
+import { layoutInForce, newestRevision, type StepContext } from "../context/step-context.js";
+import { abortTransition } from "../controller/abort.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { forgetful } from "../replication/state-recovery.js";
+import { nonVotingMembers } from "../replication/state-recovery.js";
 import { awaitsRenewal, lentVotes, replacesWitness } from "./witness-client.js";
 
 /** What holds for this node now; undefined while nothing does. */
-export function quorumWord(state: Pick<NodeState, "membership" | "table">): QuorumWord | undefined {
+export function quorumWord(state: Pick<NodeState, "membership" | "table">): QuorumStatus | undefined {
   const { quorum } = state.table;
   return quorum && sameViewId(actingView(state.membership)?.id, quorum.view) ? quorum : undefined;
 }
@@ -27,17 +27,17 @@ export function isQuorate(state: Pick<NodeState, "membership" | "table">): boole
 }
 
 /** The DC's, on all that it knows at this moment. */
-export function judge(turn: Turn): QuorumWord {
+export function judge(turn: StepContext): QuorumStatus {
   const { view } = turn.dc;
   const { layoutBefore } = newestRevision(turn.state);
   return { view: view.id, ...judgeBy(turn, layoutInForce(turn.state), layoutBefore) };
 }
 
 /** How the present view would fare by a layout; or while that follows another one. */
-export function judgeBy(turn: Turn, layout: Layout, layoutBefore?: Layout): QuorumVerdict {
+export function judgeBy(turn: StepContext, layout: MembershipConfig, layoutBefore?: MembershipConfig): QuorumVerdict {
   const { allSeen, witnessVotes: lent } = groundsOf(turn);
   const witnessVotes = layoutBefore && replacesWitness(layoutBefore, layout) ? 0 : lent;
-  const uncounted = forgetful(turn, layout);
+  const uncounted = nonVotingMembers(turn, layout);
   const members = memberNames(turn.dc.view).filter((node) => !uncounted.includes(node));
   const verdict = judgeQuorum({ members, layout, layoutBefore, allSeen, witnessVotes });
   if (uncounted.length === 0) return verdict;
@@ -45,17 +45,17 @@ export function judgeBy(turn: Turn, layout: Layout, layoutBefore?: Layout): Quor
 }
 
 /** All that can change within a view. */
-function groundsOf(turn: Turn): JudgedOn {
+function groundsOf(turn: StepContext): JudgedOn {
   return {
     revision: newestRevision(turn.state),
     allSeen: turn.state.membership.allSeen,
     witnessVotes: lentVotes(turn),
-    uncounted: forgetful(turn, layoutInForce(turn.state)).join(" "),
+    uncounted: nonVotingMembers(turn, layoutInForce(turn.state)).join(" "),
   };
 }
 
 /** Something that the verdict rests on may have changed: if it did, every member is told. */
-export function judgeAnew(turn: Turn): void {
+export function updateQuorum(turn: StepContext): void {
   if (turn.dc.phase !== "ready") return;
   const grounds = groundsOf(turn);
   if (turn.dc.judged && (sameGrounds(turn.dc.judged, grounds) || awaitsRenewal(turn))) return;
@@ -65,11 +65,12 @@ export function judgeAnew(turn: Turn): void {
   if (before && sameWord(before, word)) return;
   changeStatus(turn, [{ kind: "quorum", word }], { kind: "nothing" });
   announce(turn, before, word);
-  if (before?.quorate !== word.quorate) want(turn, word.quorate ? "the view is quorate" : "the view has lost quorum");
+  if (before?.quorate !== word.quorate)
+    abortTransition(turn, word.quorate ? "the view is quorate" : "the view has lost quorum");
 }
 
 /** Nothing was judged while the view was brought together: what held at its beginning may not have held throughout. */
-function quorateSince({ dc, now }: Turn, quorate: boolean): number | undefined {
+function quorateSince({ dc, now }: StepContext, quorate: boolean): number | undefined {
   if (!quorate) return undefined;
   return dc.judged ? (dc.quorateSince ?? now.mono) : now.mono;
 }
@@ -79,7 +80,7 @@ function sameGrounds(a: JudgedOn, b: JudgedOn): boolean {
   return same && a.uncounted === b.uncounted;
 }
 
-function sameWord(a: QuorumWord, b: QuorumWord): boolean {
+function sameWord(a: QuorumStatus, b: QuorumStatus): boolean {
   return sameViewId(a.view, b.view) && a.quorate === b.quorate && a.note === b.note;
 }
 
@@ -87,7 +88,7 @@ function sameWord(a: QuorumWord, b: QuorumWord): boolean {
  * The DC has sent its table, or a change of it. How far this node followed counts while there is quorum: what a part
  * without quorum thinks of the others is older than what those did meanwhile, whatever the epoch.
  */
-export function followVerdict(turn: Turn, order: { view: ViewId; number: number }, before: ClusterStatus): void {
+export function followVerdict(turn: StepContext, order: { view: ViewId; number: number }, before: ClusterStatus): void {
   const word = quorumWord(turn.state);
   if (!word) return;
   if (!before.quorum || !sameWord(before.quorum, word)) announce(turn, before.quorum, word);
@@ -97,13 +98,13 @@ export function followVerdict(turn: Turn, order: { view: ViewId; number: number 
 }
 
 /** A view that waits for all nodes is quorate only if one of its members has seen them all: then that is known to each. */
-function rememberAllSeen(turn: Turn): void {
+function rememberAllSeen(turn: StepContext): void {
   const { membership, layout } = turn.state;
   if (!layout.quorum.waitForAll || membership.allSeen) return;
   turn.update({ membership: { ...membership, allSeen: true } });
 }
 
-function announce(turn: Turn, before: QuorumWord | undefined, { view, quorate, note }: QuorumWord): void {
+function announce(turn: StepContext, before: QuorumStatus | undefined, { view, quorate, note }: QuorumStatus): void {
   const kept = before && sameViewId(before.view, view) && before.quorate === quorate;
   const level = kept ? "debug" : quorate ? "info" : "warn";
   turn.trace("quorum", level, `${quorate ? "quorate" : "NOT quorate"}: ${note}`);

@@ -9,24 +9,24 @@
  * Stories: test/scenario/quorum-remove-node-back-and-forgotten.scn, quorum-add-node-forgotten.scn
  */
 import { findRevision } from "../../cib/history.js";
-import type { Layout } from "../../cib/layout.js";
+import type { MembershipConfig } from "../../cib/layout.js";
 import { compareVersions, type Revision } from "../../cib/revision.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { votesOf } from "../../quorum/quorum.js";
-import { layoutInForce, nodesToRemove, type Turn } from "../context/step-context.js";
-import { want } from "../controller/abort.js";
+import { layoutInForce, nodesToRemove, type StepContext } from "../context/step-context.js";
+import { abortTransition } from "../controller/abort.js";
 import { diskOf } from "../replication/history-sync.js";
 
 /** Before a decision. */
-export function passOver(turn: Turn): void {
+export function passOver(turn: StepContext): void {
   const passedOver = forgettableNodes(turn);
   const news = passedOver.filter((node) => !turn.dc.passedOver.includes(node));
   if (news.length > 0) turn.trace("dc", "warn", `${news.join(" ")} gets nothing to run yet: not every disk knows it`);
   turn.updateDc({ passedOver });
 }
 
-export function forgettableNodes(turn: Turn): readonly NodeName[] {
+export function forgettableNodes(turn: StepContext): readonly NodeName[] {
   const { revision, view } = turn.dc;
   const leaving = nodesToRemove(revision).map(([node]) => node);
   const settled = revision.layoutBefore ?? layoutOf(turn, revision);
@@ -35,29 +35,29 @@ export function forgettableNodes(turn: Turn): readonly NodeName[] {
   });
 }
 
-function isOnEveryDisk(turn: Turn, node: NodeName): boolean {
+function isOnEveryDisk(turn: StepContext, node: NodeName): boolean {
   return memberNames(turn.dc.view).every((member) => layoutOnDisk(turn, member)?.nodes[node]);
 }
 
 /** What that member would go by after a power cut; undefined while this node does not know it. */
-function layoutOnDisk(turn: Turn, member: NodeName): Layout | undefined {
+function layoutOnDisk(turn: StepContext, member: NodeName): MembershipConfig | undefined {
   const newest = [...diskOf(turn, member)].sort(compareVersions).at(-1);
   if (!newest) return turn.state.settings.layout;
   const revision = findRevision(turn.state.revisions, newest);
   return revision && layoutOf(turn, revision);
 }
 
-function layoutOf({ state }: Turn, revision: Revision): Layout {
+function layoutOf({ state }: StepContext, revision: Revision): MembershipConfig {
   return layoutInForce({ revisions: [revision], settings: state.settings });
 }
 
 /** After each step: who was passed over by the last decision may be safe by now. */
-export function tendForgettable(turn: Turn): void {
+export function tendForgettable(turn: StepContext): void {
   const { passedOver } = turn.dc;
   if (passedOver.length === 0) return;
   const forgettable = forgettableNodes(turn);
   const safe = passedOver.filter((node) => !forgettable.includes(node));
   if (safe.length === 0) return;
   turn.updateDc({ passedOver: passedOver.filter((node) => !safe.includes(node)) });
-  want(turn, `every disk knows ${safe.join(" ")} now`);
+  abortTransition(turn, `every disk knows ${safe.join(" ")} now`);
 }

@@ -7,7 +7,7 @@
  * A view that is quorate only with the votes waits a moment for the first answer, with its first decision: it would stop
  * everything, to start it again when the answer comes.
  */
-import type { Layout, WitnessOptions } from "../../cib/layout.js";
+import type { MembershipConfig, WitnessOptions } from "../../cib/layout.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { WitnessStatus } from "../../protocol/client-api.js";
@@ -23,10 +23,10 @@ import {
   stepAsking,
 } from "../../witness/asking.js";
 import type { NodeState } from "../context/state.js";
-import { layoutInForce, newestRevision, type Turn } from "../context/step-context.js";
+import { layoutInForce, newestRevision, type StepContext } from "../context/step-context.js";
 import { quorumWord } from "./quorum-status.js";
 
-export function followWitness(turn: Turn, input: AskingInput = { kind: "look" }): void {
+export function followWitness(turn: StepContext, input: AskingInput = { kind: "look" }): void {
   const { witness: before } = turn.state;
   if (!whomToAsk(turn.state) && before === NOT_ASKING) return;
   const facts = factsOf(turn.state);
@@ -35,12 +35,12 @@ export function followWitness(turn: Turn, input: AskingInput = { kind: "look" })
   for (const effect of effects) turn.emit(effect.kind === "ask" ? { ...effect, kind: "ask-witness" } : effect);
 }
 
-export function takeOutcome(turn: Turn, number: number, outcome: AskOutcome): void {
+export function takeOutcome(turn: StepContext, number: number, outcome: AskOutcome): void {
   followWitness(turn, outcome.kind === "answered" ? outcome : { kind: "failed", number, why: outcome.why });
 }
 
 /** What the witness lends to the view of which this node is the DC: as many votes as a layout allows it, or none. */
-export function lentVotes(turn: Turn): number {
+export function lentVotes(turn: StepContext): number {
   if (!turn.state.witness.lease) return 0;
   const { view, change, strict } = factsOf(turn.state);
   const needed = strict ? change : undefined;
@@ -49,13 +49,13 @@ export function lentVotes(turn: Turn): number {
 }
 
 /** For how long the votes are lent on which the quorum of this DC's view hangs; undefined where it hangs on none. */
-export function votesLeft({ state, now }: Turn): Millis | undefined {
+export function votesLeft({ state, now }: StepContext): Millis | undefined {
   const { lease } = state.witness;
   return lease && hangsOnVotes(state) ? Math.max(0, Math.floor(lease.until - now.mono)) : undefined;
 }
 
 /** The first answer is still to come, and the verdict on the view hangs on it. */
-export function awaitsWitness(turn: Turn): boolean {
+export function awaitsWitness(turn: StepContext): boolean {
   const facts = factsOf(turn.state);
   if (!facts.witness || !awaitsVotes(turn.state.witness, facts, turn.now.mono)) return false;
   return hangsOnVotes(turn.state);
@@ -74,13 +74,13 @@ function hangsOnVotes(state: NodeState): boolean {
 }
 
 /** What was written last would not be forgotten: it does not rest on the votes, or the witness remembers it. */
-export function isRemembered(turn: Turn): boolean {
+export function isRemembered(turn: StepContext): boolean {
   const { view, change } = factsOf(turn.state);
   return !hangsOnVotes(turn.state) || holdsVotes(turn.state.witness, view, change, turn.now.mono);
 }
 
 /** The layout changes, and the votes do not count for that before the witness has said so; until then all is as it was. */
-export function awaitsRenewal(turn: Turn): boolean {
+export function awaitsRenewal(turn: StepContext): boolean {
   const { view, strict } = factsOf(turn.state);
   return strict && holdsVotes(turn.state.witness, view, undefined, turn.now.mono) && awaitsWitness(turn);
 }
@@ -138,7 +138,7 @@ function witnessChanges(state: NodeState): boolean {
 }
 
 /** While one layout follows the other, the votes of neither witness count. */
-export function replacesWitness(before: Layout, now: Layout): boolean {
+export function replacesWitness(before: MembershipConfig, now: MembershipConfig): boolean {
   const [old, next] = [before.quorum.witness, now.quorum.witness];
   return old !== undefined && next !== undefined && !sameWitness(old, next);
 }

@@ -10,8 +10,8 @@ import { memberNames } from "../../membership/view.js";
 import { formatDuration } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import type { PeerMessage, StatusChange } from "../../protocol/peer-messages.js";
-import type { Continuation, DcState, Waiting } from "../context/state.js";
-import type { Turn } from "../context/step-context.js";
+import type { Continuation, DcState, PendingBroadcast } from "../context/state.js";
+import type { StepContext } from "../context/step-context.js";
 import { followChanges } from "../executor/operations.js";
 
 /** Far more than a disk takes that will be of use again. A command waits that long at the most. */
@@ -23,14 +23,14 @@ const SYNC_PATIENCE = 0.5;
 type Numbered = "snapshot" | "change-status" | "write-revision" | "recovered";
 type Body = { [K in Numbered]: Omit<Extract<PeerMessage, { kind: K }>, "view" | "number"> }[Numbered];
 
-export function replicate(turn: Turn, to: readonly NodeName[], body: Body, then: Continuation): void {
+export function replicate(turn: StepContext, to: readonly NodeName[], body: Body, then: Continuation): void {
   const number = turn.dc.nextNumber;
-  const waiting: Waiting = { members: to, error: "", then, ...patience(turn, body, then) };
+  const waiting: PendingBroadcast = { members: to, error: "", then, ...patience(turn, body, then) };
   turn.updateDc({ nextNumber: number + 1, waiting: { ...turn.dc.waiting, [number]: waiting } });
   turn.send(to, { ...body, view: turn.dc.view.id, number });
 }
 
-function patience(turn: Turn, body: Body, then: Continuation): Pick<Waiting, "revision" | "patience"> {
+function patience(turn: StepContext, body: Body, then: Continuation): Pick<PendingBroadcast, "revision" | "patience"> {
   if (body.kind !== "write-revision") return {};
   const forMs = then.kind === "synced" ? SYNC_PATIENCE * turn.state.settings.tokenMs : WRITE_PATIENCE_MS;
   return { revision: body.revision.version, patience: { forMs, until: turn.now.mono + forMs } };
@@ -39,7 +39,7 @@ function patience(turn: Turn, body: Body, then: Continuation): Pick<Waiting, "re
 /**
  * A change of the status, on its way to every member. The DC has it at once: its next decision rests on it.
  */
-export function changeStatus(turn: Turn, changes: readonly StatusChange[], then: Continuation): void {
+export function changeStatus(turn: StepContext, changes: readonly StatusChange[], then: Continuation): void {
   if (changes.length === 0 && then.kind === "nothing") return;
   followChanges(turn, changes);
   replicate(turn, memberNames(turn.dc.view), { kind: "change-status", changes }, then);
@@ -47,7 +47,7 @@ export function changeStatus(turn: Turn, changes: readonly StatusChange[], then:
 
 /** Counts an acknowledgement; answers what may follow now, with the first error if a member had one. */
 export function acknowledged(
-  turn: Turn,
+  turn: StepContext,
   from: NodeName,
   number: number,
   error: string,
@@ -66,7 +66,7 @@ export function acknowledged(
   return { then: waiting.then, error: worst };
 }
 
-function noteOnDisk(turn: Turn, node: NodeName, version: RevisionVersion): void {
+function noteOnDisk(turn: StepContext, node: NodeName, version: RevisionVersion): void {
   const report = turn.dc.reports[node];
   if (!report) return;
   turn.updateDc({ reports: { ...turn.dc.reports, [node]: { ...report, versions: [...report.versions, version] } } });
@@ -81,7 +81,7 @@ export function replicationDeadline(waiting: DcState["waiting"]): number {
 
 /** The members that have not written a revision in time, each as an acknowledgement that says so. */
 export function overdueWrites(
-  turn: Turn,
+  turn: StepContext,
 ): readonly { readonly from: NodeName; readonly number: number; readonly error: string }[] {
   if (replicationDeadline(turn.dc.waiting) > turn.now.mono) return [];
   return Object.entries(turn.dc.waiting).flatMap(([number, { members, patience: limit }]) => {

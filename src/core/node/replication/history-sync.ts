@@ -11,14 +11,14 @@ import { findRevision, isEmpty, newest } from "../../cib/history.js";
 import { compareVersions, formatVersion, type RevisionVersion } from "../../cib/revision.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { replicate } from "./broadcast.js";
 import { includesVersion, isOnDisk, versionsOnDisk } from "./revision-store.js";
 
 const REST_MS = 10_000;
 
 /** Something may have become possible: goes on with the next revision that somebody lacks, if none is under way. */
-export function exchange(turn: Turn): void {
+export function exchange(turn: StepContext): void {
   const { phase, fetching } = turn.dc;
   if (phase !== "ready" || fetching || isExchanging(turn)) return;
   for (const version of wantedVersions(turn)) {
@@ -27,12 +27,12 @@ export function exchange(turn: Turn): void {
   }
 }
 
-function isExchanging(turn: Turn): boolean {
+function isExchanging(turn: StepContext): boolean {
   return Object.values(turn.dc.waiting).some(({ then }) => then.kind === "exchanged");
 }
 
 /** All that anybody's disk has, as far as it is to be kept; newest first. What is just being written is on its way. */
-function wantedVersions(turn: Turn): readonly RevisionVersion[] {
+function wantedVersions(turn: StepContext): readonly RevisionVersion[] {
   const all = [versionsOnDisk(turn.state), ...memberNames(turn.dc.view).map((node) => diskOf(turn, node))].flat();
   if (!isEmpty(turn.dc.revision.version)) all.push(turn.dc.revision.version);
   const distinct = [...new Map(all.map((version) => [formatVersion(version), version])).values()];
@@ -43,7 +43,7 @@ function wantedVersions(turn: Turn): readonly RevisionVersion[] {
 }
 
 /** A member gets the current revision before any other: an older one alone could be a change that was reverted. */
-function membersLacking(turn: Turn, version: RevisionVersion): readonly NodeName[] {
+function membersLacking(turn: StepContext, version: RevisionVersion): readonly NodeName[] {
   const { version: current } = turn.dc.revision;
   const order = compareVersions(version, current);
   const mayStore = (node: NodeName) => order === 0 || (order < 0 && hasOnDisk(turn, node, current));
@@ -53,16 +53,16 @@ function membersLacking(turn: Turn, version: RevisionVersion): readonly NodeName
 }
 
 /** What that member said to have on its disk; of this node what it truly has. */
-export function diskOf(turn: Turn, node: NodeName): readonly RevisionVersion[] {
+export function diskOf(turn: StepContext, node: NodeName): readonly RevisionVersion[] {
   return node === turn.self ? versionsOnDisk(turn.state) : (turn.dc.reports[node]?.versions ?? []);
 }
 
-export function hasOnDisk(turn: Turn, node: NodeName, version: RevisionVersion): boolean {
+export function hasOnDisk(turn: StepContext, node: NodeName, version: RevisionVersion): boolean {
   return node === turn.self ? isOnDisk(turn.state, version) : includesVersion(diskOf(turn, node), version);
 }
 
 /** False when nobody has it whom it could be taken from now. */
-function provide(turn: Turn, version: RevisionVersion, lacking: readonly NodeName[]): boolean {
+function provide(turn: StepContext, version: RevisionVersion, lacking: readonly NodeName[]): boolean {
   const revision = findRevision(turn.state.revisions, version);
   if (revision) {
     replicate(turn, lacking, { kind: "write-revision", revision }, { kind: "exchanged", to: lacking, version });
@@ -76,29 +76,29 @@ function provide(turn: Turn, version: RevisionVersion, lacking: readonly NodeNam
 }
 
 /** What was fetched is here. */
-export function fetched(turn: Turn, version: RevisionVersion): void {
+export function fetched(turn: StepContext, version: RevisionVersion): void {
   const { fetching } = turn.dc;
   if (fetching && compareVersions(fetching.version, version) === 0) turn.updateDc({ fetching: undefined });
   exchange(turn);
 }
 
 /** Those to whom it was sent have it now, or rest. */
-export function exchanged(turn: Turn, to: readonly NodeName[], version: RevisionVersion): void {
+export function exchanged(turn: StepContext, to: readonly NodeName[], version: RevisionVersion): void {
   for (const node of to) if (!hasOnDisk(turn, node, version)) rest(turn, node);
   exchange(turn);
 }
 
-export function isResting(turn: Turn, node: NodeName): boolean {
+export function isResting(turn: StepContext, node: NodeName): boolean {
   return (turn.dc.resting[node] ?? Number.NEGATIVE_INFINITY) > turn.now.mono;
 }
 
 /** Its disk has failed: it is left alone for a while. */
-export function rest(turn: Turn, node: NodeName): void {
+export function rest(turn: StepContext, node: NodeName): void {
   turn.updateDc({ resting: { ...turn.dc.resting, [node]: turn.now.mono + REST_MS } });
 }
 
 /** Monotonic time at which the exchange goes on by itself. */
-export function exchangeDeadline({ fetching, resting }: Turn["dc"], steppedAt: number): number {
+export function exchangeDeadline({ fetching, resting }: StepContext["dc"], steppedAt: number): number {
   let deadline = fetching?.until ?? Number.POSITIVE_INFINITY;
   for (const node in resting) {
     const until = resting[node];
@@ -107,7 +107,7 @@ export function exchangeDeadline({ fetching, resting }: Turn["dc"], steppedAt: n
   return deadline;
 }
 
-export function exchangeTime(turn: Turn): void {
+export function exchangeTime(turn: StepContext): void {
   if (exchangeDeadline(turn.dc, turn.state.steppedAt) > turn.now.mono) return;
   const { fetching } = turn.dc;
   if (fetching && fetching.until <= turn.now.mono) {
@@ -118,7 +118,7 @@ export function exchangeTime(turn: Turn): void {
 }
 
 /** It said that it has it and does not send it: its history was shortened meanwhile. */
-function forgetHolder(turn: Turn, node: NodeName, version: RevisionVersion): void {
+function forgetHolder(turn: StepContext, node: NodeName, version: RevisionVersion): void {
   const report = turn.dc.reports[node];
   if (!report) return;
   const versions = report.versions.filter((other) => compareVersions(other, version) !== 0);

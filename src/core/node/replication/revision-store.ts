@@ -16,7 +16,7 @@ import {
 } from "../../cib/history.js";
 import { formatVersion, type Revision, type RevisionVersion } from "../../cib/revision.js";
 import type { NodeState } from "../context/state.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 
 type Known = Pick<NodeState, "revisions" | "unwritten">;
 
@@ -38,7 +38,7 @@ export function includesVersion(versions: readonly RevisionVersion[], version: R
 }
 
 /** This node's disk has it now, or has refused it. */
-export function takeWritten(turn: Turn, revision: Revision, error: string | undefined): void {
+export function takeWritten(turn: StepContext, revision: Revision, error: string | undefined): void {
   const { revisions: before, unwritten } = turn.state;
   const refused = includesVersion(unwritten, revision.version);
   if (error !== undefined) {
@@ -53,7 +53,7 @@ export function takeWritten(turn: Turn, revision: Revision, error: string | unde
 }
 
 /** What is still on its way to the disk may be there in a moment: whoever asks what this node has is told of it, or nobody would know why it comes up later. */
-export function knowUnwritten(turn: Turn): void {
+export function knowUnwritten(turn: StepContext): void {
   for (const write of Object.values(turn.state.writes)) {
     if (!("revision" in write) || findRevision(turn.state.revisions, write.revision.version)) continue;
     const { revisions, unwritten } = turn.state;
@@ -65,7 +65,7 @@ export function knowUnwritten(turn: Turn): void {
   }
 }
 
-function announce(turn: Turn, revision: Revision): void {
+function announce(turn: StepContext, revision: Revision): void {
   const { revisions } = turn.state;
   // A command's arguments can be credentials, and the system log has more readers than the configuration.
   const [comment] = /^(crm \S+ \S+|crm_\w+|cibadmin|stonith_admin)/.exec(revision.comment) ?? [revision.comment];

@@ -28,16 +28,16 @@
  * with one of them the view has what the node forgot.)
  */
 import { isEmpty } from "../../cib/history.js";
-import type { Layout } from "../../cib/layout.js";
+import type { MembershipConfig } from "../../cib/layout.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { MemberReport, PeerMessage } from "../../protocol/peer-messages.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { replicate } from "./broadcast.js";
 import { hasOnDisk, isResting, rest } from "./history-sync.js";
 
 /** The members whose votes do not count by that layout, in a view whose members have all reported. */
-export function forgetful(turn: Turn, layout: Layout): readonly NodeName[] {
+export function nonVotingMembers(turn: StepContext, layout: MembershipConfig): readonly NodeName[] {
   const { reports, view } = turn.dc;
   const members = memberNames(view).filter((node) => reports[node]?.memory !== "whole");
   if (members.length === 0) return members;
@@ -47,13 +47,13 @@ export function forgetful(turn: Turn, layout: Layout): readonly NodeName[] {
 }
 
 /** What a member found damaged at its start is said by its DC, too: there it is read. */
-export function noteDamage(turn: Turn, from: NodeName, { damage }: MemberReport): void {
+export function noteDamage(turn: StepContext, from: NodeName, { damage }: MemberReport): void {
   if (from === turn.self) return;
   for (const text of damage) turn.trace("node", "warn", `${from}: ${text}`);
 }
 
 /** In a quorate view: to those who have all of it again, one after another as their disks get it. */
-export function giveBackMemory(turn: Turn): void {
+export function restoreVotes(turn: StepContext): void {
   const { phase, revision, reports, waiting } = turn.dc;
   if (phase !== "ready") return;
   const nodes = memberNames(turn.dc.view).filter((node) => {
@@ -65,7 +65,7 @@ export function giveBackMemory(turn: Turn): void {
 }
 
 /** They have written it; one that could not (`error`) is asked again later. */
-export function gaveBackMemory(turn: Turn, nodes: readonly NodeName[], error: string): void {
+export function gaveBackMemory(turn: StepContext, nodes: readonly NodeName[], error: string): void {
   for (const node of nodes) {
     const report = turn.dc.reports[node];
     if (error) rest(turn, node);
@@ -75,12 +75,12 @@ export function gaveBackMemory(turn: Turn, nodes: readonly NodeName[], error: st
 
 // --- at the member ------------------------------------------------------------------------------------------------------
 
-export function takeRecovered(turn: Turn, { view, number }: Extract<PeerMessage, { kind: "recovered" }>): void {
+export function takeRecovered(turn: StepContext, { view, number }: Extract<PeerMessage, { kind: "recovered" }>): void {
   turn.persist({ kind: "recovered" }, { kind: "recovered", view, number });
 }
 
 /** It is on disk. */
-export function recovered(turn: Turn): void {
+export function recovered(turn: StepContext): void {
   if (turn.state.memory === "damaged") turn.trace("node", "info", "has got back all that its disk had lost");
   turn.update({ memory: "whole", damage: [] });
 }

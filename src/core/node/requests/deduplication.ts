@@ -10,10 +10,10 @@ import { sameData } from "../../model/deep-equal.js";
 import { REQUEST_CLASSES, type Request } from "../../protocol/client-api.js";
 import type { StatusChange } from "../../protocol/peer-messages.js";
 import type { Refusal } from "../context/reply.js";
-import { nodesToRemove, type Turn } from "../context/step-context.js";
+import { nodesToRemove, type StepContext } from "../context/step-context.js";
 
 /** What became of the earlier attempts of a request: `none` took effect, one was `applied`, or why it must be refused. */
-export function findEarlierAttempt(turn: Turn, request: Request): "none" | "applied" | Refusal {
+export function findEarlierAttempt(turn: StepContext, request: Request): "none" | "applied" | Refusal {
   if (!request.attempt?.retrySince) return "none";
   const { id, retrySince } = request.attempt;
   if (REQUEST_CLASSES[request.kind] !== "revision") {
@@ -52,7 +52,7 @@ export function recordRequest(request: Request): readonly StatusChange[] {
  * do not make it stale: they cannot have been acknowledged before the reader's node had them.
  */
 export function isValidRead(
-  turn: Turn,
+  turn: StepContext,
   { version, epoch }: Extract<Request, { kind: "confirm-configuration" }>,
 ): boolean {
   const { revision: current } = turn.dc;

@@ -11,9 +11,9 @@ import { limitIssues } from "../../cib/limits.js";
 import { isFailedOperation } from "../../cib/operation-result.js";
 import { compareVersions, formatVersion } from "../../cib/revision.js";
 import { changeSecret, secretsFor, withSecretValues } from "../../cib/secret-values.js";
-import { lastFailureKey, type NodeStatus, type Wish } from "../../cib/status.js";
+import { lastFailureKey, type NodeStatus, type OneShotRequest } from "../../cib/status.js";
 import { shownFencing } from "../../fencing/facts.js";
-import { forgive } from "../../fencing/outcome.js";
+import { resetBackoff } from "../../fencing/outcome.js";
 import { memberNames } from "../../membership/view.js";
 import { assertNever } from "../../model/invariant.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../model/names.js";
@@ -29,8 +29,8 @@ import { cancelWaitForAll, changeLayout } from "../config/reconfiguration.js";
 import { answer, type Refusal } from "../context/reply.js";
 import { checkedView } from "../context/resource-view.js";
 import type { Client, QueuedRequest } from "../context/state.js";
-import type { Turn } from "../context/step-context.js";
-import { want } from "../controller/abort.js";
+import type { StepContext } from "../context/step-context.js";
+import { abortTransition } from "../controller/abort.js";
 import { takeResult } from "../controller/action-results.js";
 import { attributeChangeError, holdBack, overtakeHeld } from "../controller/attribute-dampening.js";
 import { NO_BACKOFF } from "../controller/backoff.js";
@@ -47,7 +47,7 @@ import { findEarlierAttempt, isValidRead, recordRequest } from "./deduplication.
 import { guardRequest } from "./guard.js";
 
 /** A command of any node's client, here at the DC. */
-export function takeRequest(turn: Turn, queued: QueuedRequest): void {
+export function takeRequest(turn: StepContext, queued: QueuedRequest): void {
   const busy = turn.dc.phase !== "ready" || (turn.dc.writing && writesConfiguration(queued.request));
   if (busy) {
     turn.updateDc({ queue: [...turn.dc.queue, queued] });
@@ -57,7 +57,7 @@ export function takeRequest(turn: Turn, queued: QueuedRequest): void {
   refuse(turn, clientOf(queued), refusal);
 }
 
-function beginRequest(turn: Turn, queued: QueuedRequest): void {
+function beginRequest(turn: StepContext, queued: QueuedRequest): void {
   const { request } = queued;
   const client = clientOf(queued);
   const earlier = findEarlierAttempt(turn, request);
@@ -71,11 +71,11 @@ function beginRequest(turn: Turn, queued: QueuedRequest): void {
   else finish(turn, queued, () => carryOut(turn, queued, request));
 }
 
-function refuse(turn: Turn, client: Client, refusal: Refusal | undefined): void {
+function refuse(turn: StepContext, client: Client, refusal: Refusal | undefined): void {
   if (refusal) answer(turn, client, { kind: "refused", ...refusal });
 }
 
-function confirmApplied(turn: Turn, client: Client, request: Request): Refusal | undefined {
+function confirmApplied(turn: StepContext, client: Client, request: Request): Refusal | undefined {
   const message = "the change was applied by an earlier attempt";
   if (writesConfiguration(request)) return confirmCurrent(turn, client, message);
   changeStatus(turn, [], { kind: "answer", to: client, message });
@@ -84,20 +84,20 @@ function confirmApplied(turn: Turn, client: Client, request: Request): Refusal |
 
 type ConfirmRequest = Extract<Request, { kind: "confirm-configuration" }>;
 
-function confirmRead(turn: Turn, client: Client, request: ConfirmRequest): Refusal | undefined {
+function confirmRead(turn: StepContext, client: Client, request: ConfirmRequest): Refusal | undefined {
   if (isValidRead(turn, request)) return confirmCurrent(turn, client, "");
   const message = `this command read revision ${formatVersion(request.version)}, which is out of date: run it again`;
   return { code: "conflict", message };
 }
 
 /** A node is the authority on its own attributes, so agents that repeat a value at every monitor cost no round trip. */
-function confirmAttributes(turn: Turn, client: Client, node: NodeName): void {
+function confirmAttributes(turn: StepContext, client: Client, node: NodeName): void {
   if (client.node === node) answer(turn, client, { kind: "done", message: "" });
   else changeStatus(turn, [], { kind: "answer", to: client, message: "" });
 }
 
 /** `begin` carries it out, and everything that it does not refuse is answered when it is done. */
-function finish(turn: Turn, queued: QueuedRequest, begin: () => Refusal | undefined): void {
+function finish(turn: StepContext, queued: QueuedRequest, begin: () => Refusal | undefined): void {
   const entry = journalCommand(turn, queued);
   const refusal = begin();
   if (!refusal) return;
@@ -110,7 +110,7 @@ function clientOf({ from, id }: QueuedRequest): Client {
 }
 
 /** Commands that had to wait: for the view to be ready, or for a revision to be written. */
-export function takeQueued(turn: Turn): void {
+export function takeQueued(turn: StepContext): void {
   while (turn.dc.phase === "ready" && turn.dc.queue.length > 0 && !turn.dc.writing) {
     const [first, ...queue] = turn.dc.queue;
     turn.updateDc({ queue });
@@ -124,7 +124,7 @@ function writesConfiguration(request: Request): boolean {
 
 /** Begins it; a refusal is returned, everything else is answered when it is done. */
 function carryOut(
-  turn: Turn,
+  turn: StepContext,
   queued: QueuedRequest,
   request: Exclude<Request, MoveRequest | ConfirmRequest>,
 ): Refusal | undefined {
@@ -172,7 +172,7 @@ function carryOut(
 // --- configuration ------------------------------------------------------------------------------------------------
 
 function replaceConfiguration(
-  turn: Turn,
+  turn: StepContext,
   queued: QueuedRequest,
   request: Extract<Request, { kind: "replace-configuration" }>,
 ): Refusal | undefined {
@@ -184,7 +184,11 @@ function replaceConfiguration(
   return write(turn, queued, request.configuration, request.comment, "");
 }
 
-function edit(turn: Turn, queued: QueuedRequest, request: Extract<Request, { kind: "edit" }>): Refusal | undefined {
+function edit(
+  turn: StepContext,
+  queued: QueuedRequest,
+  request: Extract<Request, { kind: "edit" }>,
+): Refusal | undefined {
   const nodes = sortedKeys(turn.state.nodeIds);
   const edited = applyEdit(turn.dc.revision.configuration, request.edit, nodes);
   if (edited.kind === "refused") return { code: edited.code, message: edited.message };
@@ -194,7 +198,7 @@ function edit(turn: Turn, queued: QueuedRequest, request: Extract<Request, { kin
 }
 
 function secret(
-  turn: Turn,
+  turn: StepContext,
   queued: QueuedRequest,
   request: Extract<Request, { kind: "change-secret" }>,
 ): Refusal | undefined {
@@ -204,7 +208,7 @@ function secret(
 }
 
 function write(
-  turn: Turn,
+  turn: StepContext,
   queued: QueuedRequest,
   configuration: Configuration,
   comment: string,
@@ -247,7 +251,7 @@ function write(
 type MoveRequest = Extract<Request, { kind: "move" }>;
 
 /** Whether it would do anything that lasts takes a while to say. */
-function move(turn: Turn, queued: QueuedRequest, request: MoveRequest): void {
+function move(turn: StepContext, queued: QueuedRequest, request: MoveRequest): void {
   const wish = moveWish(turn, request);
   if (wish.kind === "refused") {
     finish(turn, queued, () => wish);
@@ -258,7 +262,7 @@ function move(turn: Turn, queued: QueuedRequest, request: MoveRequest): void {
   turn.emit({ kind: "think", ticket, question: { kind: "judge-move", input: scheduleInput(turn), wish } });
 }
 
-function moveWish(turn: Turn, request: MoveRequest): Move | ({ readonly kind: "refused" } & Refusal) {
+function moveWish(turn: StepContext, request: MoveRequest): Move | ({ readonly kind: "refused" } & Refusal) {
   const { to, from } = request;
   const top = topLevel(turn, request.resource);
   if (!top) return { kind: "refused", ...noResource(request.resource) };
@@ -277,7 +281,7 @@ function moveWish(turn: Turn, request: MoveRequest): Move | ({ readonly kind: "r
 }
 
 /** The answer to whether a move would do anything that lasts. */
-export function moveJudged(turn: Turn, ticket: number, refusal: Refusal | undefined): void {
+export function moveJudged(turn: StepContext, ticket: number, refusal: Refusal | undefined): void {
   const { [ticket]: asked, ...moves } = turn.dc.moves;
   if (!asked) return;
   turn.updateDc({ moves });
@@ -292,7 +296,7 @@ function moveWords({ resource, to, from }: Move): string {
   return `${resource} moves ${to === undefined ? `away from ${from}` : `to ${to}`}`;
 }
 
-function restart(turn: Turn, client: Client, id: ResourceId): Refusal | undefined {
+function restart(turn: StepContext, client: Client, id: ResourceId): Refusal | undefined {
   const known = allResources(turn.dc.revision.configuration).some((resource) => resource.id === id);
   if (!known) return noResource(id);
   const nodes = sortedKeys(turn.state.table.nodes);
@@ -307,19 +311,19 @@ function lastCallId(status: NodeStatus | undefined): number {
 
 /** A shot is a wish, so that the scheduler orders everything else around it; giving back disturbs nothing. */
 function fenceNode(
-  turn: Turn,
+  turn: StepContext,
   queued: QueuedRequest,
   { node, action }: Extract<Request, { kind: "fence" }>,
 ): Refusal | undefined {
   if (!isNode(turn, node)) return noNode(node);
-  turn.update({ fencer: forgive(turn.state.fencer, node) });
+  turn.update({ fencer: resetBackoff(turn.state.fencer, node) });
   if (action === "on") return unfence(turn, queued, node);
-  const wish: Wish = { kind: "fence", node, ...(action && { action }) };
+  const wish: OneShotRequest = { kind: "fence", node, ...(action && { action }) };
   addWish(turn, clientOf(queued), wish, `${node} will be ${action === "off" ? "turned off" : "fenced"}`);
   return undefined;
 }
 
-function unfence(turn: Turn, queued: QueuedRequest, target: NodeName): Refusal | undefined {
+function unfence(turn: StepContext, queued: QueuedRequest, target: NodeName): Refusal | undefined {
   const incarnation = turn.state.table.nodes[target]?.incarnation ?? 0;
   const asked = { target, incarnation, action: "on", reason: `${queued.author} asked for it` } as const;
   driveFencer(turn, { kind: "request", request: { ...asked, origin: `${queued.author}@${queued.from}` } });
@@ -327,13 +331,19 @@ function unfence(turn: Turn, queued: QueuedRequest, target: NodeName): Refusal |
   return undefined;
 }
 
-function addWish(turn: Turn, client: Client, wish: Wish, message: string, also: readonly StatusChange[] = []): void {
+function addWish(
+  turn: StepContext,
+  client: Client,
+  wish: OneShotRequest,
+  message: string,
+  also: readonly StatusChange[] = [],
+): void {
   const others = turn.state.table.wishes.filter((other) => !concernsTheSame(other, wish));
   changeStatus(turn, [{ kind: "wishes", wishes: [...others, wish] }, ...also], { kind: "answer", to: client, message });
-  want(turn, message);
+  abortTransition(turn, message);
 }
 
-function concernsTheSame(a: Wish, b: Wish): boolean {
+function concernsTheSame(a: OneShotRequest, b: OneShotRequest): boolean {
   if (a.kind !== b.kind) return false;
   return a.kind === "fence" ? b.kind === "fence" && a.node === b.node : b.kind !== "fence" && a.resource === b.resource;
 }
@@ -341,7 +351,7 @@ function concernsTheSame(a: Wish, b: Wish): boolean {
 // --- status -------------------------------------------------------------------------------------------------------
 
 function forget(
-  turn: Turn,
+  turn: StepContext,
   client: Client,
   request: Extract<Request, { kind: "cleanup" | "refresh" }>,
 ): Refusal | undefined {
@@ -355,12 +365,12 @@ function forget(
   const message = `${resource ?? "all resources"} on ${node ?? "all nodes"}`;
   changeStatus(turn, changes, { kind: "answer", to: client, message: `Cleaned up ${message}` });
   turn.updateDc({ backoff: NO_BACKOFF });
-  want(turn, `${request.kind} of ${message}`);
+  abortTransition(turn, `${request.kind} of ${message}`);
   return undefined;
 }
 
 function forgetOn(
-  turn: Turn,
+  turn: StepContext,
   node: NodeName,
   ids: readonly ResourceId[] | undefined,
   all: boolean,
@@ -386,7 +396,7 @@ function forgetOn(
  * As if its monitor had failed. The next one that succeeds says that it runs, as ever: what counts is that a failure was there.
  */
 function failResource(
-  turn: Turn,
+  turn: StepContext,
   queued: QueuedRequest,
   { resource, node }: Extract<Request, { kind: "fail" }>,
 ): Refusal | undefined {
@@ -409,7 +419,7 @@ function failResource(
 }
 
 /** The records stay: that a node was fenced may be what a recovery, or the trust in a device, rests on. */
-function tidyFencing(turn: Turn, client: Client, node: NodeName | undefined): Refusal | undefined {
+function tidyFencing(turn: StepContext, client: Client, node: NodeName | undefined): Refusal | undefined {
   if (node !== undefined && !isNode(turn, node)) return noNode(node);
   const ended = shownFencing(turn.state.table).filter(
     ({ state, target }) => state !== "pending" && (node === undefined || target === node),
@@ -420,7 +430,7 @@ function tidyFencing(turn: Turn, client: Client, node: NodeName | undefined): Re
   return undefined;
 }
 
-function confirmOff(turn: Turn, client: Client, node: NodeName, author: string): Refusal | undefined {
+function confirmOff(turn: StepContext, client: Client, node: NodeName, author: string): Refusal | undefined {
   const status = turn.state.table.nodes[node];
   if (!status || !isNode(turn, node)) return noNode(node);
   if (memberNames(turn.dc.view).includes(node)) {
@@ -444,7 +454,7 @@ function confirmOff(turn: Turn, client: Client, node: NodeName, author: string):
     to: client,
     message: `${node} is taken to be off`,
   });
-  want(turn, `${author} confirms that ${node} is off`);
+  abortTransition(turn, `${author} confirms that ${node} is off`);
   return undefined;
 }
 
@@ -452,7 +462,7 @@ function confirmOff(turn: Turn, client: Client, node: NodeName, author: string):
  * Agents say the same at every monitor: that is no news, neither for the journal nor for the scheduler. What is held back has not changed
  * anything yet, and perhaps never will.
  */
-function isNoNews(turn: Turn, request: Extract<Request, { kind: "set-status-attributes" }>): boolean {
+function isNoNews(turn: StepContext, request: Extract<Request, { kind: "set-status-attributes" }>): boolean {
   const { node, set, remove, delayMs } = request;
   const attributes = turn.state.table.nodes[node]?.attributes;
   if (!attributes || !isNode(turn, node)) return false;
@@ -468,7 +478,7 @@ function isNoNews(turn: Turn, request: Extract<Request, { kind: "set-status-attr
 }
 
 function setAttributes(
-  turn: Turn,
+  turn: StepContext,
   client: Client,
   request: Extract<Request, { kind: "set-status-attributes" }>,
 ): Refusal | undefined {
@@ -486,7 +496,7 @@ function setAttributes(
 // --- looking things up --------------------------------------------------------------------------------------------
 
 /** The resource that is placed as a whole: the group of a member, the clone of a child. */
-function topLevel(turn: Turn, id: ResourceId): ResourceView | undefined {
+function topLevel(turn: StepContext, id: ResourceId): ResourceView | undefined {
   const { configuration } = turn.dc.revision;
   const top = configuration.resources.find((resource) =>
     allResources({ ...configuration, resources: [resource] }).some((part) => part.id === id),
@@ -495,7 +505,7 @@ function topLevel(turn: Turn, id: ResourceId): ResourceView | undefined {
 }
 
 /** The ids under which nodes keep the history of a resource and of all below it; orphans included. */
-function historyIds(turn: Turn, id: ResourceId): readonly ResourceId[] {
+function historyIds(turn: StepContext, id: ResourceId): readonly ResourceId[] {
   const views = checkedView(scheduleInput(turn)).resources;
   const whole = views.find((view) => view.id === id);
   const instances = (whole ? [whole] : views).flatMap(instanceViews);
@@ -504,7 +514,7 @@ function historyIds(turn: Turn, id: ResourceId): readonly ResourceId[] {
 }
 
 /** A name that came with a command: `constructor` is no node. */
-function isNode(turn: Turn, name: string): boolean {
+function isNode(turn: StepContext, name: string): boolean {
   return Object.hasOwn(turn.state.nodeIds, name);
 }
 

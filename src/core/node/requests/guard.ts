@@ -3,10 +3,10 @@ import { sizeError } from "../../cib/limits.js";
 import { errorSummary } from "../../model/invariant.js";
 import type { Request } from "../../protocol/client-api.js";
 import type { Refusal } from "../context/reply.js";
-import type { Turn } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 
 /** Runs `handle` unless the request is too large. If it throws, all that it did is undone and the request is refused. */
-export function guardRequest(turn: Turn, request: Request, handle: () => void): Refusal | undefined {
+export function guardRequest(turn: StepContext, request: Request, handle: () => void): Refusal | undefined {
   const tooLarge = sizeError("the request", request);
   if (tooLarge) return { code: "invalid", message: tooLarge };
   const rollBack = turn.savepoint();

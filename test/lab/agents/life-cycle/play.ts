@@ -13,7 +13,7 @@ import type { Lab } from "../../../../lab/lab.js";
 import type { Machine } from "../../../../lab/machine.js";
 import { monotonicMs } from "../../../../lab/monotonic.js";
 import { type ActiveView, instanceViews } from "../../../../src/core/scheduler/current.js";
-import type { StatusPicture } from "../../../../src/status/model.js";
+import type { StatusModel } from "../../../../src/status/model.js";
 import type { Seen, Stage, Story } from "./story.js";
 
 const PATIENCE_MS = 90_000;
@@ -23,7 +23,7 @@ const TOKEN_MS = 3000;
 
 export class Play {
   /** One look at the cluster for all who ask at the same time. */
-  private look: Promise<StatusPicture | undefined> | undefined;
+  private look: Promise<StatusModel | undefined> | undefined;
 
   private constructor(
     private readonly lab: Lab,
@@ -121,7 +121,7 @@ export class Play {
     });
   }
 
-  private async serves(story: Story, picture: StatusPicture): Promise<boolean> {
+  private async serves(story: Story, picture: StatusModel): Promise<boolean> {
     const on = places(story, picture);
     if (on.length !== expectedCopies(story, picture) || on.some(({ pending, failed }) => pending || failed))
       return false;
@@ -132,7 +132,7 @@ export class Play {
     return (await Promise.all(answers)).every(Boolean);
   }
 
-  private nextPicture(): Promise<StatusPicture | undefined> {
+  private nextPicture(): Promise<StatusModel | undefined> {
     this.look ??= delay(POLL_MS).then(() => {
       this.look = undefined;
       return this.cluster.picture();
@@ -140,7 +140,7 @@ export class Play {
     return this.look;
   }
 
-  private async until(what: string, condition: (picture: StatusPicture) => Promise<boolean>): Promise<number> {
+  private async until(what: string, condition: (picture: StatusModel) => Promise<boolean>): Promise<number> {
     const from = monotonicMs();
     while (monotonicMs() - from < PATIENCE_MS) {
       const picture = await this.nextPicture();
@@ -160,12 +160,12 @@ function makeStage(lab: Lab, cluster: Cluster, neighbour: Machine): Stage {
   return { directory, neighbour: neighbour.address };
 }
 
-function places(story: Story, picture: StatusPicture): readonly ActiveView[] {
+function places(story: Story, picture: StatusModel): readonly ActiveView[] {
   const instances = picture.view.resources.flatMap(instanceViews);
   return instances.filter(({ historyId }) => historyId === story.id).flatMap(({ on }) => on);
 }
 
-function expectedCopies({ copies }: Story, picture: StatusPicture): number {
+function expectedCopies({ copies }: Story, picture: StatusModel): number {
   const members = Object.keys(picture.state.layout.nodes).filter((node) => isMember(picture, node));
   return copies ? members.length : 1;
 }
@@ -179,12 +179,12 @@ function isPromoted({ role }: ActiveView): boolean {
   return role === "Promoted";
 }
 
-function seen(story: Story, picture: StatusPicture, node: string): Seen {
+function seen(story: Story, picture: StatusModel, node: string): Seen {
   const promoted = places(story, picture).some((place) => place.node === node && isPromoted(place));
   return { picture, promoted, attribute: (name) => picture.state.status.nodes[node]?.attributes[name] };
 }
 
-function failuresOf({ id }: Story, picture: StatusPicture, node: string): number {
+function failuresOf({ id }: Story, picture: StatusModel, node: string): number {
   const counts = Object.entries(picture.state.status.nodes[node]?.attributes ?? {});
   const own = counts.filter(([name]) => name.startsWith(`fail-count-${id}#`));
   return own.reduce((sum, [, count]) => sum + (count === "INFINITY" ? 1_000_000 : Number(count)), 0);

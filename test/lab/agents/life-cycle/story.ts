@@ -4,7 +4,7 @@
  */
 
 import type { Machine } from "../../../../lab/machine.js";
-import type { StatusPicture } from "../../../../src/status/model.js";
+import type { StatusModel } from "../../../../src/status/model.js";
 
 export interface Stage {
   /** Of all machines: their shared storage. */
@@ -40,7 +40,7 @@ export interface Story {
 
 /** What the cluster says at a moment, of one node. */
 export interface Seen {
-  readonly picture: StatusPicture;
+  readonly picture: StatusModel;
   readonly promoted: boolean;
   readonly attribute: (name: string) => string | undefined;
 }

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM, type Layout, type QuorumOptions } from "../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM, type MembershipConfig, type QuorumOptions } from "../../../../src/core/cib/layout.js";
 import { admit, quorumForSize } from "../../../../src/core/joining/admission.js";
 import { editLayout } from "../../../../src/core/quorum/layout-edits.js";
 
-function layoutOf(size: number, quorum: Partial<QuorumOptions> = {}): Layout {
+function layoutOf(size: number, quorum: Partial<QuorumOptions> = {}): MembershipConfig {
   const nodes = Array.from({ length: size }, (_, index) => {
     return [`lb${index + 1}`, { id: index + 1, addresses: [`198.18.0.${index + 1}`], votes: 1 }] as const;
   });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { DEFAULT_QUORUM, type Layout } from "../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM, type MembershipConfig } from "../../../../src/core/cib/layout.js";
 import {
   beat,
   createLinks,
@@ -9,12 +9,12 @@ import {
   type LinksState,
   type LinksStep,
 } from "../../../../src/core/links/links.js";
-import type { DeafLinks, Heartbeat } from "../../../../src/core/protocol/peer-messages.js";
+import type { DownLinks, Heartbeat } from "../../../../src/core/protocol/peer-messages.js";
 
 const TOKEN = 1000;
 const BEAT = TOKEN / 5;
 
-function layout(nodes: readonly string[], links: number): Layout {
+function layout(nodes: readonly string[], links: number): MembershipConfig {
   const entries = nodes.map((name, index) => {
     const addresses = Array.from({ length: links }, (_, link) => `198.18.${link}.${index + 1}`);
     return [name, { id: index + 1, addresses, votes: 1 }] as const;
@@ -22,7 +22,7 @@ function layout(nodes: readonly string[], links: number): Layout {
   return { nodes: Object.fromEntries(entries), quorum: DEFAULT_QUORUM };
 }
 
-function heartbeat(number: number, deafOn: readonly DeafLinks[] = [], incarnation = 1): Heartbeat {
+function heartbeat(number: number, deafOn: readonly DownLinks[] = [], incarnation = 1): Heartbeat {
   return {
     incarnation,
     number,
@@ -47,7 +47,7 @@ class Ear {
     this.state = createLinks("a", layout(nodes, links), 0, 0);
   }
 
-  beats(count: number, hears: Readonly<Record<string, readonly number[]>>, deafOn: readonly DeafLinks[] = []): this {
+  beats(count: number, hears: Readonly<Record<string, readonly number[]>>, deafOn: readonly DownLinks[] = []): this {
     for (let beaten = 0; beaten < count; beaten++) {
       this.now += BEAT;
       for (const [peer, links] of Object.entries(hears)) {

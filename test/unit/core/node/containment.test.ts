@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration, Primitive, Rule, Values } from "../../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
-import { Turn } from "../../../../src/core/node/context/step-context.js";
+import { StepContext } from "../../../../src/core/node/context/step-context.js";
 import { becomeDc } from "../../../../src/core/node/join/dc.js";
 import { guardRequest } from "../../../../src/core/node/requests/guard.js";
 import type { Request } from "../../../../src/core/protocol/client-api.js";
@@ -158,7 +158,7 @@ test("an exception while a request is handled undoes its changes and effects", (
     incarnation: 1,
     tokenMs: 1000,
   };
-  const turn = new Turn(productionCore.create(settings, { epoch: 0, revisions: [] }, now).state, now);
+  const turn = new StepContext(productionCore.create(settings, { epoch: 0, revisions: [] }, now).state, now);
   becomeDc(turn, { id: { epoch: 1, node: "a", incarnation: 1 }, members: [] });
   turn.updateDc({ wanted: "before" });
   const before = structuredClone(turn.state);

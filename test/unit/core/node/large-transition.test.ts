@@ -4,7 +4,7 @@ import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { NO_REVISION } from "../../../../src/core/cib/history.js";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
 import { createNode, nextDeadline, stepNode } from "../../../../src/core/node/node.js";
-import { think } from "../../../../src/core/planner/scheduler-job.js";
+import { runSchedulerJob } from "../../../../src/core/planner/scheduler-job.js";
 import type { NodeInput } from "../../../../src/core/protocol/host-io.js";
 
 test("a large transition is dispatched over several steps, without waiting for results", () => {
@@ -28,7 +28,7 @@ test("a large transition is dispatched over several steps, without waiting for r
     for (const effect of step.effects) {
       if (effect.kind === "persist") inputs.push({ kind: "persisted", ticket: effect.ticket });
       if (effect.kind === "think")
-        inputs.push({ kind: "thought", ticket: effect.ticket, answer: think(effect.question) });
+        inputs.push({ kind: "thought", ticket: effect.ticket, answer: runSchedulerJob(effect.question) });
     }
     const size = step.effects.filter(({ kind }) => kind === "run-operation").length;
     if (size > 0) batches.push({ size, mono });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
 import { type OperationRecord, operationKey } from "../../../../src/core/cib/status.js";
-import { Turn } from "../../../../src/core/node/context/step-context.js";
+import { StepContext } from "../../../../src/core/node/context/step-context.js";
 import { followChanges, ownOperations } from "../../../../src/core/node/executor/operations.js";
 import { createNode } from "../../../../src/core/node/node.js";
 
@@ -25,7 +25,7 @@ function record(callId: number, outcome: OperationRecord["outcome"]): OperationR
 }
 
 function turnWith(known: OperationRecord, running: readonly number[], overtaken: Record<string, OperationRecord> = {}) {
-  const turn = new Turn(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
+  const turn = new StepContext(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
   const spec = { resource: "db", agent: AGENT, operation: "start", interval: 0, timeoutMs: 20_000, params: {} };
   const calls = Object.fromEntries(
     running.map((callId) => [callId, { callId, spec, expectedRc: 0, digest: "", repeats: false }]),

@@ -5,13 +5,13 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM, type Layout } from "../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM, type MembershipConfig } from "../../../../src/core/cib/layout.js";
 import { clusterState, createNode, nextDeadline, stepNode } from "../../../../src/core/node/node.js";
 import type { NodeEffect, NodeInput, NodeSettings } from "../../../../src/core/protocol/host-io.js";
 import type { Heartbeat } from "../../../../src/core/protocol/peer-messages.js";
 
 const TOKEN = 1000;
-const LAYOUT: Layout = {
+const LAYOUT: MembershipConfig = {
   nodes: Object.fromEntries(
     ["lb1", "lb2", "lb3"].map((name, index) => [
       name,

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
 import type { NodeState } from "../../../../src/core/node/context/state.js";
-import { Turn } from "../../../../src/core/node/context/step-context.js";
+import { StepContext } from "../../../../src/core/node/context/step-context.js";
 import {
   execute,
   executionDeadline,
@@ -37,8 +37,8 @@ class Node {
   private ticket = 0;
   readonly began: number[] = [];
 
-  at(ms: number, act: (turn: Turn) => void): void {
-    const turn = new Turn(this.state, { mono: ms, wall: ms });
+  at(ms: number, act: (turn: StepContext) => void): void {
+    const turn = new StepContext(this.state, { mono: ms, wall: ms });
     act(turn);
     this.state = turn.state;
     for (const effect of turn.effects) {

@@ -1,7 +1,7 @@
 /** What a DC makes of the layout by itself, as nodes come and go. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Layout, QuorumStanding } from "../../../../src/core/cib/layout.js";
+import type { MembershipConfig, QuorumStanding } from "../../../../src/core/cib/layout.js";
 import { adaptLayout } from "../../../../src/core/quorum/adaptation.js";
 import { layoutOf } from "./layouts.js";
 
@@ -51,7 +51,7 @@ for (const [what, layout, members, stood, standing, why] of [
   ["it is back", list("a"), "a b c d", false, undefined, "auto_tie_breaker: c decides now"],
   ["none of the list is there", list("a"), "b d", false, "same", ""],
   ["a fixed tie-breaker stays", layoutOf("a b c d", { autoTieBreaker: { kind: "lowest" } }), "b c d", true, "same", ""],
-] as readonly (readonly [string, Layout, string, boolean, QuorumStanding | undefined | "same", string])[]) {
+] as readonly (readonly [string, MembershipConfig, string, boolean, QuorumStanding | undefined | "same", string])[]) {
   test(`adaptation: ${what}`, () => {
     const adapted = adaptLayout(layout, members.split(" "), stood);
     if (standing === "same") assert.equal(adapted, undefined);

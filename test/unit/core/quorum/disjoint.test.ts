@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { DEFAULT_QUORUM, type Layout, type TieBreaker } from "../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM, type MembershipConfig, type TieBreaker } from "../../../../src/core/cib/layout.js";
 import type { LayoutEdit } from "../../../../src/core/protocol/client-api.js";
 import { adaptLayout } from "../../../../src/core/quorum/adaptation.js";
 import { layoutComplaints } from "../../../../src/core/quorum/layout-checks.js";
@@ -22,7 +22,7 @@ const tieBreaker = (names: readonly string[]): fc.Arbitrary<TieBreaker> =>
   );
 
 /** Any that passes; two_node excepted, which gives the promise up. */
-const anyLayout: fc.Arbitrary<Layout> = fc
+const anyLayout: fc.Arbitrary<MembershipConfig> = fc
   .integer({ min: 1, max: NAMES.length })
   .chain((size) => {
     const names = NAMES.slice(0, size);
@@ -43,7 +43,7 @@ const anyLayout: fc.Arbitrary<Layout> = fc
       decider: fc.option(fc.constantFrom(...names), { nil: undefined }),
     });
   })
-  .map((drawn): Layout => {
+  .map((drawn): MembershipConfig => {
     const nodes = Object.fromEntries(
       drawn.votes.map((votes, index) => [
         NAMES[index] as string,
@@ -93,8 +93,8 @@ test("by one layout: of two disjoint parts one at most is quorate, whoever of th
 interface Disk {
   readonly epoch: number;
   readonly number: number;
-  readonly layout: Layout;
-  readonly before?: Layout;
+  readonly layout: MembershipConfig;
+  readonly before?: MembershipConfig;
 }
 
 type Step =
@@ -141,7 +141,7 @@ class Cluster {
   #epochs = new Map<string, number>();
   changes = 0;
 
-  constructor(founders: readonly string[], layout: Layout) {
+  constructor(founders: readonly string[], layout: MembershipConfig) {
     for (const name of NAMES) this.disks.set(name, { epoch: 0, number: 0, layout });
     for (const name of founders) this.sides.set(name, 0);
     this.#form();
@@ -181,7 +181,7 @@ class Cluster {
     );
   }
 
-  isQuorate(part: readonly string[], layout?: Layout): boolean {
+  isQuorate(part: readonly string[], layout?: MembershipConfig): boolean {
     const newest = this.newest(part);
     if (!newest) return false;
     const facts = layout ? { layout } : { layout: newest.layout, layoutBefore: newest.before };
@@ -207,7 +207,12 @@ class Cluster {
     return all;
   }
 
-  #begin(part: readonly string[], before: Layout, layout: Layout, reached: readonly boolean[]): void {
+  #begin(
+    part: readonly string[],
+    before: MembershipConfig,
+    layout: MembershipConfig,
+    reached: readonly boolean[],
+  ): void {
     if (!this.isQuorate(part, layout)) return;
     if (judgeAlike(before, layout)) this.#write(part, { layout }, reached);
     else if (this.#write(part, { layout, before }, reached)) this.#write(part, { layout }, reached.toReversed());

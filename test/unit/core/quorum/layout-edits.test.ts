@@ -1,7 +1,7 @@
 /** Changes of the layout, and which layouts there may be. */
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { Layout } from "../../../../src/core/cib/layout.js";
+import type { MembershipConfig } from "../../../../src/core/cib/layout.js";
 import type { LayoutEdit } from "../../../../src/core/protocol/client-api.js";
 import { layoutComplaints } from "../../../../src/core/quorum/layout-checks.js";
 import { editLayout } from "../../../../src/core/quorum/layout-edits.js";
@@ -9,7 +9,10 @@ import { layoutOf } from "./layouts.js";
 
 const WITNESS = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
 
-function edit(before: Layout, ...edits: readonly LayoutEdit[]): { readonly layout: Layout; readonly notes: string } {
+function edit(
+  before: MembershipConfig,
+  ...edits: readonly LayoutEdit[]
+): { readonly layout: MembershipConfig; readonly notes: string } {
   const edited = editLayout(before, edits);
   if (edited.kind === "refused") throw new Error(`${edited.code}: ${edited.message}`);
   return { layout: edited.layout, notes: edited.notes.join("; ") };
@@ -207,7 +210,7 @@ describe("what cannot be is refused", () => {
       "invalid",
       'twonode is no quorum option (did you mean "two_node"?)',
     ],
-  ] as readonly (readonly [string, Layout, LayoutEdit, string, string | RegExp])[]) {
+  ] as readonly (readonly [string, MembershipConfig, LayoutEdit, string, string | RegExp])[]) {
     it(what, () => {
       const edited = editLayout(before, [wanted]);
       assert.equal(edited.kind, "refused");

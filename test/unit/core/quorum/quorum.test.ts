@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
   DEFAULT_QUORUM,
-  type Layout,
+  type MembershipConfig,
   type QuorumOptions,
   type QuorumStanding,
 } from "../../../../src/core/cib/layout.js";
@@ -11,8 +11,8 @@ import { layoutOf } from "./layouts.js";
 
 interface Case {
   readonly members: string;
-  readonly of?: Layout;
-  readonly before?: Layout;
+  readonly of?: MembershipConfig;
+  readonly before?: MembershipConfig;
   readonly allSeen?: boolean;
   readonly witnessVotes?: number;
 }

@@ -15,7 +15,13 @@ import type {
   Values,
 } from "../../../../src/core/cib/configuration.js";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
-import type { ClusterStatus, NodeState, NodeStatus, OperationRecord, Wish } from "../../../../src/core/cib/status.js";
+import type {
+  ClusterStatus,
+  NodeState,
+  NodeStatus,
+  OneShotRequest,
+  OperationRecord,
+} from "../../../../src/core/cib/status.js";
 import { NEW_NODE_STATUS, operationKey } from "../../../../src/core/cib/status.js";
 import { INFINITY, type Score } from "../../../../src/core/model/score.js";
 import type { Action, SummaryLine } from "../../../../src/core/scheduler/graph.js";
@@ -147,7 +153,7 @@ export function withStatusAttributes(before: Cluster, node: string, attributes: 
   return withNode(before, node, { attributes: { ...before.status.nodes[node]?.attributes, ...attributes } });
 }
 
-export function withWish(before: Cluster, wish: Wish): Cluster {
+export function withWish(before: Cluster, wish: OneShotRequest): Cluster {
   return { ...before, status: { ...before.status, wishes: [...before.status.wishes, wish] } };
 }
 

@@ -9,7 +9,7 @@ import {
   isComplete,
   isOver,
   readyActions,
-  type Walk,
+  type Transition,
 } from "../../../../src/core/transition/transition.js";
 
 function action(id: number, ...after: number[]): PseudoAction {
@@ -21,11 +21,11 @@ function deed(id: number, ...after: number[]): ForgetAction {
   return { kind: "forget", id, after, node: "a", resource: `r${id}`, what: "failures" };
 }
 
-function ready(walk: Walk): number[] {
+function ready(walk: Transition): number[] {
   return readyActions(walk).map(({ id }) => id);
 }
 
-function run(walk: Walk, id: number, succeeded = true): Walk {
+function run(walk: Transition, id: number, succeeded = true): Transition {
   return actionEnded(actionStarted(walk, id), id, succeeded);
 }
 

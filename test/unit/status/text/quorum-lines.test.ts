@@ -1,14 +1,14 @@
 /** The quorum, for people. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Layout } from "../../../../src/core/cib/layout.js";
+import type { MembershipConfig } from "../../../../src/core/cib/layout.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { quorumFigures, quorumLines, quorumToolLines } from "../../../../src/status/text/quorum-lines.js";
 import { layoutOf } from "../../core/quorum/layouts.js";
 import { clusterState, NOW } from "../../tui/cluster-states.js";
 
 function stateOf(
-  layout: Layout,
+  layout: MembershipConfig,
   members: readonly string[],
   figures: readonly [number, number, number],
   quorate: boolean,

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { EMPTY_CONFIGURATION, type Values } from "../../../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/layout.js";
 import { OcfRc } from "../../../../../src/core/model/ocf.js";
-import { newestRevision, Turn } from "../../../../../src/core/node/context/step-context.js";
+import { newestRevision, StepContext } from "../../../../../src/core/node/context/step-context.js";
 import { operationFinished, start } from "../../../../../src/core/node/executor/operations.js";
 import { beginToEnd } from "../../../../../src/core/node/fencer/fence-reaction.js";
 import { createNode } from "../../../../../src/core/node/node.js";
@@ -21,7 +21,7 @@ const SETTINGS = {
 
 function reaction(properties: Values, canReboot: boolean): readonly string[] {
   const settings = { ...SETTINGS, ...(canReboot ? { canReboot: true as const } : {}) };
-  const turn = new Turn(createNode(settings, { epoch: 0, revisions: [] }, NOW).state, NOW);
+  const turn = new StepContext(createNode(settings, { epoch: 0, revisions: [] }, NOW).state, NOW);
   const configuration = { ...EMPTY_CONFIGURATION, properties };
   turn.update({ revisions: [{ ...newestRevision(turn.state), configuration }] });
   beginToEnd(turn, "lb2");
@@ -30,7 +30,7 @@ function reaction(properties: Values, canReboot: boolean): readonly string[] {
 
 test("what could not be started is stopped: it may run all the same", () => {
   const stops = (rc: number) => {
-    const turn = new Turn(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
+    const turn = new StepContext(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
     const agent = { class: "ocf", provider: "heartbeat", type: "Dummy" } as const;
     const spec = { resource: "vip", agent, operation: "start", interval: 0, timeoutMs: 20_000, params: {} };
     start(turn, { callId: 1, spec, expectedRc: 0, digest: "", repeats: false });
