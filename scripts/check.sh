@@ -14,4 +14,4 @@ if command -v shellcheck >/dev/null 2>&1; then
   done
 fi
 
-node --test dist/test/unit/project/layers.test.js
+node --test dist/test/unit/project/purity.test.js

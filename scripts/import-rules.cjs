@@ -1,0 +1,118 @@
+/** The allowed imports, as a dependency-cruiser configuration. Type imports count. See ARCHITECTURE.md. */
+
+/** A folder of src/core may import only the folders before it. */
+const CORE = [
+  "model",
+  "cib",
+  "membership",
+  "links",
+  "quorum",
+  "witness",
+  "lease",
+  "fencing",
+  "scheduler",
+  "transition",
+  "planner",
+  "journal",
+  "alerts",
+  "protocol",
+  "client",
+  "access",
+  "joining",
+  "node",
+];
+
+/** Likewise in src/core/node. The files at its top level may import every subsystem. */
+const NODE = [
+  "context",
+  "journal",
+  "peers",
+  "replication",
+  "quorum",
+  "executor",
+  "fencer",
+  "controller",
+  "config",
+  "join",
+  "requests",
+];
+
+/** The other folders and the packages that each folder of src may import. */
+const SRC = {
+  core: { folders: [], packages: ["re2js"] },
+  formats: { folders: ["core"], packages: ["yaml", "zod"] },
+  wire: { folders: ["core"], packages: ["protobufjs"] },
+  agents: { folders: ["core", "formats"], packages: ["dbus-native"] },
+  client: { folders: ["core", "formats", "wire"], packages: [] },
+  daemon: { folders: ["core", "formats", "agents", "wire"], packages: ["commander", "pino", "zod"] },
+  sim: { folders: ["core", "formats", "wire"], packages: ["commander"] },
+  status: { folders: ["core", "formats"], packages: [] },
+  tui: { folders: ["core", "client", "status"], packages: ["blessed"] },
+  cli: {
+    folders: ["core", "formats", "agents", "client", "status", "tui"],
+    packages: ["commander", "prom-client", "zod"],
+  },
+};
+
+const forbid = (name, from, to) => ({ name, severity: "error", from, to });
+const anyOf = (names) => `(${names.join("|")})`;
+
+function layers(name, root, folders, exempt = []) {
+  return folders.map((folder, index) =>
+    forbid(
+      name,
+      { path: `^${root}/${folder}/`, pathNot: exempt },
+      { path: `^${root}/`, pathNot: `^${root}/${anyOf(folders.slice(0, index + 1))}/` },
+    ),
+  );
+}
+
+const NODE_STATE = "^src/core/node/context/state\\.ts$";
+const SUBSYSTEM_STATE = "^src/core/node/[^/]+/state\\.ts$";
+
+module.exports = {
+  forbidden: [
+    forbid("no-cycles", {}, { circular: true }),
+    forbid("unresolved", {}, { couldNotResolve: true }),
+    forbid("unlisted-folder", { path: "^src/", pathNot: `^src/${anyOf(Object.keys(SRC))}/` }, {}),
+    forbid("unlisted-folder", { path: "^src/core/", pathNot: `^src/core/${anyOf(CORE)}/` }, {}),
+    forbid("unlisted-folder", { path: "^src/core/node/[^/]+/", pathNot: `^src/core/node/${anyOf(NODE)}/` }, {}),
+    ...Object.entries(SRC).flatMap(([folder, { folders, packages }]) => [
+      forbid(
+        "folder-layers",
+        { path: `^src/${folder}/` },
+        { path: "^(src|lab|test)/", pathNot: `^src/${anyOf([folder, ...folders])}/` },
+      ),
+      forbid(
+        "package-homes",
+        { path: `^src/${folder}/` },
+        { path: "node_modules/", pathNot: `node_modules/${anyOf(packages)}/` },
+      ),
+    ]),
+    forbid("protobuf-only-in-wire", { path: "^src/", pathNot: "^src/wire/" }, { path: "^proto/" }),
+    forbid("no-io", { path: "^src/(core|formats)/" }, { dependencyTypes: ["core"] }),
+    ...layers("core-layers", "src/core", CORE),
+    ...layers("node-layers", "src/core/node", NODE, [NODE_STATE]),
+    forbid("node-state-composes-slices", { path: NODE_STATE }, { path: "^src/core/node/", pathNot: SUBSYSTEM_STATE }),
+    forbid("slices-stand-alone", { path: SUBSYSTEM_STATE, pathNot: NODE_STATE }, { path: "^src/core/node/" }),
+    forbid("node-is-private", { pathNot: "^src/(core/node|daemon|sim)/" }, { path: "^src/core/node/" }),
+    forbid(
+      "node-is-private",
+      { path: "^src/(daemon|sim)/" },
+      { path: "^src/core/node/", pathNot: "^src/core/node/node\\.ts$" },
+    ),
+    // Tools that are aliases of a crm command may run it.
+    forbid(
+      "programs-are-independent",
+      { path: "^src/cli/([^/]+)/", pathNot: "^src/cli/(common|operations)/" },
+      { path: "^src/cli/", pathNot: ["^src/cli/($1|common|operations)/", "^src/cli/crm/main\\.ts$"] },
+    ),
+    ...layers("cli-layers", "src/cli", ["common", "operations"]),
+  ],
+  options: {
+    // TypeScript 7 has no JavaScript API for dependency-cruiser to parse with.
+    parser: "swc",
+    doNotFollow: { path: "node_modules|proto/generated" },
+    enhancedResolveOptions: { exportsFields: ["exports"], conditionNames: ["import", "require", "node", "default"] },
+  },
+};

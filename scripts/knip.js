@@ -1,0 +1,17 @@
+/** Configures knip, which finds unused files, exports and dependencies. Entries are the files that nothing imports. */
+import { COMMANDS } from "../bin/command.js";
+
+const commands = Object.values(COMMANDS).map(({ module }) => module.replace(/^dist\/(.*)\.js$/, "$1.ts"));
+
+export default {
+  entry: [
+    ...commands,
+    "scripts/*.{js,cjs}",
+    "{src,lab,test}/**/main.ts",
+    "src/daemon/scheduler-thread.ts",
+    "src/sim/seed-worker.ts",
+    "lab/programs/*.ts",
+    "test/**/*.test.ts",
+  ],
+  project: ["{src,lab,test}/**/*.ts", "scripts/*.{js,cjs}"],
+};
