@@ -15,9 +15,9 @@ const FAR_AHEAD = new Date("2101-01-01");
 /** `crm` prints a word of another module; `crm_mon` fails with its own URL. */
 const MODULES: Readonly<Record<string, string>> = {
   "core/word.js": wordModule("first"),
-  "cli/crm.js":
-    'import { word } from "../core/word.js";\nexport async function crm() { console.log(word); return 3; }\n',
-  "cli/crm-mon.js": [
+  "cli/crm/main.js":
+    'import { word } from "../../core/word.js";\nexport async function crm() { console.log(word); return 3; }\n',
+  "cli/crm-mon/main.js": [
     "export async function crmMon([word]) {",
     'if (word === "fail") throw new Error(import.meta.url);',
     "}",
