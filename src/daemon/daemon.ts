@@ -18,13 +18,13 @@ import type { ExecutorEvents } from "./executor/executor-worker.js";
 import { IpcProxy, type IpcProxyHost } from "./ipc/ipc-proxy.js";
 import { IpcServer } from "./ipc/ipc-server.js";
 import { GuestDesk, newToken } from "./join-server.js";
-import { LayoutInFile } from "./layout-in-file.js";
 import { CarrierWatch } from "./links/carrier-watch.js";
 import { HeartbeatLinks } from "./links/heartbeat-links.js";
 import { PeerLinks } from "./links/peer-links.js";
 import type { ListenerHost } from "./links/psk-listener.js";
 import type { Logger } from "./log.js";
 import { Loop, type World } from "./loop.js";
+import { MembershipFileSync } from "./membership-file-sync.js";
 import { claimDirectory } from "./own-directory.js";
 import { rebootMachine } from "./reboot.js";
 import { StoreProxy } from "./store/store-proxy.js";
@@ -60,7 +60,7 @@ interface Parts {
   readonly commands: IpcProxy;
   readonly witness: WitnessClient;
   readonly watchdog: WatchdogDevice | undefined;
-  readonly file: LayoutInFile;
+  readonly file: MembershipFileSync;
 }
 
 export class Daemon {
@@ -129,7 +129,7 @@ export class Daemon {
     const { epoch, revisions } = store.disk;
     const facts = { incarnation: store.incarnation, epoch, revisions: revisions.length };
     this.logger.info(facts, `quorated ${version} starts`);
-    const file = new LayoutInFile(configFile, config.layout, loop.state().layout, this.logger);
+    const file = new MembershipFileSync(configFile, config.layout, loop.state().layout, this.logger);
     this.closers.unshift(() => file.close());
     loop.run(this.world({ store, ...links, executor, lifetimes, commands, witness, watchdog, file }));
   }

@@ -8,12 +8,12 @@
 import { randomBytes } from "node:crypto";
 import type { TLSSocket } from "node:tls";
 import { type Credentials, type Keyring, knownKeys } from "../core/cib/credentials.js";
-import type { MembershipConfig } from "../core/cib/layout.js";
+import type { MembershipConfig } from "../core/cib/membership-config.js";
 import type { Guest } from "../core/joining/admission.js";
 import { unexpiredTokens } from "../core/joining/tokens.js";
 import type { NodeName } from "../core/model/names.js";
 import type { Request, Response } from "../core/protocol/client-api.js";
-import { isNodeName } from "../core/quorum/layout-checks.js";
+import { isNodeName } from "../core/quorum/membership-validation.js";
 import { joinFrameCodec } from "../wire/codec.js";
 import { firstFrame } from "../wire/first-frame.js";
 import { type ProtocolVersion, versionRefusal } from "../wire/frames.js";

@@ -12,7 +12,7 @@
 import { randomBytes } from "node:crypto";
 import type { AlertRun } from "../core/alerts/alert-runs.js";
 import { type Credentials, credentialsOf, type Keyring, withoutCredentials } from "../core/cib/credentials.js";
-import type { MembershipConfig, WitnessOptions } from "../core/cib/layout.js";
+import type { MembershipConfig, WitnessOptions } from "../core/cib/membership-config.js";
 import type { Revision } from "../core/cib/revision.js";
 import type { JournalEntry } from "../core/journal/entry.js";
 import { assertNever } from "../core/model/invariant.js";

@@ -4,7 +4,7 @@
  * The command line tools read far more and check it against the cluster; a story needs only what changes something.
  */
 import { SECRET_CHANGES } from "../core/cib/secret-values.js";
-import type { LayoutEdit, Request } from "../core/protocol/client-api.js";
+import type { MembershipEdit, Request } from "../core/protocol/client-api.js";
 
 export function commandRequest(words: readonly string[]): Request {
   const [level = "", command = "", first = "", second] = words;
@@ -54,7 +54,7 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
   }),
 };
 
-function changeLayout(edits: readonly LayoutEdit[], comment: string, force = false): Request {
+function changeLayout(edits: readonly MembershipEdit[], comment: string, force = false): Request {
   return { kind: "change-layout", edits, force, comment };
 }
 

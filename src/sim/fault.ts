@@ -20,7 +20,7 @@ export type Fault =
   | NetworkFault
   | DiskFault
   | ClockFault
-  | LayoutFault
+  | MembershipFault
   | WorkFault
   | WitnessFault;
 
@@ -80,7 +80,7 @@ export type ClockFault =
   | { readonly kind: "wall-jump"; readonly node: NodeName; readonly byMs: Millis };
 
 /** No faults at all, but what administrators do meanwhile. */
-export type LayoutFault =
+export type MembershipFault =
   | { readonly kind: "votes"; readonly node: NodeName; readonly votes: number }
   | { readonly kind: "quorum-options"; readonly set: Values }
   /** Stopped, removed, and added again at the end. */

@@ -7,7 +7,7 @@
  */
 import { assertNever } from "../core/model/invariant.js";
 import type { NodeName } from "../core/model/names.js";
-import type { LayoutEdit } from "../core/protocol/client-api.js";
+import type { MembershipEdit } from "../core/protocol/client-api.js";
 import type { Disk } from "./disk.js";
 import type { DiskSpoiled, Fault, NetworkFault } from "./fault.js";
 import type { Link } from "./network.js";
@@ -320,7 +320,7 @@ export class Faults<State> {
     this.#changeLayout([{ kind: "add-node", node, addresses }]);
   }
 
-  #changeLayout(edits: readonly LayoutEdit[]): void {
+  #changeLayout(edits: readonly MembershipEdit[]): void {
     this.#ask({ kind: "change-layout", edits, force: false, comment: edits.map((edit) => edit.kind).join(" ") });
   }
 

@@ -3,7 +3,7 @@
  * fences. Drawn from a stream of chance of its own, so that the same faults can be tried on another kind by an option.
  */
 import type { Configuration } from "../core/cib/configuration.js";
-import type { QuorumOptions } from "../core/cib/layout.js";
+import type { QuorumOptions } from "../core/cib/membership-config.js";
 import { neededTimeout } from "../core/fencing/watchdog.js";
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName } from "../core/model/names.js";

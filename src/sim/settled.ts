@@ -6,7 +6,7 @@
  * no member.
  */
 import { historyOf } from "../core/cib/history.js";
-import { nodeIdsOf } from "../core/cib/layout.js";
+import { nodeIdsByName } from "../core/cib/membership-config.js";
 import { formatVersion, type Revision } from "../core/cib/revision.js";
 import { withSecretValues } from "../core/cib/secret-values.js";
 import type { JournalEntry } from "../core/journal/entry.js";
@@ -66,7 +66,14 @@ function amissWith<State>(world: World<State>, state: ClusterState): readonly st
   const { revision, status, layout, quorate, self } = state;
   const configuration = withSecretValues(revision);
   const now = world.machine(self).wall;
-  const { graph, placements } = schedule({ configuration, status, nodeIds: nodeIdsOf(layout), quorate, dc: self, now });
+  const { graph, placements } = schedule({
+    configuration,
+    status,
+    nodeIds: nodeIdsByName(layout),
+    quorate,
+    dc: self,
+    now,
+  });
   const left = graph.actions.filter((action) => action.kind !== "pseudo");
   if (left.length > 0) return left.map((action) => `${self} would still ${inWords(action)}`);
   const members = memberNames(state.view);
@@ -87,7 +94,7 @@ function misjudged<State>(world: World<State>, state: ClusterState, node: NodeNa
 
 function promotedOn({ revision, status, layout, quorate }: ClusterState, node: NodeName): ReadonlySet<string> {
   const configuration = withSecretValues(revision);
-  const facts = { configuration, status, nodeIds: nodeIdsOf(layout), quorate, now: 0 };
+  const facts = { configuration, status, nodeIds: nodeIdsByName(layout), quorate, now: 0 };
   const instances = currentView(facts).resources.flatMap(instanceViews);
   const promoted = instances.filter(({ on }) => on.some((place) => place.node === node && place.role === "Promoted"));
   return new Set(promoted.map(({ historyId }) => historyId));

@@ -42,7 +42,7 @@
 
 import type { Configuration } from "../core/cib/configuration.js";
 import { historyOf, orphansOf } from "../core/cib/history.js";
-import { nodeIdsOf, type QuorumOptions } from "../core/cib/layout.js";
+import { nodeIdsByName, type QuorumOptions } from "../core/cib/membership-config.js";
 import { formatVersion } from "../core/cib/revision.js";
 import { admit, quorumForSize } from "../core/joining/admission.js";
 import { memberNames } from "../core/membership/view.js";
@@ -220,7 +220,7 @@ function storyQuorum(
 }
 
 function configure<State>(story: Story<State>, body: readonly string[], parse: ParseConfiguration): readonly string[] {
-  const configuration = parse(body, nodeIdsOf(story.world.layout));
+  const configuration = parse(body, nodeIdsByName(story.world.layout));
   if (!story.begun) story.preload(configuration);
   else {
     const request = {
@@ -451,7 +451,7 @@ function shown<State>(story: Story<State>, node: NodeName): readonly string[] {
   const state = story.world.reportOf(node);
   if (!state) throw new RangeError(`${node} has no running daemon`);
   const { revision, status, layout, quorate, faults = [] } = state;
-  const facts = { configuration: revision.configuration, status, nodeIds: nodeIdsOf(layout), quorate, now: 0 };
+  const facts = { configuration: revision.configuration, status, nodeIds: nodeIdsByName(layout), quorate, now: 0 };
   const instances = currentView(facts).resources.flatMap(instanceViews);
   return [
     ...faults.map(({ message }) => message),

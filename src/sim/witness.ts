@@ -6,7 +6,7 @@
  * witness as long as no newer connection of the node has taken its place, but is answered to nobody. A process that is not
  * there refuses at once; a machine without power says nothing. A new process knows nothing of the old one.
  */
-import type { WitnessOptions } from "../core/cib/layout.js";
+import type { WitnessOptions } from "../core/cib/membership-config.js";
 import { formatViewId, memberNames } from "../core/membership/view.js";
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName } from "../core/model/names.js";

@@ -8,7 +8,7 @@
  */
 
 import { NO_REVISION } from "../core/cib/history.js";
-import type { MembershipConfig, QuorumOptions } from "../core/cib/layout.js";
+import type { MembershipConfig, QuorumOptions } from "../core/cib/membership-config.js";
 import { type AttemptResult, RETRY_WINDOW_MS } from "../core/client/retry.js";
 import type { JournalEntry } from "../core/journal/entry.js";
 import { memberNames, sameViewId } from "../core/membership/view.js";

@@ -1,5 +1,5 @@
 /** What a machine that joins and a member say to each other, as it travels: proto/join.proto. */
-import type { MembershipConfig } from "../core/cib/layout.js";
+import type { MembershipConfig } from "../core/cib/membership-config.js";
 import type { Guest } from "../core/joining/admission.js";
 import type { Millis } from "../core/model/duration.js";
 import type { RefusalCode } from "../core/protocol/client-api.js";

@@ -29,13 +29,13 @@ import type {
   XmlNote,
 } from "../core/cib/configuration.js";
 import type {
-  LayoutNode,
   MembershipConfig,
+  MembershipNode,
   QuorumOptions,
   QuorumStanding,
   TieBreaker,
   WitnessOptions,
-} from "../core/cib/layout.js";
+} from "../core/cib/membership-config.js";
 import type { Revision, RevisionVersion } from "../core/cib/revision.js";
 import type {
   Awaited,
@@ -341,7 +341,7 @@ const quorumOptions = record<QuorumOptions>({
 });
 
 export const layout = record<MembershipConfig>({
-  nodes: table(record<LayoutNode>({ id: number, addresses: list(text), votes: count })),
+  nodes: table(record<MembershipNode>({ id: number, addresses: list(text), votes: count })),
   quorum: quorumOptions,
   standing: optional(record<QuorumStanding>({ voters: optional(nameList), tieBreaker: optional(text) })),
 });

@@ -4,9 +4,9 @@ import type {
   Attempt,
   ClusterState,
   Edit,
-  LayoutEdit,
   LinkStatus,
   MachineReport,
+  MembershipEdit,
   Request,
   RequestBody,
   Response,
@@ -55,7 +55,7 @@ const edit = union<Edit>({
   "clear-pins": { resource: text, node: optional(text), endedBy: optional(number) },
 });
 
-const layoutEdit = union<LayoutEdit>({
+const layoutEdit = union<MembershipEdit>({
   "add-node": { node: text, id: optional(number), addresses: list(text), votes: optional(number) },
   "remove-node": { node: text },
   "node-addresses": { node: text, addresses: list(text) },

@@ -11,7 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { readMonOptions } from "../../src/cli/crm-mon/options.js";
-import { nodeIdsOf } from "../../src/core/cib/layout.js";
+import { nodeIdsByName } from "../../src/core/cib/membership-config.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { tableInput } from "../../src/core/scheduler/table-input.js";
 import { printQuestion } from "../../src/formats/cib-xml/print-status.js";
@@ -151,7 +151,7 @@ for (const [name, state] of Object.entries(CLUSTERS)) {
 
 function cibOf(state: ClusterState): string {
   const { revision, status, layout, quorate, dc } = state;
-  const facts = { configuration: revision.configuration, status, nodeIds: nodeIdsOf(layout), quorate, now: NOW };
+  const facts = { configuration: revision.configuration, status, nodeIds: nodeIdsByName(layout), quorate, now: NOW };
   const question = { ...tableInput(facts), ...(dc === undefined ? {} : { dc }) };
   // as Debian's Pacemaker would have written it
   const version = { epoch: "4", num_updates: "0", admin_epoch: "0" };

@@ -14,7 +14,7 @@ import { RUNNING } from "./cluster/running.js";
 import { TOKEN } from "./cluster/token.js";
 import { removeWitness } from "./cluster/witness.js";
 import type { Call, Commands } from "./command.js";
-import { addNodeEdit, changeLayout, knownOption, quorumSettings } from "./layout-requests.js";
+import { addNodeEdit, knownOption, membershipChangeRequest, quorumSettings } from "./membership-requests.js";
 import { removeNode } from "./node-removal.js";
 
 export const CLUSTER: Commands = {
@@ -79,7 +79,9 @@ async function quorum({ words, session, line }: Call): Promise<number> {
   }
 
   async function change(options: { set: Readonly<Record<string, string>>; remove: readonly string[] }) {
-    const said = await session.request(changeLayout({ kind: "quorum", ...options }, line, session.options.force));
+    const said = await session.request(
+      membershipChangeRequest({ kind: "quorum", ...options }, line, session.options.force),
+    );
     if (said) session.info(said);
     return ExitCode.ok;
   }
@@ -96,7 +98,7 @@ async function quorum({ words, session, line }: Call): Promise<number> {
 }
 
 async function add({ words, session, line }: Call): Promise<number> {
-  const said = await session.request(changeLayout(addNodeEdit(words), line, session.options.force));
+  const said = await session.request(membershipChangeRequest(addNodeEdit(words), line, session.options.force));
   if (said) session.info(said);
   session.info(
     `${words[0]} is a node of this cluster: start quorated on it, with the current key file and a quorate.yaml that lists all nodes`,

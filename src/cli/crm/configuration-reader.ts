@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../core/cib/configuration.js";
-import { nodeIdsOf } from "../../core/cib/layout.js";
+import { nodeIdsByName } from "../../core/cib/membership-config.js";
 import type { Path } from "../../core/cib/path.js";
 import type { Issue } from "../../core/cib/validation.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -44,7 +44,7 @@ export async function readConfiguration(
 ): Promise<ReadConfiguration> {
   const base = state.revision.configuration;
   const merge = method === "update" ? { merge: (read: Configuration) => mergeConfiguration(base, read) } : {};
-  const context = { nodeIds: nodeIdsOf(state.layout), base, leaveOut, ...merge };
+  const context = { nodeIds: nodeIdsByName(state.layout), base, leaveOut, ...merge };
   const written = file === undefined ? problemText : formatProblem;
   const result = await parse(text, file === "-" ? "stdin" : (file ?? ""), form ?? textForm(text), context);
   if (result.kind === "problems") throw refusal(result.problems, written, result.data ? ExitCode.data : undefined);

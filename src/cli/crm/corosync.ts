@@ -10,7 +10,7 @@ import { noSuchObject, notSupported, usageError } from "../common/command-error.
 import { ExitCode } from "../common/exit-codes.js";
 import { matchWord } from "./abbreviations.js";
 import type { Commands } from "./command.js";
-import { changeLayout } from "./layout-requests.js";
+import { membershipChangeRequest } from "./membership-requests.js";
 
 const WITNESS =
   "`crm corosync status qdevice` says what the witness lends; on its own machine: journalctl -u quorate-witness";
@@ -56,7 +56,7 @@ export const COROSYNC: Commands = {
       const { layout } = await session.state();
       const change = corosyncChange(layout, words[0] ?? "", words[1] ?? "");
       if (change.kind === "refused") throw usageError(change.why);
-      const said = await session.request(changeLayout(change.edit, line, session.options.force));
+      const said = await session.request(membershipChangeRequest(change.edit, line, session.options.force));
       if (said) session.info(said);
       return ExitCode.ok;
     },

@@ -3,7 +3,7 @@
 import { ExitCode } from "../common/exit-codes.js";
 import { waitForRotation } from "./cluster/rotate-key.js";
 import type { Call } from "./command.js";
-import { changeLayout } from "./layout-requests.js";
+import { membershipChangeRequest } from "./membership-requests.js";
 import { knownNode } from "./object-names.js";
 
 /** `--force` also drops what names the node in the configuration, and takes a lost node to be off. */
@@ -13,7 +13,9 @@ export async function removeNode({ session, line }: Pick<Call, "session" | "line
     session.info("nothing was done");
     return ExitCode.error;
   }
-  const said = await session.request(changeLayout({ kind: "remove-node", node }, line, session.options.force));
+  const said = await session.request(
+    membershipChangeRequest({ kind: "remove-node", node }, line, session.options.force),
+  );
   if (said) session.info(said);
   session.info(`${node} is no longer a node of this cluster`);
   await waitForRotation(session);

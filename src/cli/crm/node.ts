@@ -9,7 +9,7 @@ import { CommandError, noSuchObject, usageError } from "../common/command-error.
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
 import type { Call, Commands } from "./command.js";
-import { changeLayout, wholeNumber } from "./layout-requests.js";
+import { membershipChangeRequest, wholeNumber } from "./membership-requests.js";
 import { removeNode } from "./node-removal.js";
 import { knownNode } from "./object-names.js";
 
@@ -65,7 +65,7 @@ export const NODE: Commands = {
     run: async ({ words, session, line }) => {
       const node = knownNode(await session.state(), words[0] ?? "");
       const edit = { kind: "node-votes", node, votes: wholeNumber("the votes", words[1] ?? "") } as const;
-      const said = await session.request(changeLayout(edit, line, session.options.force));
+      const said = await session.request(membershipChangeRequest(edit, line, session.options.force));
       if (said) session.info(said);
       return ExitCode.ok;
     },

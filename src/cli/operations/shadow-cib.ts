@@ -12,7 +12,7 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../core/cib/configuration.js";
 import { applyEdit } from "../../core/cib/edits.js";
-import { nodeIdsOf } from "../../core/cib/layout.js";
+import { nodeIdsByName } from "../../core/cib/membership-config.js";
 import { restoreIds } from "../../core/cib/restored-ids.js";
 import type { RevisionVersion } from "../../core/cib/revision.js";
 import { nearestName } from "../../core/model/nearest-name.js";
@@ -85,7 +85,7 @@ export class Shadow {
   /** `from`: the version of the configuration that it was made from. */
   async write(configuration: Configuration, from: RevisionVersion, { layout }: ClusterState): Promise<void> {
     const { printCib } = await import("../../formats/cib-xml/cib-printer.js");
-    const text = printCib(configuration, { nodeIds: nodeIdsOf(layout), version: from });
+    const text = printCib(configuration, { nodeIds: nodeIdsByName(layout), version: from });
     try {
       await mkdir(directory(), { recursive: true, mode: 0o700 });
       await writePrivate(this.path, text);

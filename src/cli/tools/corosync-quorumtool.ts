@@ -1,5 +1,5 @@
 /** `corosync-quorumtool`: how the votes are counted, and by whom (corosync-quorumtool(8)). Exit code 2: not quorate, as there. */
-import { nodesById } from "../../core/cib/layout.js";
+import { nodesById } from "../../core/cib/membership-config.js";
 import { memberNames } from "../../core/membership/view.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { memberLines, quorumToolLines } from "../../status/text/quorum-lines.js";

@@ -78,9 +78,9 @@ async function checkLive(session: Session): Promise<Checked> {
   const issues = issuesIn(state.revision.configuration, state);
   const ofKind = (kind: "error" | "warning") => issues.filter(({ severity }) => severity === kind).map(issueText);
   const text = async () => {
-    const [{ printCib }, { nodeIdsOf }] = await Promise.all([
+    const [{ printCib }, { nodeIdsByName: nodeIdsOf }] = await Promise.all([
       import("../../formats/cib-xml/cib-printer.js"),
-      import("../../core/cib/layout.js"),
+      import("../../core/cib/membership-config.js"),
     ]);
     return printCib(state.revision.configuration, { nodeIds: nodeIdsOf(state.layout) });
   };

@@ -7,7 +7,7 @@
  */
 
 import type { Configuration, Values } from "../cib/configuration.js";
-import type { MembershipConfig } from "../cib/layout.js";
+import type { MembershipConfig } from "../cib/membership-config.js";
 import type { Revision } from "../cib/revision.js";
 import type { ClusterStatus, FencingRecord, NodeStatus, OperationRecord } from "../cib/status.js";
 import type { JournalEntry } from "../journal/entry.js";
@@ -65,13 +65,13 @@ function projectState(state: ClusterState, projection: Projection): ClusterState
     ...pick(state, "cluster", "self", "version", "view", "dc", "quorate", "quorumNote"),
     ...pick(state, "links", "witness", "stalls", "machines", "faults", "keyRotation"),
     activity: projection.output(state.activity),
-    layout: projectLayout(state.layout),
+    layout: projectMembership(state.layout),
     revision: projectRevision(state.revision, projection),
     status: projectStatus(state, projection),
   };
 }
 
-function projectLayout(layout: MembershipConfig): MembershipConfig {
+function projectMembership(layout: MembershipConfig): MembershipConfig {
   const nodes = mapValues(layout.nodes, (node) => pick(node, "id", "addresses", "votes"));
   return { ...pick(layout, "quorum", "standing"), nodes };
 }
@@ -81,8 +81,8 @@ function projectRevision(revision: Revision, projection: Projection): Revision {
     ...pick(revision, "version", "parent", "author", "time", "featureLevel"),
     comment: projection.comment(revision.comment),
     configuration: projection.configuration(revision.configuration),
-    ...(revision.layout && { layout: projectLayout(revision.layout) }),
-    ...(revision.layoutBefore && { layoutBefore: projectLayout(revision.layoutBefore) }),
+    ...(revision.layout && { layout: projectMembership(revision.layout) }),
+    ...(revision.layoutBefore && { layoutBefore: projectMembership(revision.layoutBefore) }),
   };
 }
 

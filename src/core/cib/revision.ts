@@ -6,7 +6,7 @@
  */
 import type { Configuration } from "./configuration.js";
 import type { Credentials } from "./credentials.js";
-import type { MembershipConfig } from "./layout.js";
+import type { MembershipConfig } from "./membership-config.js";
 import type { SecretValues } from "./secret-values.js";
 
 export interface RevisionVersion {

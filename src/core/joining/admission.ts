@@ -4,9 +4,9 @@
  */
 
 import type { Values } from "../cib/configuration.js";
-import type { MembershipConfig } from "../cib/layout.js";
+import type { MembershipConfig } from "../cib/membership-config.js";
 import type { NodeName } from "../model/names.js";
-import type { LayoutEdit, RefusalCode } from "../protocol/client-api.js";
+import type { MembershipEdit, RefusalCode } from "../protocol/client-api.js";
 
 export interface Guest {
   readonly node: NodeName;
@@ -16,7 +16,7 @@ export interface Guest {
 
 export type Admission =
   | { readonly kind: "known" }
-  | { readonly kind: "new"; readonly edits: readonly LayoutEdit[] }
+  | { readonly kind: "new"; readonly edits: readonly MembershipEdit[] }
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
 export function admit(layout: MembershipConfig, { node, addresses }: Guest): Admission {
@@ -28,7 +28,7 @@ export function admit(layout: MembershipConfig, { node, addresses }: Guest): Adm
 }
 
 /** With two_node goes what came with it: three nodes need not wait for all of them after a power cut. */
-function endOfTwo({ quorum }: MembershipConfig): readonly LayoutEdit[] {
+function endOfTwo({ quorum }: MembershipConfig): readonly MembershipEdit[] {
   return quorum.twoNode ? [{ kind: "quorum", set: { two_node: "false", wait_for_all: "false" }, remove: [] }] : [];
 }
 

@@ -15,7 +15,7 @@
  *
  * With one link there is nothing to choose, and heartbeats cost nothing here: it is up while membership hears the peer.
  */
-import { linkCount, type MembershipConfig } from "../cib/layout.js";
+import { linkCount, type MembershipConfig } from "../cib/membership-config.js";
 import { BEATS } from "../membership/state.js";
 import type { Member } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
@@ -143,7 +143,12 @@ function newPeer(name: NodeName, layout: MembershipConfig, count: number, wall: 
 }
 
 /** The nodes have changed. What is known of a peer stays, unless the number of links is another one. */
-export function followLayout(state: LinksState, layout: MembershipConfig, mono: number, wall: number): LinksState {
+export function applyMembershipConfig(
+  state: LinksState,
+  layout: MembershipConfig,
+  mono: number,
+  wall: number,
+): LinksState {
   const fresh = createLinks(state.self, layout, mono, wall);
   const { sent, round, roundAt } = state;
   if (fresh.count !== state.count) return { ...fresh, sent };

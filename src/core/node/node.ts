@@ -8,7 +8,7 @@
 
 import { maskExitReason } from "../access/secret-text.js";
 import { withoutCredentials } from "../cib/credentials.js";
-import { nodeIdsOf } from "../cib/layout.js";
+import { nodeIdsByName } from "../cib/membership-config.js";
 import { schedulerText } from "../cib/status.js";
 import { retire } from "../fencing/fencer.js";
 import { newFencer } from "../fencing/fencer-state.js";
@@ -147,7 +147,7 @@ export type { NodeState } from "./context/state.js";
 
 export function createNode(settings: NodeSettings, disk: DiskState, now: Now): Step<NodeState, NodeEffect> {
   const { self, incarnation, tokenMs } = settings;
-  const nodeIds = nodeIdsOf(settings.layout);
+  const nodeIds = nodeIdsByName(settings.layout);
   const state: NodeState = {
     settings,
     membership: createMembership({ self, incarnation, tokenMs, nodeIds }, disk.epoch, now.mono),
@@ -523,7 +523,7 @@ function followLayout(turn: StepContext): void {
   if (isRemoved(turn, layout)) return;
   turn.update({ table: rowsFor(turn.state.table, before, layout) });
   if (sameData(before, layout)) return;
-  const nodeIds = nodeIdsOf(layout);
+  const nodeIds = nodeIdsByName(layout);
   turn.update({ layout, nodeIds, layoutSince: revision.version });
   turn.emit({ kind: "layout", layout });
   followLinks(turn);

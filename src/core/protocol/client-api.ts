@@ -5,7 +5,7 @@
 
 import type { Configuration, Values } from "../cib/configuration.js";
 import type { JoinTokenInfo } from "../cib/credentials.js";
-import type { MembershipConfig } from "../cib/layout.js";
+import type { MembershipConfig } from "../cib/membership-config.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
 import type { SecretChange } from "../cib/secret-values.js";
 import type { ClusterStatus, FencingAction } from "../cib/status.js";
@@ -143,7 +143,7 @@ export type RequestBody =
   /** All of them at once. `force`: also what is refused as unsafe, where an administrator knows better. */
   | {
       readonly kind: "change-layout";
-      readonly edits: readonly LayoutEdit[];
+      readonly edits: readonly MembershipEdit[];
       readonly force: boolean;
       readonly comment: string;
     }
@@ -172,7 +172,7 @@ export type CredentialChange =
   /** Answered when the request is stored. `ClusterState.keyRotation` shows the progress. */
   | { readonly kind: "rotate-key"; readonly excludeOffline: boolean };
 
-export type LayoutEdit =
+export type MembershipEdit =
   /** By default the next free id, and one vote. */
   | {
       readonly kind: "add-node";

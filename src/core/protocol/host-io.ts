@@ -11,7 +11,7 @@ import type { AlertRun } from "../alerts/alert-runs.js";
 import type { AgentName, Values } from "../cib/configuration.js";
 import type { ClusterKey, Keyring } from "../cib/credentials.js";
 import type { Feature } from "../cib/feature-level.js";
-import type { MembershipConfig, WitnessOptions } from "../cib/layout.js";
+import type { MembershipConfig, WitnessOptions } from "../cib/membership-config.js";
 import type { Revision } from "../cib/revision.js";
 import type { Trace } from "../cib/tracing.js";
 import type { JournalEntry } from "../journal/entry.js";

@@ -11,7 +11,7 @@
  * Rules: votequorum(5), `last_man_standing`, `auto_tie_breaker_node` ("if the first node is present then it will be used,
  * if that node is not in either half then the second").
  */
-import type { MembershipConfig, QuorumStanding } from "../cib/layout.js";
+import type { MembershipConfig, QuorumStanding } from "../cib/membership-config.js";
 import { type NodeName, sortedNames } from "../model/names.js";
 import { tieBreakerOf, votersOf } from "./quorum.js";
 
@@ -21,7 +21,7 @@ export interface Adaptation {
   readonly why: string;
 }
 
-export function adaptLayout(
+export function adaptMembership(
   layout: MembershipConfig,
   members: readonly NodeName[],
   stood: boolean,

@@ -3,17 +3,17 @@
  * votequorum(5), and the witness's own.
  *
  * Reading is total: what cannot be read is a complaint that names its option, and the rest is read all the same.
- * What single options mean is decided here; which of them go together is decided by layout-checks.ts.
+ * What single options mean is decided here; which of them go together is decided by membership-validation.ts.
  */
 import type { Values } from "../cib/configuration.js";
 import {
   DEFAULT_QUORUM,
-  type LayoutNode,
   type MembershipConfig,
+  type MembershipNode,
   type QuorumOptions,
   type TieBreaker,
   type WitnessOptions,
-} from "../cib/layout.js";
+} from "../cib/membership-config.js";
 import { parseBoolean } from "../model/boolean.js";
 import { formatDuration, type Millis, parseDuration } from "../model/duration.js";
 import { isHostAddress, parseIpAddress } from "../model/ip-address.js";
@@ -49,7 +49,7 @@ const MOST_VOTES = 1_000_000;
 const LONGEST_WINDOW_MS: Millis = 24 * 3_600_000;
 const WITNESS_PORT = 5403;
 
-type Nodes = Readonly<Record<NodeName, Pick<LayoutNode, "id">>>;
+type Nodes = Readonly<Record<NodeName, Pick<MembershipNode, "id">>>;
 
 /** Unknown names are complained about, too. */
 export function readQuorumOptions(

@@ -9,7 +9,7 @@
  * So nothing that decides a tie or lowers what is expected may rest on a member's memory: it is part of the layout.
  * Rules: votequorum(5), by the names of its options; the votes of a witness as in corosync-qdevice(8).
  */
-import { type MembershipConfig, nodesById, type TieBreaker } from "../cib/layout.js";
+import { type MembershipConfig, nodesById, type TieBreaker } from "../cib/membership-config.js";
 import { type NodeName, sortedKeys, sortedNames } from "../model/names.js";
 
 export interface QuorumFacts {

@@ -1,6 +1,6 @@
 /** Converts the daemon's status table (cib/status.ts) to the scheduler's input. */
 import { type Configuration, isSameAgent } from "../cib/configuration.js";
-import type { MembershipConfig } from "../cib/layout.js";
+import type { MembershipConfig } from "../cib/membership-config.js";
 import {
   type ClusterStatus,
   type NodeState,

@@ -8,7 +8,7 @@
  * Questions go out several times a token, because the arbiter judges by them whom it sees; one at a time, but a new view
  * asks at once. Without an answer the lease of three tokens runs out, and with it the votes.
  */
-import type { WitnessOptions } from "../cib/layout.js";
+import type { WitnessOptions } from "../cib/membership-config.js";
 import { compareVersions, type RevisionVersion } from "../cib/revision.js";
 import { sameViewId, type View, type ViewId } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";

@@ -5,7 +5,7 @@
  *
  * Rules: corosync-qdevice(8), `ffsplit`, `lms`, `tie_breaker`.
  */
-import type { TieBreaker, WitnessOptions } from "../cib/layout.js";
+import type { TieBreaker, WitnessOptions } from "../cib/membership-config.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 

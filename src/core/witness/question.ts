@@ -4,7 +4,7 @@
  * Every node of a cluster asks several times a token. Most of the time that only says that it is there; the DC of a view
  * asks for the votes of its view. An answer may tell when to ask again, so the arbiter needs no timer and no second message.
  */
-import type { TieBreaker, WitnessOptions } from "../cib/layout.js";
+import type { TieBreaker, WitnessOptions } from "../cib/membership-config.js";
 import type { RevisionVersion } from "../cib/revision.js";
 import type { View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";

@@ -6,7 +6,7 @@
  * more often than a pause allows that doubles with each failure up to a second. So no timer runs here but those of questions.
  */
 import { connect } from "node:tls";
-import type { WitnessOptions } from "../../core/cib/layout.js";
+import type { WitnessOptions } from "../../core/cib/membership-config.js";
 import type { AskOutcome, WitnessKeyUpdate } from "../../core/protocol/host-io.js";
 import type { WitnessQuestion } from "../../core/witness/question.js";
 import { PROTOCOL, versionRefusal } from "../../wire/frames.js";

@@ -8,7 +8,7 @@
  * What is read is checked by the reader of quorate.yaml; its complaints are shown where their cause stands.
  */
 import type { Values } from "../../core/cib/configuration.js";
-import type { MembershipConfig } from "../../core/cib/layout.js";
+import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import type { Path } from "../../core/cib/path.js";
 import { parseIpAddress } from "../../core/model/ip-address.js";
 import { nearestName } from "../../core/model/nearest-name.js";
@@ -31,7 +31,7 @@ import { STANDARD_PORT, STANDARD_TOKEN_MS } from "../node-config/quorate-config.
 import { parseQuorateYaml } from "../node-config/quorate-yaml.js";
 import { printQuorateYaml } from "../node-config/quorate-yaml-printer.js";
 
-export interface ImportedLayout {
+export interface ImportedMembership {
   /** A quorate.yaml, each line with the one that it comes from; empty where there are problems. */
   readonly text: string;
   readonly problems: readonly Problem[];
@@ -43,7 +43,7 @@ export function importCorosync(
   text: string,
   file: string,
   addressOf: (name: string) => string | undefined,
-): ImportedLayout {
+): ImportedMembership {
   const { problems, report } = problemList(file);
   const translation = new Translation(file, report, addressOf);
   const printed = translation.print(readSections(text, report));

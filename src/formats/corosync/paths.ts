@@ -4,9 +4,9 @@
  *
  * It is a view of what Quorate has and no file: what corosync knows beyond that (its timeouts, its logging) is not here.
  */
-import { type MembershipConfig, nodesById } from "../../core/cib/layout.js";
+import { type MembershipConfig, nodesById } from "../../core/cib/membership-config.js";
 import type { NodeName } from "../../core/model/names.js";
-import type { LayoutEdit } from "../../core/protocol/client-api.js";
+import type { MembershipEdit } from "../../core/protocol/client-api.js";
 import { QUORUM_OPTIONS, quorumValues } from "../../core/quorum/options.js";
 import { mostWitnessVotes } from "../../core/quorum/quorum.js";
 
@@ -105,7 +105,7 @@ function indent(sections: readonly string[], depth: number): string {
 }
 
 export type CorosyncChange =
-  | { readonly kind: "edit"; readonly edit: LayoutEdit }
+  | { readonly kind: "edit"; readonly edit: MembershipEdit }
   | { readonly kind: "refused"; readonly why: string };
 
 export function corosyncChange(layout: MembershipConfig, path: string, value: string): CorosyncChange {

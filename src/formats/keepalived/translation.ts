@@ -6,7 +6,7 @@
  * passed over in silence: what is not used has a remark.
  */
 import type { Configuration, Values } from "../../core/cib/configuration.js";
-import { DEFAULT_QUORUM, type MembershipConfig } from "../../core/cib/layout.js";
+import { DEFAULT_QUORUM, type MembershipConfig } from "../../core/cib/membership-config.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";

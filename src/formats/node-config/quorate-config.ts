@@ -1,5 +1,5 @@
 /** What `quorate.yaml` says: which nodes form the cluster, how they reach each other, and where this one keeps things. */
-import type { MembershipConfig } from "../../core/cib/layout.js";
+import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 

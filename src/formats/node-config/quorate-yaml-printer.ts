@@ -3,7 +3,7 @@
  * is there, where everything else stays as somebody wrote it.
  */
 import { Document, isMap, isSeq, parseDocument } from "yaml";
-import { DEFAULT_QUORUM, type MembershipConfig, nodesById } from "../../core/cib/layout.js";
+import { DEFAULT_QUORUM, type MembershipConfig, nodesById } from "../../core/cib/membership-config.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { quorumValues } from "../../core/quorum/options.js";
 import { type QuorateConfig, STANDARD_PORT, STANDARD_TOKEN_MS } from "./quorate-config.js";
@@ -21,15 +21,15 @@ export function printQuorateYaml({ cluster, tokenMs, port, linkMode, layout, wat
     ...(watchdog ? { watchdog: { device: watchdog.device } } : {}),
   });
   document.commentBefore = HEAD;
-  return printWithLayout(document, layout);
+  return printWithMembership(document, layout);
 }
 
 /** The same text where it says the same. */
-export function withLayout(text: string, layout: MembershipConfig): string {
-  return printWithLayout(parseDocument(text), layout);
+export function withMembership(text: string, layout: MembershipConfig): string {
+  return printWithMembership(parseDocument(text), layout);
 }
 
-function printWithLayout(document: Document, layout: MembershipConfig): string {
+function printWithMembership(document: Document, layout: MembershipConfig): string {
   const nodes = document.createNode(nodesById(layout).map((name) => nodeEntry(name, layout)));
   if (isSeq(nodes)) for (const item of nodes.items) if (isMap(item)) item.flow = true;
   document.set("nodes", nodes);

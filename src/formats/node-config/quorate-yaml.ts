@@ -17,17 +17,17 @@
  * Everything wrong is reported at once, each with its place; nothing unknown is passed over. Options of `quorum` are those of
  * votequorum(5). Nodes and quorum are what a cluster begins with: later changes are in its own history, on every disk.
  */
-import type { LayoutNode, MembershipConfig, QuorumOptions } from "../../core/cib/layout.js";
+import type { MembershipConfig, MembershipNode, QuorumOptions } from "../../core/cib/membership-config.js";
 import { formatDuration, type Millis, parseDuration } from "../../core/model/duration.js";
 import { isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import {
   isNodeName,
   LARGEST_NODE_ID,
-  layoutComplaints,
   MOST_LINKS,
   MOST_NODE_VOTES,
-} from "../../core/quorum/layout-checks.js";
+  validateMembership,
+} from "../../core/quorum/membership-validation.js";
 import {
   QUORUM_OPTION_NAMES,
   QUORUM_OPTIONS,
@@ -93,7 +93,7 @@ function readConfig(root: YamlItem, report: Report): QuorateConfig | undefined {
     tokenMs: readToken(found.token, report),
     port: readWhole(found.port, "port", 1, 65_535, report) ?? STANDARD_PORT,
     linkMode: readWord(found.link_mode, "link_mode", LINK_MODES, "passive", report),
-    layout: { nodes: layoutNodes(nodes), quorum: readQuorum(found.quorum, layoutNodes(nodes), report) },
+    layout: { nodes: membershipNodes(nodes), quorum: readQuorum(found.quorum, membershipNodes(nodes), report) },
     stateDir: readPath(found.state, "state", STANDARD_PLACES.stateDir, report),
     runDir: readPath(found.run, "run", STANDARD_PLACES.runDir, report),
     ...readWatchdog(found.watchdog, report),
@@ -112,7 +112,7 @@ interface ConfiguredNode {
   readonly votes: number;
 }
 
-function layoutNodes(nodes: readonly ConfiguredNode[]): Readonly<Record<string, LayoutNode>> {
+function membershipNodes(nodes: readonly ConfiguredNode[]): Readonly<Record<string, MembershipNode>> {
   return Object.fromEntries(nodes.map(({ name, ...node }) => [name, node]));
 }
 
@@ -267,7 +267,7 @@ function readQuorum(item: YamlItem | undefined, nodes: MembershipConfig["nodes"]
   for (const { option, message, hint } of complaints) report(place(option), message, hint);
   if (complaints.length > 0 || Object.keys(nodes).length === 0) return options;
   // what is wrong with single nodes was found with its place in the list
-  for (const { about, message } of layoutComplaints({ nodes, quorum: options })) {
+  for (const { about, message } of validateMembership({ nodes, quorum: options })) {
     if (about.kind === "quorum") report(place(about.option), message);
     if (about.kind === "nodes") report(START, message);
   }

@@ -4,7 +4,7 @@
  * A node that is not heard on any link is a matter of the node list: here are those that are heard, but on fewer links than
  * they have. Their resources are none the worse for it, until the next link fails.
  */
-import { linkCount, nodesById } from "../../core/cib/layout.js";
+import { linkCount, nodesById } from "../../core/cib/membership-config.js";
 import type { ClusterState, LinkStatus } from "../../core/protocol/client-api.js";
 import type { DisplayOptions } from "../display-options.js";
 import { showsNode } from "../focus.js";

@@ -3,7 +3,7 @@
  *
  * Votes are those of the DC's word; while it has not judged, or this node is in no view, nothing is counted.
  */
-import { type LayoutNode, nodesById } from "../../core/cib/layout.js";
+import { type MembershipNode, nodesById } from "../../core/cib/membership-config.js";
 import { memberNames } from "../../core/membership/view.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -96,7 +96,7 @@ function field(name: string, value: string): string {
 }
 
 function memberLine({ layout, self }: ClusterState, node: NodeName, witness: string): string {
-  const { id, votes } = layout.nodes[node] as LayoutNode;
+  const { id, votes } = layout.nodes[node] as MembershipNode;
   const counted = votersOf(layout).includes(node) ? votes : 0;
   return `${String(id).padStart(10)} ${String(counted).padStart(10)}${witness} ${node}${node === self ? " (local)" : ""}`;
 }

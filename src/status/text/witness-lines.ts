@@ -1,5 +1,5 @@
 /** The witness of a cluster for people: a line of the summary, a warning, and as corosync-qdevice-tool(8) lays it out. */
-import { nodesById, type TieBreaker } from "../../core/cib/layout.js";
+import { nodesById, type TieBreaker } from "../../core/cib/membership-config.js";
 import { memberNames } from "../../core/membership/view.js";
 import { assertNever } from "../../core/model/invariant.js";
 import type { ClusterState, WitnessStatus } from "../../core/protocol/client-api.js";

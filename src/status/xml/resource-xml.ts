@@ -1,6 +1,6 @@
 /** Resources as XML, with what they are in, and where they are. */
 import { formatAgent } from "../../core/cib/configuration.js";
-import type { MembershipConfig } from "../../core/cib/layout.js";
+import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import { type GroupView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
 import type { XmlElement } from "../../formats/cib-xml/xml-element.js";
 import type { StatusModel } from "../model.js";

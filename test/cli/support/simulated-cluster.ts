@@ -6,7 +6,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { DEFAULT_QUORUM } from "../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
 import type { NodeState } from "../../../src/core/node/node.js";
 import { runSchedulerJob } from "../../../src/core/planner/scheduler-job.js";
 import type { ClusterState, Request, Response } from "../../../src/core/protocol/client-api.js";

@@ -1,5 +1,5 @@
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
-import { DEFAULT_QUORUM } from "../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 
 /** A cluster with a fence device that has a secret. `activity` tells one state from another. */

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { type TestContext, test } from "node:test";
 import { connect } from "node:tls";
 import { askToJoin, readJoinToken } from "../../../src/client/joining.js";
-import { DEFAULT_QUORUM, type MembershipConfig } from "../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM, type MembershipConfig } from "../../../src/core/cib/membership-config.js";
 import type { Request, Response } from "../../../src/core/protocol/client-api.js";
 import { type DeskHost, GuestDesk, newToken } from "../../../src/daemon/join-server.js";
 import { PeerLinks } from "../../../src/daemon/links/peer-links.js";

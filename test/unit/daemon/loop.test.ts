@@ -1,7 +1,7 @@
 /** The loop around a real node of a cluster of one, in a world that the test plays. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
 import { runSchedulerJob } from "../../../src/core/planner/scheduler-job.js";
 import type { DiskRecord } from "../../../src/core/protocol/host-io.js";
 import { Loop, type World } from "../../../src/daemon/loop.js";

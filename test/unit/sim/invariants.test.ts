@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
-import { DEFAULT_QUORUM, type MembershipConfig } from "../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM, type MembershipConfig } from "../../../src/core/cib/membership-config.js";
 import type { Revision } from "../../../src/core/cib/revision.js";
 import { Invariants, MARK_PREFIX } from "../../../src/sim/invariants.js";
 

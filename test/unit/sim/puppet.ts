@@ -1,7 +1,7 @@
 /**
  * A core of a few lines, to test the world with: it remembers what it was handed and answers what the test wants.
  */
-import { DEFAULT_QUORUM } from "../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
 import type { Now } from "../../../src/core/model/step.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../../src/core/protocol/host-io.js";
 import type { NodeCore } from "../../../src/sim/host.js";

@@ -12,7 +12,7 @@ import type {
   Template,
 } from "../../../src/core/cib/configuration.js";
 import type { Credentials } from "../../../src/core/cib/credentials.js";
-import type { MembershipConfig, TieBreaker } from "../../../src/core/cib/layout.js";
+import type { MembershipConfig, TieBreaker } from "../../../src/core/cib/membership-config.js";
 import type { Revision } from "../../../src/core/cib/revision.js";
 import type {
   ClusterStatus,
@@ -29,7 +29,7 @@ import type {
   ClusterState,
   CredentialChange,
   Edit,
-  LayoutEdit,
+  MembershipEdit,
   Request,
   Response,
 } from "../../../src/core/protocol/client-api.js";
@@ -361,7 +361,7 @@ const edit = oneOf<Edit>({
   "clear-pins": some({ resource: text }, { node: text, endedBy: number }),
 });
 
-const layoutEdit = oneOf<LayoutEdit>({
+const layoutEdit = oneOf<MembershipEdit>({
   "add-node": some({ node: text, addresses: fc.array(text, few) }, { id: number, votes: number }),
   "remove-node": fc.record({ node: text }),
   "node-addresses": fc.record({ node: text, addresses: fc.array(text, few) }),

@@ -4,7 +4,7 @@
  * In: this node's picture of the cluster, and facts of this machine.   Out: one line a subject, with what to do where it is not
  * well. What is of this machine alone (key, disk, time service) is to be asked on each node.
  */
-import { layoutDifferences } from "../../../core/cib/layout-differences.js";
+import { describeMembershipChanges } from "../../../core/cib/membership-changes.js";
 import { durationInWords } from "../../../core/model/duration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -106,7 +106,7 @@ function diskTroubles({ freeBytes, config }: MachineFacts): readonly string[] {
 }
 
 function fileTroubles({ layout }: ClusterState, { config }: MachineFacts): readonly string[] {
-  const differences = config ? layoutDifferences(config.layout, layout) : [];
+  const differences = config ? describeMembershipChanges(config.layout, layout) : [];
   return differences.length === 0
     ? []
     : [`says something else than the cluster, which counts: ${differences.join("; ")}`];

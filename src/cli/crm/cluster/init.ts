@@ -4,8 +4,8 @@
  * Options are those that operators know from the crm shell. What would need SSH to other machines is refused with what to do
  * instead: each machine joins by itself.
  */
-import type { MembershipConfig } from "../../../core/cib/layout.js";
-import { DEFAULT_QUORUM } from "../../../core/cib/layout.js";
+import type { MembershipConfig } from "../../../core/cib/membership-config.js";
+import { DEFAULT_QUORUM } from "../../../core/cib/membership-config.js";
 import { firstConfiguration } from "../../../core/joining/first-configuration.js";
 import { isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
 import { type QuorateConfig, STANDARD_PORT, STANDARD_TOKEN_MS } from "../../../formats/node-config/quorate-config.js";

@@ -22,7 +22,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import type { Call, Command } from "../command.js";
 import { readText } from "../configuration-text.js";
-import { changeLayout } from "../layout-requests.js";
+import { membershipChangeRequest } from "../membership-requests.js";
 import { ALL_STAGES } from "./init.js";
 import {
   configStep,
@@ -96,7 +96,7 @@ async function join(call: Call): Promise<number> {
   const { layout } = await untilMember(session);
   const names = Object.keys(layout.nodes);
   const set = quorumForSize(layout);
-  if (set) await session.request(changeLayout({ kind: "quorum", set, remove: [] }, COMMENT, false));
+  if (set) await session.request(membershipChangeRequest({ kind: "quorum", set, remove: [] }, COMMENT, false));
   if (set) say("two nodes: two_node is on, so that one goes on alone when it has fenced the other");
   say(`${guest.node} is a node of ${token.cluster}, with ${names.filter((name) => name !== guest.node).join(" ")}`);
   return ExitCode.ok;

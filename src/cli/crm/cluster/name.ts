@@ -7,7 +7,7 @@
 
 import { clusterProperty } from "../../../core/cib/option-tables.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { isNodeName } from "../../../core/quorum/layout-checks.js";
+import { isNodeName } from "../../../core/quorum/membership-validation.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Call, Command } from "../command.js";

@@ -4,7 +4,7 @@ import { ownAddressesTowards } from "../../../client/joining.js";
 import { isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
-import { isNodeName } from "../../../core/quorum/layout-checks.js";
+import { isNodeName } from "../../../core/quorum/membership-validation.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 

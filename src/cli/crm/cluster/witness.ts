@@ -11,7 +11,7 @@ import { CommandError, noSuchObject, usageError } from "../../common/command-err
 import { ExitCode } from "../../common/exit-codes.js";
 import { QUORATED } from "../../common/installation.js";
 import type { Call } from "../command.js";
-import { changeLayout } from "../layout-requests.js";
+import { membershipChangeRequest } from "../membership-requests.js";
 
 /** Options of the crm shell, by the names that they have here. */
 const SETTINGS = {
@@ -37,7 +37,9 @@ export async function addWitness({ options, session, line }: Call): Promise<numb
   const settings = Object.fromEntries(given.map(([option, name]) => [name, String(options[option])]));
   // two_node is for two nodes without a third voice
   const set = { two_node: "false", wait_for_all: "false", witness: address, ...settings };
-  const said = await session.request(changeLayout({ kind: "quorum", set, remove: [] }, line, session.options.force));
+  const said = await session.request(
+    membershipChangeRequest({ kind: "quorum", set, remove: [] }, line, session.options.force),
+  );
   session.info(said || `${host} lends its votes; see them with: crm corosync status qdevice`);
   return ExitCode.ok;
 }
@@ -45,7 +47,8 @@ export async function addWitness({ options, session, line }: Call): Promise<numb
 export async function removeWitness({ session, line }: Call): Promise<number> {
   const change = { kind: "quorum", set: {}, remove: ["witness"] } as const;
   session.info(
-    (await session.request(changeLayout(change, line, session.options.force))) || "no witness is asked any longer",
+    (await session.request(membershipChangeRequest(change, line, session.options.force))) ||
+      "no witness is asked any longer",
   );
   return ExitCode.ok;
 }

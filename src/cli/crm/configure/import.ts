@@ -6,8 +6,8 @@
  */
 import { lookup } from "node:dns/promises";
 import { hostname } from "node:os";
-import type { MembershipConfig } from "../../../core/cib/layout.js";
-import { isNodeName } from "../../../core/quorum/layout-checks.js";
+import type { MembershipConfig } from "../../../core/cib/membership-config.js";
+import { isNodeName } from "../../../core/quorum/membership-validation.js";
 import { formatProblem, type Problem } from "../../../formats/common/problem.js";
 import { type Remark, remarkLines } from "../../../formats/common/remark.js";
 import type { MachineFile } from "../../../formats/keepalived/translation.js";
@@ -25,7 +25,7 @@ export async function importFiles(call: Call): Promise<number> {
   const files = await Promise.all(call.words.map(readNamed));
   const [first] = files;
   const text = first?.text ?? "";
-  if (/^\s*(totem|nodelist)\s*\{/m.test(text)) return importLayout(call, files);
+  if (/^\s*(totem|nodelist)\s*\{/m.test(text)) return importMembership(call, files);
   if (/^\s*(global_defs|vrrp_\w+|virtual_server\w*|static_\w+|include\w?)\b/m.test(text) && textForm(text) !== "xml")
     return importMachines(call, files);
   return importConfiguration(call, files);
@@ -60,12 +60,12 @@ async function importMachines(call: Call, files: readonly NamedFile[]): Promise<
   say(session, remarks);
   const text = printWithSources(configuration, (path) => sources.find(path));
   if (call.options.apply) return takeText(call, text, { method: "replace", askAgents: !session.options.force });
-  session.print([...(layout ? await layoutComment(layout) : []), ...text.trimEnd().split("\n")]);
+  session.print([...(layout ? await membershipComment(layout) : []), ...text.trimEnd().split("\n")]);
   return ExitCode.ok;
 }
 
 /** The nodes are no part of the configuration, but of what a cluster begins with. */
-async function layoutComment(layout: MembershipConfig): Promise<readonly string[]> {
+async function membershipComment(layout: MembershipConfig): Promise<readonly string[]> {
   const { printQuorateYaml } = await import("../../../formats/node-config/quorate-yaml-printer.js");
   const { STANDARD_PORT: port, STANDARD_TOKEN_MS: tokenMs } = await import(
     "../../../formats/node-config/quorate-config.js"
@@ -94,7 +94,7 @@ function machineFiles(files: readonly NamedFile[]): readonly MachineFile[] {
 const KNOWN =
   "This machine knows its cluster now. Copy /etc/quorate/quorate.yaml and /etc/quorate/key to the other nodes, and type `crm cluster start` on each.";
 
-async function importLayout(call: Call, files: readonly NamedFile[]): Promise<number> {
+async function importMembership(call: Call, files: readonly NamedFile[]): Promise<number> {
   const { session } = call;
   const { file, text } = only(files);
   const { importCorosync } = await import("../../../formats/corosync/corosync-conf.js");

@@ -5,7 +5,7 @@
  * An object is related to what its crm line names: a constraint to its resources, a group to its members, a primitive to its agent.
  */
 import type { Configuration } from "../../../core/cib/configuration.js";
-import { nodeIdsOf } from "../../../core/cib/layout.js";
+import { nodeIdsByName } from "../../../core/cib/membership-config.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { crmStatements, type PrintedStatement } from "../../../formats/crm/printer.js";
@@ -19,7 +19,7 @@ export function select(
   before: Configuration,
 ): readonly string[] | undefined {
   if (words.length === 0) return undefined;
-  const nodeIds = nodeIdsOf(layout);
+  const nodeIds = nodeIdsByName(layout);
   const facts = {
     statements: crmStatements(revision.configuration, nodeIds),
     before: crmStatements(before, nodeIds),

@@ -6,7 +6,7 @@ import {
   EMPTY_CONFIGURATION,
   type Resource,
 } from "../../../core/cib/configuration.js";
-import { nodeIdsOf } from "../../../core/cib/layout.js";
+import { nodeIdsByName } from "../../../core/cib/membership-config.js";
 import { isSecretName, obscureSecrets } from "../../../core/cib/secrets.js";
 import { compilePattern, type Pattern } from "../../../core/model/pattern.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -55,7 +55,7 @@ async function printed(
   form: string | undefined,
   ids: readonly string[] | undefined,
 ): Promise<string> {
-  const nodeIds = nodeIdsOf(layout);
+  const nodeIds = nodeIdsByName(layout);
   if (form === undefined) {
     const { printCrmText } = await import("../../../formats/crm/printer.js");
     return printCrmText(configuration, nodeIds, { secrets: true, ...(ids ? { ids } : {}) });

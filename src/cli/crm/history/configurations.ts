@@ -3,7 +3,7 @@
  * and the daemon keeps the newest hundred.
  */
 import { findRevision, isEmpty } from "../../../core/cib/history.js";
-import { nodeIdsOf } from "../../../core/cib/layout.js";
+import { nodeIdsByName } from "../../../core/cib/membership-config.js";
 import { compareVersions, formatVersion, type Revision } from "../../../core/cib/revision.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
@@ -54,7 +54,7 @@ export async function showConfiguration(call: Call): Promise<number> {
   const { printCrmText } = await import("../../../formats/crm/printer.js");
   const { layout } = await session.liveState();
   session.info(`revision ${formatVersion(revision.version)} by ${revision.author}: ${revision.comment}`);
-  session.print(printCrmText(revision.configuration, nodeIdsOf(layout)).trimEnd().split("\n"));
+  session.print(printCrmText(revision.configuration, nodeIdsByName(layout)).trimEnd().split("\n"));
   return ExitCode.ok;
 }
 

@@ -10,7 +10,7 @@ import type { Configuration } from "../../cib/configuration.js";
 import type { Credentials } from "../../cib/credentials.js";
 import { newestFeatureUsed } from "../../cib/feature-level.js";
 import { isEmpty } from "../../cib/history.js";
-import type { MembershipConfig } from "../../cib/layout.js";
+import type { MembershipConfig } from "../../cib/membership-config.js";
 import { formatVersion, type Revision } from "../../cib/revision.js";
 import { type SecretValues, secretsFor } from "../../cib/secret-values.js";
 import { isError, validateChange } from "../../cib/validation.js";

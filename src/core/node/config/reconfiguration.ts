@@ -24,7 +24,7 @@
  */
 import type { Configuration } from "../../cib/configuration.js";
 import { type Credentials, credentialsOf, withRotationRequested } from "../../cib/credentials.js";
-import type { MembershipConfig } from "../../cib/layout.js";
+import type { MembershipConfig } from "../../cib/membership-config.js";
 import { devicesNaming, mentionsOf, withoutNode } from "../../cib/node-mentions.js";
 import { compareVersions, type Revision } from "../../cib/revision.js";
 import { type ClusterStatus, NEW_NODE_STATUS, type OneShotRequest } from "../../cib/status.js";
@@ -32,10 +32,10 @@ import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
 import { sameData } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
-import type { LayoutEdit, Request } from "../../protocol/client-api.js";
+import type { MembershipEdit, Request } from "../../protocol/client-api.js";
 import type { Heartbeat } from "../../protocol/peer-messages.js";
-import { adaptLayout } from "../../quorum/adaptation.js";
-import { editLayout } from "../../quorum/layout-edits.js";
+import { adaptMembership } from "../../quorum/adaptation.js";
+import { applyMembershipEdits } from "../../quorum/membership-edits.js";
 import { judgeAlike } from "../../quorum/quorum.js";
 import { answer, type Refusal } from "../context/reply.js";
 import type { Client, DcState, QueuedRequest } from "../context/state.js";
@@ -76,7 +76,7 @@ export function changeLayout(
   const unfinished =
     turn.dc.revision.layoutBefore && "an earlier change of the nodes or votes is not on every disk yet";
   if (unfinished) return { code: "try-again", message: `${unfinished}: try again` };
-  const edited = editLayout(before, request.edits);
+  const edited = applyMembershipEdits(before, request.edits);
   if (edited.kind === "refused") return { code: edited.code, message: edited.message };
 
   const removed = removedNodes(request.edits);
@@ -84,7 +84,7 @@ export function changeLayout(
   if (unsafe) return { code: "unsafe", message: unsafe };
   const { configuration } = turn.dc.revision;
   const members = memberNames(turn.dc.view);
-  const layout = adaptLayout(edited.layout, members, false)?.layout ?? edited.layout;
+  const layout = adaptMembership(edited.layout, members, false)?.layout ?? edited.layout;
   const to: Client = { node: queued.from, id: queued.id };
   if (sameData(before, layout)) return confirmCurrent(turn, to, "it is so already");
   const obstacle =
@@ -106,7 +106,7 @@ export function changeLayout(
   return undefined;
 }
 
-function removedNodes(edits: readonly LayoutEdit[]): readonly NodeName[] {
+function removedNodes(edits: readonly MembershipEdit[]): readonly NodeName[] {
   return edits.flatMap((edit) => (edit.kind === "remove-node" ? [edit.node] : []));
 }
 
@@ -338,7 +338,7 @@ export function tendLayout(turn: StepContext): void {
   }
   const layout = layoutInForce(turn.state);
   if (!adapts(layout) || writeObstacle(turn)) return;
-  const adaptation = adaptLayout(layout, memberNames(view), turn.now.mono >= windowEnd(turn.dc, layout));
+  const adaptation = adaptMembership(layout, memberNames(view), turn.now.mono >= windowEnd(turn.dc, layout));
   if (!adaptation || !judgeBy(turn, adaptation.layout).quorate) return;
   const { configuration } = revision;
   const change = { author: "quorated", comment: adaptation.why, configuration, layout: adaptation.layout };

@@ -5,7 +5,7 @@
  * that are all of one shape are copied several times faster, and each heartbeat makes copies.
  */
 
-import type { MembershipConfig } from "../../cib/layout.js";
+import type { MembershipConfig } from "../../cib/membership-config.js";
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
 import type { ClusterStatus, OperationRecord } from "../../cib/status.js";
 import type { FencerState } from "../../fencing/fencer-state.js";

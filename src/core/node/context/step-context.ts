@@ -5,7 +5,7 @@
  * are heartbeats, which change little but several times.
  * What a node sends to itself (a DC is a member of its own view) does not leave the step: it waits in `inbox`.
  */
-import type { LayoutNode, MembershipConfig } from "../../cib/layout.js";
+import type { MembershipConfig, MembershipNode } from "../../cib/membership-config.js";
 import type { Revision } from "../../cib/revision.js";
 import type { ClusterStatus } from "../../cib/status.js";
 import type { JournalEntry } from "../../journal/entry.js";
@@ -160,7 +160,7 @@ export function layoutToFollow(state: Pick<NodeState, "revisions" | "settings">)
 }
 
 /** By a change of the nodes that is half done. */
-export function nodesToRemove({ layout, layoutBefore }: Revision): readonly (readonly [NodeName, LayoutNode])[] {
+export function nodesToRemove({ layout, layoutBefore }: Revision): readonly (readonly [NodeName, MembershipNode])[] {
   return Object.entries(layoutBefore?.nodes ?? {}).filter(([node]) => !layout?.nodes[node]);
 }
 

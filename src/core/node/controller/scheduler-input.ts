@@ -1,6 +1,6 @@
 /** What the scheduler is asked: at a DC as it is now, and about a cluster as one of its nodes shows it. */
 
-import { nodeIdsOf } from "../../cib/layout.js";
+import { nodeIdsByName } from "../../cib/membership-config.js";
 import { isProbe } from "../../cib/operation-result.js";
 import { withSecretValues } from "../../cib/secret-values.js";
 import type { ClusterStatus, NodeStatus } from "../../cib/status.js";
@@ -48,5 +48,5 @@ function runsNothing({ operations }: NodeStatus): boolean {
 /** Without the values of secrets. `now`: wall clock. */
 export function factsOf({ revision, status, layout, quorate }: ClusterState, now: number): TableFacts {
   const { configuration } = revision;
-  return { configuration, status, nodeIds: nodeIdsOf(layout), quorate, ...leasesSeen(status, layout), now };
+  return { configuration, status, nodeIds: nodeIdsByName(layout), quorate, ...leasesSeen(status, layout), now };
 }

@@ -1,5 +1,5 @@
 /** A node's links: what its heartbeats say of them, and what those of its peers tell. */
-import { beat, followLayout, heardOn, type LinksStep } from "../../links/links.js";
+import { applyMembershipConfig, beat, heardOn, type LinksStep } from "../../links/links.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import type { Heartbeat } from "../../protocol/peer-messages.js";
 import type { StepContext } from "../context/step-context.js";
@@ -22,7 +22,7 @@ export function countHeartbeat(turn: StepContext): Pick<Heartbeat, "number" | "d
 
 export function followLinks(turn: StepContext): void {
   const { links, layout } = turn.state;
-  turn.update({ links: followLayout(links, layout, turn.now.mono, turn.now.wall) });
+  turn.update({ links: applyMembershipConfig(links, layout, turn.now.mono, turn.now.wall) });
 }
 
 /** What the machine says of its own interfaces. */

@@ -4,7 +4,7 @@
  * Only the DC of a view knows all that the verdict rests on: the newest layout among its members, and what the witness
  * lends. The word of a DC holds for its view only; a node that is in no view, or whose DC has not judged yet, has no quorum.
  */
-import type { MembershipConfig } from "../../cib/layout.js";
+import type { MembershipConfig } from "../../cib/membership-config.js";
 import type { ClusterStatus, QuorumStatus } from "../../cib/status.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames, sameViewId, type ViewId } from "../../membership/view.js";

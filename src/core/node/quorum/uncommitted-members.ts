@@ -9,7 +9,7 @@
  * Stories: test/scenario/quorum-remove-node-back-and-forgotten.scn, quorum-add-node-forgotten.scn
  */
 import { findRevision } from "../../cib/history.js";
-import type { MembershipConfig } from "../../cib/layout.js";
+import type { MembershipConfig } from "../../cib/membership-config.js";
 import { compareVersions, type Revision } from "../../cib/revision.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";

@@ -7,7 +7,7 @@
  * A view that is quorate only with the votes waits a moment for the first answer, with its first decision: it would stop
  * everything, to start it again when the answer comes.
  */
-import type { MembershipConfig, WitnessOptions } from "../../cib/layout.js";
+import type { MembershipConfig, WitnessOptions } from "../../cib/membership-config.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { WitnessStatus } from "../../protocol/client-api.js";

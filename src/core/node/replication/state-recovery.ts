@@ -28,7 +28,7 @@
  * with one of them the view has what the node forgot.)
  */
 import { isEmpty } from "../../cib/history.js";
-import type { MembershipConfig } from "../../cib/layout.js";
+import type { MembershipConfig } from "../../cib/membership-config.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { MemberReport, PeerMessage } from "../../protocol/peer-messages.js";

@@ -1,7 +1,7 @@
 /** Very many nodes: too many for a story that a person would read. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import { memberNames } from "../../../../src/core/membership/view.js";
 import { productionCore } from "../../../../src/sim/host.js";
 import { World } from "../../../../src/sim/world.js";

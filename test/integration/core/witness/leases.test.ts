@@ -8,7 +8,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import type { WitnessOptions } from "../../../../src/core/cib/layout.js";
+import type { WitnessOptions } from "../../../../src/core/cib/membership-config.js";
 import { memberNames, type View } from "../../../../src/core/membership/view.js";
 import type { NodeName } from "../../../../src/core/model/names.js";
 import { type ArbiterState, createArbiter, stepArbiter } from "../../../../src/core/witness/arbiter.js";

@@ -1,8 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM, type MembershipConfig, type QuorumOptions } from "../../../../src/core/cib/layout.js";
+import {
+  DEFAULT_QUORUM,
+  type MembershipConfig,
+  type QuorumOptions,
+} from "../../../../src/core/cib/membership-config.js";
 import { admit, quorumForSize } from "../../../../src/core/joining/admission.js";
-import { editLayout } from "../../../../src/core/quorum/layout-edits.js";
+import { applyMembershipEdits } from "../../../../src/core/quorum/membership-edits.js";
 
 function layoutOf(size: number, quorum: Partial<QuorumOptions> = {}): MembershipConfig {
   const nodes = Array.from({ length: size }, (_, index) => {
@@ -22,7 +26,7 @@ test("the third node ends what two nodes needed", () => {
   const two = layoutOf(2, { twoNode: true, waitForAll: true });
   const admission = admit(two, lb3);
   assert.ok(admission.kind === "new");
-  const edited = editLayout(two, admission.edits);
+  const edited = applyMembershipEdits(two, admission.edits);
   assert.ok(edited.kind === "edited");
   const { twoNode, waitForAll } = edited.layout.quorum;
   assert.deepEqual([twoNode, waitForAll, edited.notes], [false, false, []]);

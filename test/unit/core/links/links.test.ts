@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { DEFAULT_QUORUM, type MembershipConfig } from "../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM, type MembershipConfig } from "../../../../src/core/cib/membership-config.js";
 import {
+  applyMembershipConfig,
   beat,
   createLinks,
-  followLayout,
   heardOn,
   type LinksState,
   type LinksStep,
@@ -211,7 +211,7 @@ describe("with several links", () => {
 describe("when the nodes change", () => {
   test("what is known of those that stay is kept", () => {
     const ear = new Ear(["a", "c", "d"], 2).beats(5, { c: [0, 1], d: [0, 1] }).beats(3, { c: [1], d: [0, 1] });
-    ear.state = followLayout(ear.state, layout(["a", "b", "c"], 2), ear.now, ear.now);
+    ear.state = applyMembershipConfig(ear.state, layout(["a", "b", "c"], 2), ear.now, ear.now);
     assert.deepEqual([ear.up("b"), ear.up("c"), ear.up("d")], [[], [1], []]);
     assert.deepEqual(ear.state.deafOn, [{ node: "c", links: [0] }]);
     ear.beats(1, { b: [0, 1], c: [1] });
@@ -221,7 +221,7 @@ describe("when the nodes change", () => {
 
   test("another number of links begins anew; this node's heartbeats count on", () => {
     const ear = new Ear(["a", "b"], 2).beats(5, { b: [0, 1] });
-    ear.state = followLayout(ear.state, layout(["a", "b"], 3), ear.now, ear.now);
+    ear.state = applyMembershipConfig(ear.state, layout(["a", "b"], 3), ear.now, ear.now);
     assert.deepEqual(ear.up("b"), []);
     ear.beats(1, { b: [2] });
     assert.deepEqual(ear.up("b"), [0, 1, 2]);

@@ -1,7 +1,7 @@
 /** Networks torn at random, too many for stories: whatever is cut, everybody comes to rest, and together again once it is healed. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import { productionCore } from "../../../../src/sim/host.js";
 import { Random } from "../../../../src/sim/random.js";
 import { World } from "../../../../src/sim/world.js";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration, Primitive, Rule, Values } from "../../../../src/core/cib/configuration.js";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import { StepContext } from "../../../../src/core/node/context/step-context.js";
 import { becomeDc } from "../../../../src/core/node/join/dc.js";
 import { guardRequest } from "../../../../src/core/node/requests/guard.js";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { type Keyring, resolveKeyring } from "../../../../src/core/cib/credentials.js";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import { type NodeState, stepNode } from "../../../../src/core/node/node.js";
 import type { CredentialChange, Request } from "../../../../src/core/protocol/client-api.js";
 import { commandRequest } from "../../../../src/sim/commands.js";

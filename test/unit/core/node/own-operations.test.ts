@@ -1,7 +1,7 @@
 /** What a node reports of its own operations when a DC meant to run one anew, and the view ended before it said so. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import { type OperationRecord, operationKey } from "../../../../src/core/cib/status.js";
 import { StepContext } from "../../../../src/core/node/context/step-context.js";
 import { followChanges, ownOperations } from "../../../../src/core/node/executor/operations.js";

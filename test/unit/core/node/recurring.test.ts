@@ -1,7 +1,7 @@
 /** When a recurring monitor runs: a whole number of intervals after its first run, and never twice at a time. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import type { NodeState } from "../../../../src/core/node/context/state.js";
 import { StepContext } from "../../../../src/core/node/context/step-context.js";
 import {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import { createNode, stepNode } from "../../../../src/core/node/node.js";
 
 test("what a client was not allowed to ask for is noted, without values, also where there is no DC to tell", () => {

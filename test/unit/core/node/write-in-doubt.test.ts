@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import { WRITE_IN_DOUBT } from "../../../../src/core/protocol/host-io.js";
 import { productionCore } from "../../../../src/sim/host.js";
 import { World } from "../../../../src/sim/world.js";

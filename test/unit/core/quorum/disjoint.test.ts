@@ -5,11 +5,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { DEFAULT_QUORUM, type MembershipConfig, type TieBreaker } from "../../../../src/core/cib/layout.js";
-import type { LayoutEdit } from "../../../../src/core/protocol/client-api.js";
-import { adaptLayout } from "../../../../src/core/quorum/adaptation.js";
-import { layoutComplaints } from "../../../../src/core/quorum/layout-checks.js";
-import { editLayout } from "../../../../src/core/quorum/layout-edits.js";
+import { DEFAULT_QUORUM, type MembershipConfig, type TieBreaker } from "../../../../src/core/cib/membership-config.js";
+import type { MembershipEdit } from "../../../../src/core/protocol/client-api.js";
+import { adaptMembership } from "../../../../src/core/quorum/adaptation.js";
+import { applyMembershipEdits } from "../../../../src/core/quorum/membership-edits.js";
+import { validateMembership } from "../../../../src/core/quorum/membership-validation.js";
 import { judgeAlike, judgeQuorum, mostWitnessVotes } from "../../../../src/core/quorum/quorum.js";
 
 const NAMES = ["a", "b", "c", "d", "e", "f", "g"];
@@ -22,7 +22,7 @@ const tieBreaker = (names: readonly string[]): fc.Arbitrary<TieBreaker> =>
   );
 
 /** Any that passes; two_node excepted, which gives the promise up. */
-const anyLayout: fc.Arbitrary<MembershipConfig> = fc
+const anyMembership: fc.Arbitrary<MembershipConfig> = fc
   .integer({ min: 1, max: NAMES.length })
   .chain((size) => {
     const names = NAMES.slice(0, size);
@@ -68,13 +68,13 @@ const anyLayout: fc.Arbitrary<MembershipConfig> = fc
       standing,
     };
   })
-  .filter((layout) => layoutComplaints(layout).length === 0);
+  .filter((layout) => validateMembership(layout).length === 0);
 
 test("by one layout: of two disjoint parts one at most is quorate, whoever of them has the witness", () => {
   let tried = 0;
   const parts = fc.array(fc.constantFrom("one", "other", "down"), { minLength: 7, maxLength: 7 });
   fc.assert(
-    fc.property(anyLayout, parts, fc.boolean(), (layout, side, witnessOnOne) => {
+    fc.property(anyMembership, parts, fc.boolean(), (layout, side, witnessOnOne) => {
       const part = (name: string) => Object.keys(layout.nodes).filter((_, index) => side[index] === name);
       const quorate = (members: readonly string[], holds: boolean) =>
         judgeQuorum({ members, layout, allSeen: true, witnessVotes: holds ? mostWitnessVotes(layout) : 0 }).quorate;
@@ -100,7 +100,12 @@ interface Disk {
 type Step =
   | { readonly kind: "split"; readonly sides: readonly number[] }
   /** The part of this node wants to change the layout; `reached`: whose disks a write comes to before the DC dies. */
-  | { readonly kind: "change"; readonly node: number; readonly edit: LayoutEdit; readonly reached: readonly boolean[] }
+  | {
+      readonly kind: "change";
+      readonly node: number;
+      readonly edit: MembershipEdit;
+      readonly reached: readonly boolean[];
+    }
   /** The part of this node does by itself what it would do: completes, or adapts. */
   | { readonly kind: "tend"; readonly node: number; readonly stood: boolean; readonly reached: readonly boolean[] };
 
@@ -109,10 +114,12 @@ const reached = fc.oneof(
   fc.array(fc.boolean(), { minLength: NAMES.length, maxLength: NAMES.length }),
 );
 const nodeName = fc.constantFrom(...NAMES);
-const edit: fc.Arbitrary<LayoutEdit> = fc.oneof(
+const edit: fc.Arbitrary<MembershipEdit> = fc.oneof(
   fc.record({ kind: fc.constant("node-votes" as const), node: nodeName, votes: fc.nat(3) }),
   fc.record({ kind: fc.constant("remove-node" as const), node: nodeName }),
-  nodeName.map((node): LayoutEdit => ({ kind: "add-node", node, addresses: [`198.18.1.${NAMES.indexOf(node) + 1}`] })),
+  nodeName.map(
+    (node): MembershipEdit => ({ kind: "add-node", node, addresses: [`198.18.1.${NAMES.indexOf(node) + 1}`] }),
+  ),
   fc
     .constantFrom<Record<string, string>>(
       { last_man_standing: "true" },
@@ -122,7 +129,7 @@ const edit: fc.Arbitrary<LayoutEdit> = fc.oneof(
       { auto_tie_breaker: "false" },
       { expected_votes: "6" },
     )
-    .map((set): LayoutEdit => ({ kind: "quorum", set, remove: [] })),
+    .map((set): MembershipEdit => ({ kind: "quorum", set, remove: [] })),
 );
 const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({
@@ -218,14 +225,14 @@ class Cluster {
     else if (this.#write(part, { layout, before }, reached)) this.#write(part, { layout }, reached.toReversed());
   }
 
-  change(node: number, wanted: LayoutEdit, reached: readonly boolean[]): void {
+  change(node: number, wanted: MembershipEdit, reached: readonly boolean[]): void {
     const part = this.partOf(node);
     const newest = this.newest(part);
     if (!newest || newest.before || !this.isQuorate(part)) return;
     if (wanted.kind === "remove-node" && part.includes(wanted.node)) return;
-    const edited = editLayout(newest.layout, [wanted]);
+    const edited = applyMembershipEdits(newest.layout, [wanted]);
     if (edited.kind === "refused" || edited.layout.quorum.twoNode) return;
-    const layout = adaptLayout(edited.layout, part, false)?.layout ?? edited.layout;
+    const layout = adaptMembership(edited.layout, part, false)?.layout ?? edited.layout;
     this.#begin(part, newest.layout, layout, reached);
   }
 
@@ -239,7 +246,7 @@ class Cluster {
       if (this.#write(part, { layout, before }, reached)) this.#write(part, { layout }, reached.toReversed());
       return;
     }
-    const adapted = adaptLayout(newest.layout, part, stood);
+    const adapted = adaptMembership(newest.layout, part, stood);
     if (adapted) this.#begin(part, newest.layout, adapted.layout, reached);
   }
 
@@ -255,7 +262,7 @@ test("through splits, merges and changes that end half way: two parts are never 
   let quorate = 0;
   fc.assert(
     fc.property(
-      anyLayout.filter((layout) => Object.keys(layout.nodes).length >= 3 && !layout.quorum.witness),
+      anyMembership.filter((layout) => Object.keys(layout.nodes).length >= 3 && !layout.quorum.witness),
       fc.array(step, { minLength: 5, maxLength: 40 }),
       ({ standing: _standing, ...layout }, steps) => {
         const cluster = new Cluster(Object.keys(layout.nodes), layout);

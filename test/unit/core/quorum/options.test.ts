@@ -2,16 +2,16 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import {
   editedQuorumValues,
   QUORUM_OPTION_NAMES,
   quorumValues,
   readQuorumOptions,
 } from "../../../../src/core/quorum/options.js";
-import { layoutOf } from "./layouts.js";
+import { membershipConfig } from "./membership-configs.js";
 
-const { nodes } = layoutOf("a b c d");
+const { nodes } = membershipConfig("a b c d");
 const read = (values: Record<string, string>) => readQuorumOptions(values, nodes);
 const options = (values: Record<string, string>) => {
   const { options, complaints } = read(values);
@@ -107,7 +107,7 @@ describe("quorum options", () => {
 
 describe("edited quorum options", () => {
   const edited = (before: Record<string, string>, set: Record<string, string>, remove: readonly string[] = []) =>
-    options(editedQuorumValues(layoutOf("a b c d", options(before)), set, remove));
+    options(editedQuorumValues(membershipConfig("a b c d", options(before)), set, remove));
 
   it("take along what goes with them", () => {
     assert.equal(edited({}, { two_node: "1" }).waitForAll, true);

@@ -5,9 +5,9 @@ import {
   type MembershipConfig,
   type QuorumOptions,
   type QuorumStanding,
-} from "../../../../src/core/cib/layout.js";
+} from "../../../../src/core/cib/membership-config.js";
 import { judgeQuorum, type QuorumFacts } from "../../../../src/core/quorum/quorum.js";
-import { layoutOf } from "./layouts.js";
+import { membershipConfig } from "./membership-configs.js";
 
 interface Case {
   readonly members: string;
@@ -19,7 +19,7 @@ interface Case {
 
 function facts({ members, of, before, allSeen = true, witnessVotes = 0 }: Case): QuorumFacts {
   const names = members.split(" ").filter((name) => name !== "");
-  return { members: names, layout: of ?? layoutOf("a b c"), layoutBefore: before, allSeen, witnessVotes };
+  return { members: names, layout: of ?? membershipConfig("a b c"), layoutBefore: before, allSeen, witnessVotes };
 }
 
 function rule(what: string, cases: readonly (readonly [facts: Case, verdict: boolean, note: string])[]): void {
@@ -32,22 +32,22 @@ function rule(what: string, cases: readonly (readonly [facts: Case, verdict: boo
 }
 
 const options = (names: string, quorum: Partial<QuorumOptions>, standing?: QuorumStanding) =>
-  layoutOf(names, quorum, standing);
+  membershipConfig(names, quorum, standing);
 
 rule("majority", [
-  [{ members: "a", of: layoutOf("a") }, true, "1 of 1 votes"],
+  [{ members: "a", of: membershipConfig("a") }, true, "1 of 1 votes"],
   [{ members: "a b" }, true, "2 of 3 votes"],
   [{ members: "a" }, false, "1 of 3 votes"],
-  [{ members: "a b", of: layoutOf("a b c d") }, false, "2 of 4 votes"],
-  [{ members: "a b c", of: layoutOf("a b c d") }, true, "3 of 4 votes"],
+  [{ members: "a b", of: membershipConfig("a b c d") }, false, "2 of 4 votes"],
+  [{ members: "a b c", of: membershipConfig("a b c d") }, true, "3 of 4 votes"],
   [{ members: "" }, false, "0 of 3 votes"],
 ]);
 
 rule("votes of a node", [
-  [{ members: "a", of: layoutOf("a:3 b c") }, true, "3 of 5 votes"],
-  [{ members: "b c", of: layoutOf("a:3 b c") }, false, "2 of 5 votes"],
-  [{ members: "a", of: layoutOf("a b:0") }, true, "1 of 1 votes"],
-  [{ members: "a b", of: layoutOf("a:2 b c:0 d") }, true, "3 of 4 votes"],
+  [{ members: "a", of: membershipConfig("a:3 b c") }, true, "3 of 5 votes"],
+  [{ members: "b c", of: membershipConfig("a:3 b c") }, false, "2 of 5 votes"],
+  [{ members: "a", of: membershipConfig("a b:0") }, true, "1 of 1 votes"],
+  [{ members: "a b", of: membershipConfig("a:2 b c:0 d") }, true, "3 of 4 votes"],
 ]);
 
 rule("expected_votes", [
@@ -127,21 +127,21 @@ rule("witness", [
 
 rule("while the layout changes", [
   [
-    { members: "a b", of: layoutOf("a b c"), before: layoutOf("a b c d") },
+    { members: "a b", of: membershipConfig("a b c"), before: membershipConfig("a b c d") },
     false,
     "2 of 4 votes before the present change of the layout, 2 of 3 votes with it",
   ],
-  [{ members: "a b c", of: layoutOf("a b c"), before: layoutOf("a b c d") }, true, "3 of 3 votes"],
-  [{ members: "a b", of: layoutOf("a b c d"), before: layoutOf("a b") }, false, "2 of 4 votes"],
+  [{ members: "a b c", of: membershipConfig("a b c"), before: membershipConfig("a b c d") }, true, "3 of 3 votes"],
+  [{ members: "a b", of: membershipConfig("a b c d"), before: membershipConfig("a b") }, false, "2 of 4 votes"],
   [
-    { members: "b c d", of: layoutOf("a b c d"), before: layoutOf("a b") },
+    { members: "b c d", of: membershipConfig("a b c d"), before: membershipConfig("a b") },
     false,
     "1 of 2 votes before the present change of the layout, 3 of 4 votes with it",
   ],
 ]);
 
 test("what a verdict counts: votes, the expected ones, and how many are enough", () => {
-  const { votes, expected, need } = judgeQuorum(facts({ members: "a b", of: layoutOf("a:3 b c d") }));
+  const { votes, expected, need } = judgeQuorum(facts({ members: "a b", of: membershipConfig("a:3 b c d") }));
   assert.deepEqual({ votes, expected, need }, { votes: 4, expected: 6, need: 4 });
   assert.equal(DEFAULT_QUORUM.lastManStandingWindowMs, 10_000);
 });

@@ -1,7 +1,7 @@
 /** Who gets the votes, as a table of situations; that nobody gets them twice is in leases.test.ts. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { TieBreaker, WitnessOptions } from "../../../../src/core/cib/layout.js";
+import type { TieBreaker, WitnessOptions } from "../../../../src/core/cib/membership-config.js";
 import type { View } from "../../../../src/core/membership/view.js";
 import type { NodeName } from "../../../../src/core/model/names.js";
 import { type ArbiterState, createArbiter, holderOf, stepArbiter } from "../../../../src/core/witness/arbiter.js";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { connect } from "node:tls";
 import fc from "fast-check";
-import type { WitnessOptions } from "../../../../src/core/cib/layout.js";
+import type { WitnessOptions } from "../../../../src/core/cib/membership-config.js";
 import type { AskOutcome } from "../../../../src/core/protocol/host-io.js";
 import type { WitnessQuestion } from "../../../../src/core/witness/question.js";
 import { WitnessClient } from "../../../../src/daemon/witness/client.js";

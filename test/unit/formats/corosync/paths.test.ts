@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { corosyncChange, corosyncText, corosyncValues } from "../../../../src/formats/corosync/paths.js";
-import { layoutOf } from "../../core/quorum/layouts.js";
+import { membershipConfig } from "../../core/quorum/membership-configs.js";
 
-const LAYOUT = layoutOf("lb1 lb2:2", {
+const LAYOUT = membershipConfig("lb1 lb2:2", {
   autoTieBreaker: { kind: "nodes", nodes: ["lb2", "lb1"] },
   lastManStandingWindowMs: 20_000,
 });
@@ -43,7 +43,7 @@ test("sections, as corosync.conf has them", () => {
 test("a witness is a device of the model net", () => {
   const tieBreaker = { kind: "highest" } as const;
   const witness = { address: "198.18.0.9", port: 5403, algorithm: "lms", tieBreaker } as const;
-  const text = corosyncText("web", layoutOf("lb1 lb2 lb3", { witness }));
+  const text = corosyncText("web", membershipConfig("lb1 lb2 lb3", { witness }));
   assert.deepEqual(text.slice(text.indexOf("    device {")), [
     "    device {",
     "        model: net",

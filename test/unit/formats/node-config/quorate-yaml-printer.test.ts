@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseQuorateYaml } from "../../../../src/formats/node-config/quorate-yaml.js";
-import { printQuorateYaml, withLayout } from "../../../../src/formats/node-config/quorate-yaml-printer.js";
-import { layoutOf } from "../../core/quorum/layouts.js";
+import { printQuorateYaml, withMembership } from "../../../../src/formats/node-config/quorate-yaml-printer.js";
+import { membershipConfig } from "../../core/quorum/membership-configs.js";
 
 function read(text: string) {
   const parsed = parseQuorateYaml(text, "quorate.yaml");
@@ -16,7 +16,7 @@ test("a new file says what is not as it would be anyway, and reads back", () => 
     tokenMs: 1000,
     port: 5405,
     linkMode: "passive",
-    layout: layoutOf("lb1 lb2"),
+    layout: membershipConfig("lb1 lb2"),
   } as const;
   const text = printQuorateYaml(plain);
   assert.deepEqual(text.split("\n").slice(1), [
@@ -27,7 +27,7 @@ test("a new file says what is not as it would be anyway, and reads back", () => 
     "  - { name: lb2, id: 2, address: 198.18.0.2 }",
     "",
   ]);
-  const layout = layoutOf("lb1:2 lb2:0 lb3", {
+  const layout = membershipConfig("lb1:2 lb2:0 lb3", {
     waitForAll: true,
     autoTieBreaker: { kind: "nodes", nodes: ["lb3", "lb1"] },
   });
@@ -55,10 +55,10 @@ test("other nodes in a file that is there leave the rest as it was written", () 
     "log: debug",
     "",
   ];
-  const grown = withLayout(before.join("\n"), layoutOf("lb1 lb2", { twoNode: true, waitForAll: true }));
-  assert.deepEqual(read(grown).layout, layoutOf("lb1 lb2", { twoNode: true, waitForAll: true }));
+  const grown = withMembership(before.join("\n"), membershipConfig("lb1 lb2", { twoNode: true, waitForAll: true }));
+  assert.deepEqual(read(grown).layout, membershipConfig("lb1 lb2", { twoNode: true, waitForAll: true }));
   const kept = grown.split("\n");
   for (const line of ["# ours", "cluster: web # not the other one", "log: debug"])
     assert.ok(kept.includes(line), grown);
-  assert.equal(withLayout(grown, layoutOf("lb1")).includes("quorum"), false);
+  assert.equal(withMembership(grown, membershipConfig("lb1")).includes("quorum"), false);
 });

@@ -1,10 +1,10 @@
 /** The quorum, for people. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { MembershipConfig } from "../../../../src/core/cib/layout.js";
+import type { MembershipConfig } from "../../../../src/core/cib/membership-config.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { quorumFigures, quorumLines, quorumToolLines } from "../../../../src/status/text/quorum-lines.js";
-import { layoutOf } from "../../core/quorum/layouts.js";
+import { membershipConfig } from "../../core/quorum/membership-configs.js";
 import { clusterState, NOW } from "../../tui/cluster-states.js";
 
 function stateOf(
@@ -27,7 +27,7 @@ function stateOf(
 }
 
 test("as corosync-quorumtool prints it", () => {
-  const layout = layoutOf("lb1 lb2:2 lb3", { waitForAll: true, autoTieBreaker: { kind: "lowest" } });
+  const layout = membershipConfig("lb1 lb2:2 lb3", { waitForAll: true, autoTieBreaker: { kind: "lowest" } });
   assert.deepEqual(quorumToolLines(stateOf(layout, ["lb1", "lb2"], [3, 4, 3], true), NOW), [
     "Quorum information",
     "------------------",
@@ -56,7 +56,7 @@ test("as corosync-quorumtool prints it", () => {
 
 test("without quorum activity is blocked; the witness has a line of its own", () => {
   const witness = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
-  const state = stateOf(layoutOf("lb1 lb2 lb3 lb4", { witness }), ["lb1", "lb2"], [2, 5, 3], false);
+  const state = stateOf(membershipConfig("lb1 lb2 lb3 lb4", { witness }), ["lb1", "lb2"], [2, 5, 3], false);
   const lines = quorumToolLines(state, NOW);
   assert.ok(lines.includes("Quorum:           3 Activity blocked"));
   assert.equal(lines.at(-1), "         0          0 Qdevice");
@@ -67,7 +67,7 @@ test("without quorum activity is blocked; the witness has a line of its own", ()
 });
 
 test("a list of what can be set, and of who counts", () => {
-  const layout = layoutOf("lb1 lb2 lb3", {}, { voters: ["lb1", "lb2"] });
+  const layout = membershipConfig("lb1 lb2 lb3", {}, { voters: ["lb1", "lb2"] });
   assert.deepEqual(quorumLines(stateOf(layout, ["lb1", "lb2"], [2, 2, 2], true)), [
     "quorum: yes, 2 of 2 votes, 2 needed",
     "options:",
@@ -85,6 +85,6 @@ test("a list of what can be set, and of who counts", () => {
 });
 
 test("a node in no view counts nothing", () => {
-  const { view: _view, ...state } = stateOf(layoutOf("lb1 lb2 lb3"), ["lb1"], [1, 3, 2], false);
+  const { view: _view, ...state } = stateOf(membershipConfig("lb1 lb2 lb3"), ["lb1"], [1, 3, 2], false);
   assert.deepEqual(quorumFigures(state), { votes: 0, expected: 3, need: 2 });
 });

@@ -9,7 +9,7 @@ import { plainText } from "../../../../src/status/text/lines.js";
 import { simpleStatus } from "../../../../src/status/text/simple-status.js";
 import { statusScreen } from "../../../../src/status/text/status-screen.js";
 import { qdeviceLines } from "../../../../src/status/text/witness-lines.js";
-import { layoutOf } from "../../core/quorum/layouts.js";
+import { membershipConfig } from "../../core/quorum/membership-configs.js";
 import { clusterState, NOW } from "../../tui/cluster-states.js";
 
 const OPTIONS = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
@@ -27,7 +27,7 @@ const SILENT: WitnessStatus = { ...HELD, contact: "silent", lent: 0, leaseLeftMs
 const REFUSED: WitnessStatus = { ...HELD, lent: 0, leaseLeftMs: 0, why: "view 2@lb3 (lb3 lb4) is preferred" };
 
 function stateWith(witness: WitnessStatus): ClusterState {
-  return clusterState({ state: { layout: layoutOf("lb1 lb2", { witness: OPTIONS }), witness } });
+  return clusterState({ state: { layout: membershipConfig("lb1 lb2", { witness: OPTIONS }), witness } });
 }
 
 function summaryOf(witness: WitnessStatus, detail: boolean): string[] {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EMPTY_CONFIGURATION, type Values } from "../../../../../src/core/cib/configuration.js";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { OcfRc } from "../../../../../src/core/model/ocf.js";
 import { newestRevision, StepContext } from "../../../../../src/core/node/context/step-context.js";
 import { operationFinished, start } from "../../../../../src/core/node/executor/operations.js";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { quorate } from "#messages";
 import { type Feature, newestFeatureUsed } from "../../../../../src/core/cib/feature-level.js";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import type { NodeState } from "../../../../../src/core/node/node.js";
 import type { PeerMessage } from "../../../../../src/core/protocol/peer-messages.js";
 import { type NodeCore, productionCore } from "../../../../../src/sim/host.js";

@@ -1,7 +1,7 @@
 /** Whatever the first input after a stall is: a node that its peers have counted out acts on nothing of before. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { actingView } from "../../../../../src/core/membership/membership.js";
 import { sameViewId, type View } from "../../../../../src/core/membership/view.js";
 import type { Now } from "../../../../../src/core/model/step.js";

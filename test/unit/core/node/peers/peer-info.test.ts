@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { clusterState, type NodeState } from "../../../../../src/core/node/node.js";
 import { productionCore } from "../../../../../src/sim/host.js";
 import { World } from "../../../../../src/sim/world.js";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { stepNode } from "../../../../../src/core/node/node.js";
 import type { PeerMessage } from "../../../../../src/core/protocol/peer-messages.js";
 import { commandRequest } from "../../../../../src/sim/commands.js";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { HISTORY_LIMIT } from "../../../../../src/core/cib/history.js";
-import { DEFAULT_QUORUM } from "../../../../../src/core/cib/layout.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { confirmation, type Request } from "../../../../../src/core/protocol/client-api.js";
 import { productionCore } from "../../../../../src/sim/host.js";
 import { World } from "../../../../../src/sim/world.js";

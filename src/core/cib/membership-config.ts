@@ -9,7 +9,7 @@ import type { Millis } from "../model/duration.js";
 import { compareNames, type NodeName, sortedKeys } from "../model/names.js";
 
 export interface MembershipConfig {
-  readonly nodes: Readonly<Record<NodeName, LayoutNode>>;
+  readonly nodes: Readonly<Record<NodeName, MembershipNode>>;
   /** As an administrator wants it. */
   readonly quorum: QuorumOptions;
   /** What the DC made of it meanwhile. Absent: all nodes count, and the first listed tie-breaker decides. */
@@ -27,7 +27,7 @@ export interface QuorumStanding {
   readonly tieBreaker?: NodeName;
 }
 
-export interface LayoutNode {
+export interface MembershipNode {
   /** 1 to 2^31-1, unique. */
   readonly id: number;
   /** One a link, 1 to 8, the same number for every node; the first one is link 0. */
@@ -79,7 +79,7 @@ export function linkCount(layout: MembershipConfig): number {
   return first?.addresses.length ?? 1;
 }
 
-export function nodeIdsOf(layout: MembershipConfig): Readonly<Record<NodeName, number>> {
+export function nodeIdsByName(layout: MembershipConfig): Readonly<Record<NodeName, number>> {
   return Object.fromEntries(sortedKeys(layout.nodes).map((name) => [name, layout.nodes[name]?.id ?? 0]));
 }
 

@@ -7,13 +7,13 @@
  * is told in the log what counts.
  */
 import { chmod, readFile, realpath, stat } from "node:fs/promises";
-import type { MembershipConfig } from "../core/cib/layout.js";
-import { layoutDifferences } from "../core/cib/layout-differences.js";
-import { withLayout } from "../formats/node-config/quorate-yaml-printer.js";
+import { describeMembershipChanges } from "../core/cib/membership-changes.js";
+import type { MembershipConfig } from "../core/cib/membership-config.js";
+import { withMembership } from "../formats/node-config/quorate-yaml-printer.js";
 import type { Logger } from "./log.js";
 import { replaceFile } from "./store/durable-file.js";
 
-export class LayoutInFile {
+export class MembershipFileSync {
   private readonly isOurs: boolean;
   private writing: Promise<void> = Promise.resolve();
 
@@ -24,7 +24,7 @@ export class LayoutInFile {
     inForce: MembershipConfig,
     private readonly logger: Logger,
   ) {
-    const differences = layoutDifferences(written, inForce);
+    const differences = describeMembershipChanges(written, inForce);
     this.isOurs = differences.length === 0;
     if (this.isOurs) return;
     const text = `the cluster has other nodes or votes than ${path}, and goes by its own: ${differences.join("; ")}`;
@@ -32,7 +32,7 @@ export class LayoutInFile {
   }
 
   follow(layout: MembershipConfig): void {
-    if (!this.isOurs || layoutDifferences(this.written, layout).length === 0) return;
+    if (!this.isOurs || describeMembershipChanges(this.written, layout).length === 0) return;
     this.written = layout;
     this.writing = this.writing.then(() => this.write(layout));
   }
@@ -46,7 +46,7 @@ export class LayoutInFile {
     try {
       const path = await realpath(this.path);
       const [{ mode }, text] = await Promise.all([stat(path), readFile(path, "utf8")]);
-      await replaceFile(path, withLayout(text, layout));
+      await replaceFile(path, withMembership(text, layout));
       await chmod(path, mode & 0o777);
     } catch (error) {
       const why = (error as Error).message;

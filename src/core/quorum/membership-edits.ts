@@ -1,19 +1,19 @@
 /**
  * Changes of the layout that an administrator asks for: a layout and edits in, the new layout out, or why not.
  *
- * What options mean is decided by options.ts, which layouts are possible by layout-checks.ts. Here an edit takes along what
+ * What options mean is decided by options.ts, which layouts are possible by membership-validation.ts. Here an edit takes along what
  * goes with it: two_node is for two nodes, so it ends when a third one is added (votequorum(5)); a node that is added counts
  * from when it joins; one that is removed is no tie-breaker any longer.
  */
-import type { LayoutNode, MembershipConfig, QuorumOptions, TieBreaker } from "../cib/layout.js";
+import type { MembershipConfig, MembershipNode, QuorumOptions, TieBreaker } from "../cib/membership-config.js";
 import { assertNever } from "../model/invariant.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
-import type { LayoutEdit, RefusalCode } from "../protocol/client-api.js";
-import { layoutComplaints } from "./layout-checks.js";
+import type { MembershipEdit, RefusalCode } from "../protocol/client-api.js";
+import { validateMembership } from "./membership-validation.js";
 import { editedQuorumValues, readQuorumOptions } from "./options.js";
 import { votersOf } from "./quorum.js";
 
-export type EditedLayout =
+export type MembershipEditResult =
   | {
       readonly kind: "edited";
       readonly layout: MembershipConfig;
@@ -22,7 +22,7 @@ export type EditedLayout =
     }
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
-export function editLayout(before: MembershipConfig, edits: readonly LayoutEdit[]): EditedLayout {
+export function applyMembershipEdits(before: MembershipConfig, edits: readonly MembershipEdit[]): MembershipEditResult {
   let layout = before;
   const notes: string[] = [];
   for (const edit of edits) {
@@ -31,12 +31,12 @@ export function editLayout(before: MembershipConfig, edits: readonly LayoutEdit[
     layout = edited.layout;
     notes.push(...edited.notes);
   }
-  const complaints = layoutComplaints(layout).map((complaint) => complaint.message);
+  const complaints = validateMembership(layout).map((complaint) => complaint.message);
   if (complaints.length > 0) return refused("invalid", complaints.join("; "));
   return { kind: "edited", layout, notes };
 }
 
-function applyEdit(layout: MembershipConfig, edit: LayoutEdit): EditedLayout {
+function applyEdit(layout: MembershipConfig, edit: MembershipEdit): MembershipEditResult {
   switch (edit.kind) {
     case "add-node":
       return addNode(layout, edit);
@@ -55,7 +55,7 @@ function applyEdit(layout: MembershipConfig, edit: LayoutEdit): EditedLayout {
 
 // --- nodes ----------------------------------------------------------------------------------------------------------
 
-function addNode(layout: MembershipConfig, edit: Extract<LayoutEdit, { kind: "add-node" }>): EditedLayout {
+function addNode(layout: MembershipConfig, edit: Extract<MembershipEdit, { kind: "add-node" }>): MembershipEditResult {
   const { node, addresses, votes = 1, id = nextId(layout) } = edit;
   if (Object.hasOwn(layout.nodes, node)) return refused("already-so", `${node} is a node of this cluster already`);
   const nodes = { ...layout.nodes, [node]: { id, addresses, votes } };
@@ -71,7 +71,7 @@ function nextId({ nodes }: MembershipConfig): number {
   return Math.max(0, ...Object.values(nodes).map((node) => node.id)) + 1;
 }
 
-function removeNode(layout: MembershipConfig, node: NodeName): EditedLayout {
+function removeNode(layout: MembershipConfig, node: NodeName): MembershipEditResult {
   if (!Object.hasOwn(layout.nodes, node)) return unknown(node);
   const { [node]: gone, ...nodes } = layout.nodes;
   const breaker = withoutTieBreaker(layout.quorum, node);
@@ -117,7 +117,7 @@ function ruleWithout(rule: TieBreaker, node: NodeName): TieBreaker {
   return nodes.length > 0 ? { kind: "nodes", nodes } : { kind: "lowest" };
 }
 
-function changeNode(layout: MembershipConfig, node: NodeName, changes: Partial<LayoutNode>): EditedLayout {
+function changeNode(layout: MembershipConfig, node: NodeName, changes: Partial<MembershipNode>): MembershipEditResult {
   const known = Object.hasOwn(layout.nodes, node) ? layout.nodes[node] : undefined;
   if (!known) return unknown(node);
   const next = { ...layout, nodes: { ...layout.nodes, [node]: { ...known, ...changes } } };
@@ -136,7 +136,10 @@ function withVotes(layout: MembershipConfig, quorum: QuorumOptions): MembershipC
 
 // --- options --------------------------------------------------------------------------------------------------------
 
-function changeOptions(layout: MembershipConfig, edit: Extract<LayoutEdit, { kind: "quorum" }>): EditedLayout {
+function changeOptions(
+  layout: MembershipConfig,
+  edit: Extract<MembershipEdit, { kind: "quorum" }>,
+): MembershipEditResult {
   const values = editedQuorumValues(layout, edit.set, edit.remove);
   const { options, complaints } = readQuorumOptions(values, layout.nodes);
   if (complaints.length > 0) return refused("invalid", complaints.map(inWords).join("; "));
@@ -157,14 +160,14 @@ function inWords({ message, hint }: { readonly message: string; readonly hint?: 
 
 // --- answers --------------------------------------------------------------------------------------------------------
 
-function edited(layout: MembershipConfig, notes: readonly string[] = []): EditedLayout {
+function edited(layout: MembershipConfig, notes: readonly string[] = []): MembershipEditResult {
   return { kind: "edited", layout, notes };
 }
 
-function unknown(node: NodeName): EditedLayout {
+function unknown(node: NodeName): MembershipEditResult {
   return refused("no-such-object", `Node "${node}" is not a cluster node`);
 }
 
-function refused(code: RefusalCode, message: string): EditedLayout {
+function refused(code: RefusalCode, message: string): MembershipEditResult {
   return { kind: "refused", code, message };
 }

@@ -5,16 +5,16 @@
  * Never: a layout passes by which two disjoint parts could both be quorate (but for two_node).
  * Which options exclude each other: votequorum(5), corosync-qdevice(8); with a reason in the message.
  */
-import type { LayoutNode, MembershipConfig, QuorumOptions, WitnessOptions } from "../cib/layout.js";
+import type { MembershipConfig, MembershipNode, QuorumOptions, WitnessOptions } from "../cib/membership-config.js";
 import { isHostAddress, parseIpAddress } from "../model/ip-address.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { QuorumOption } from "./options.js";
 import { expectedVotes } from "./quorum.js";
 
-export interface LayoutComplaint {
+export interface MembershipProblem {
   readonly about:
     | { readonly kind: "quorum"; readonly option: QuorumOption }
-    | { readonly kind: "node"; readonly node: NodeName; readonly field: keyof LayoutNode | "name" }
+    | { readonly kind: "node"; readonly node: NodeName; readonly field: keyof MembershipNode | "name" }
     | { readonly kind: "nodes" };
   readonly message: string;
 }
@@ -23,7 +23,7 @@ export const LARGEST_NODE_ID = 2 ** 31 - 1;
 export const MOST_NODE_VOTES = 1000;
 export const MOST_LINKS = 8;
 
-export function layoutComplaints(layout: MembershipConfig): readonly LayoutComplaint[] {
+export function validateMembership(layout: MembershipConfig): readonly MembershipProblem[] {
   return [...nodeComplaints(layout), ...quorumComplaints(layout)];
 }
 
@@ -32,11 +32,11 @@ export function layoutComplaints(layout: MembershipConfig): readonly LayoutCompl
 type Refuse = (option: QuorumOption, message: string) => void;
 
 /** The options, with each other and with the votes of the nodes. */
-function quorumComplaints(layout: MembershipConfig): readonly LayoutComplaint[] {
+function quorumComplaints(layout: MembershipConfig): readonly MembershipProblem[] {
   const { quorum } = layout;
   const votes = sortedKeys(layout.nodes).map((node) => layout.nodes[node]?.votes ?? 0);
   const uneven = votes.some((each) => each !== 1);
-  const found: LayoutComplaint[] = [];
+  const found: MembershipProblem[] = [];
   const refuse: Refuse = (option, message) => found.push({ about: { kind: "quorum", option }, message });
   refuseExpectedVotes(quorum, votes, refuse);
   if (quorum.twoNode) refuseWithTwoNode(quorum, votes, refuse);
@@ -85,7 +85,7 @@ function refuseWithWitness(quorum: QuorumOptions, witness: WitnessOptions, uneve
 }
 
 /** Tie-breakers that are no nodes of the cluster (any longer). */
-function strangers({ nodes, quorum }: MembershipConfig): readonly LayoutComplaint[] {
+function strangers({ nodes, quorum }: MembershipConfig): readonly MembershipProblem[] {
   const rules = [
     ["auto_tie_breaker_node", quorum.autoTieBreaker],
     ["witness_tie_breaker", quorum.witness?.tieBreaker],
@@ -99,13 +99,13 @@ function strangers({ nodes, quorum }: MembershipConfig): readonly LayoutComplain
 
 // --- nodes ----------------------------------------------------------------------------------------------------------
 
-function nodeComplaints(layout: MembershipConfig): readonly LayoutComplaint[] {
+function nodeComplaints(layout: MembershipConfig): readonly MembershipProblem[] {
   const { nodes } = layout;
   const names = sortedKeys(nodes);
   const [first] = names;
   if (first === undefined) return [{ about: { kind: "nodes" }, message: "a cluster has at least one node" }];
   const links = nodes[first]?.addresses ?? [];
-  const found = names.flatMap((name) => complaintsAbout(name, nodes[name] as LayoutNode, links));
+  const found = names.flatMap((name) => complaintsAbout(name, nodes[name] as MembershipNode, links));
   const counted = expectedVotes({ nodes, quorum: { ...layout.quorum, expectedVotes: 0 } });
   const mute = counted === 0 ? [{ about: { kind: "nodes" as const }, message: "no node has a vote" }] : [];
   return [...found, ...twins(layout), ...mute];
@@ -113,11 +113,11 @@ function nodeComplaints(layout: MembershipConfig): readonly LayoutComplaint[] {
 
 function complaintsAbout(
   name: NodeName,
-  { id, addresses, votes }: LayoutNode,
+  { id, addresses, votes }: MembershipNode,
   links: readonly string[],
-): LayoutComplaint[] {
-  const found: LayoutComplaint[] = [];
-  const refuse = (field: keyof LayoutNode | "name", message: string) => {
+): MembershipProblem[] {
+  const found: MembershipProblem[] = [];
+  const refuse = (field: keyof MembershipNode | "name", message: string) => {
     found.push({ about: { kind: "node", node: name, field }, message });
   };
   if (!isNodeName(name)) {
@@ -156,12 +156,12 @@ export function isNodeName(text: string): boolean {
   return /^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/.test(text) && !/^\d+$/.test(text) && !(text in {});
 }
 
-function twins({ nodes }: MembershipConfig): readonly LayoutComplaint[] {
+function twins({ nodes }: MembershipConfig): readonly MembershipProblem[] {
   const ids = new Map<number, NodeName>();
   const addresses = new Map<string, NodeName>();
-  const found: LayoutComplaint[] = [];
+  const found: MembershipProblem[] = [];
   for (const node of sortedKeys(nodes)) {
-    const { id, addresses: own } = nodes[node] as LayoutNode;
+    const { id, addresses: own } = nodes[node] as MembershipNode;
     const twin = ids.get(id);
     if (twin === undefined) ids.set(id, node);
     else found.push({ about: { kind: "node", node, field: "id" }, message: `${node} and ${twin} have one id: ${id}` });

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import type { MembershipConfig } from "../../../src/core/cib/layout.js";
-import { LayoutInFile } from "../../../src/daemon/layout-in-file.js";
+import type { MembershipConfig } from "../../../src/core/cib/membership-config.js";
+import { MembershipFileSync } from "../../../src/daemon/membership-file-sync.js";
 import { parseQuorateYaml } from "../../../src/formats/node-config/quorate-yaml.js";
 import { printQuorateYaml } from "../../../src/formats/node-config/quorate-yaml-printer.js";
-import { layoutOf } from "../core/quorum/layouts.js";
+import { membershipConfig } from "../core/quorum/membership-configs.js";
 import { logLines } from "./log-lines.js";
 import { temporaryDirectory } from "./temporary-directory.js";
 
@@ -23,7 +23,7 @@ async function after(
   writeFileSync(join(directory, "real.yaml"), printQuorateYaml(config), { mode: 0o640 });
   symlinkSync("real.yaml", path);
   const { logger, lines } = logLines();
-  const file = new LayoutInFile(path, written, inForce, logger);
+  const file = new MembershipFileSync(path, written, inForce, logger);
   for (const layout of later) file.follow(layout);
   await file.close();
   const parsed = parseQuorateYaml(readFileSync(join(directory, "real.yaml"), "utf8"), path);
@@ -33,13 +33,18 @@ async function after(
 }
 
 test("a file that was right stays right", async (context) => {
-  const grown = [layoutOf("lb1 lb2", { twoNode: true, waitForAll: true }), layoutOf("lb1 lb2 lb3")];
-  const { layout } = await after(context, layoutOf("lb1"), layoutOf("lb1"), ...grown);
-  assert.deepEqual(layout, layoutOf("lb1 lb2 lb3"));
+  const grown = [membershipConfig("lb1 lb2", { twoNode: true, waitForAll: true }), membershipConfig("lb1 lb2 lb3")];
+  const { layout } = await after(context, membershipConfig("lb1"), membershipConfig("lb1"), ...grown);
+  assert.deepEqual(layout, membershipConfig("lb1 lb2 lb3"));
 });
 
 test("a file that said something else is left alone, and the log says what counts", async (context) => {
-  const { layout, lines } = await after(context, layoutOf("lb1 lb9"), layoutOf("lb1"), layoutOf("lb1 lb2"));
-  assert.deepEqual(layout, layoutOf("lb1 lb9"));
+  const { layout, lines } = await after(
+    context,
+    membershipConfig("lb1 lb9"),
+    membershipConfig("lb1"),
+    membershipConfig("lb1 lb2"),
+  );
+  assert.deepEqual(layout, membershipConfig("lb1 lb9"));
   assert.match((await lines.take()).msg, /other nodes or votes than .*, and goes by its own: node lb9 is gone$/);
 });

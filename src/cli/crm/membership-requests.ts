@@ -1,16 +1,16 @@
 /** Words of commands as changes of the layout: nodes, their addresses and votes, quorum options. */
 import type { Values } from "../../core/cib/configuration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
-import type { LayoutEdit, Request } from "../../core/protocol/client-api.js";
+import type { MembershipEdit, Request } from "../../core/protocol/client-api.js";
 import { QUORUM_OPTION_NAMES, QUORUM_OPTIONS, UNSUPPORTED_OPTIONS } from "../../core/quorum/options.js";
 import { notSupported, usageError } from "../common/command-error.js";
 
-export function changeLayout(edit: LayoutEdit, comment: string, force = false): Request {
+export function membershipChangeRequest(edit: MembershipEdit, comment: string, force = false): Request {
   return { kind: "change-layout", edits: [edit], force, comment };
 }
 
 /** `NAME ADDRESS[,ADDRESS] [ID] [VOTES]` */
-export function addNodeEdit(words: readonly string[]): LayoutEdit {
+export function addNodeEdit(words: readonly string[]): MembershipEdit {
   const [node = "", addresses = "", id, votes] = words;
   return {
     kind: "add-node",

@@ -2,10 +2,10 @@
 
 import { type NodeName, sortedKeys, sortedNames } from "../model/names.js";
 import { quorumValues } from "../quorum/options.js";
-import type { LayoutNode, MembershipConfig } from "./layout.js";
+import type { MembershipConfig, MembershipNode } from "./membership-config.js";
 
 /** As in `node lb4 is new`, `votes of lb1: 1 -> 3`, `two_node: true -> false`. What the DC adapts by itself is left out. */
-export function layoutDifferences(before: MembershipConfig, after: MembershipConfig): readonly string[] {
+export function describeMembershipChanges(before: MembershipConfig, after: MembershipConfig): readonly string[] {
   const names = sortedNames(new Set([...sortedKeys(before.nodes), ...sortedKeys(after.nodes)]));
   const old = quorumValues(before.quorum);
   const now = quorumValues(after.quorum);
@@ -18,8 +18,8 @@ export function layoutDifferences(before: MembershipConfig, after: MembershipCon
 
 function nodeDifferences(
   name: NodeName,
-  before: LayoutNode | undefined,
-  after: LayoutNode | undefined,
+  before: MembershipNode | undefined,
+  after: MembershipNode | undefined,
 ): readonly string[] {
   if (!before) return [`node ${name} is new`];
   if (!after) return [`node ${name} is gone`];

@@ -4,10 +4,10 @@ import {
   type MembershipConfig,
   type QuorumOptions,
   type QuorumStanding,
-} from "../../../../src/core/cib/layout.js";
+} from "../../../../src/core/cib/membership-config.js";
 
 /** `a:3 b c:0`: three nodes with 3, 1 and no votes; ids count from 1. */
-export function layoutOf(
+export function membershipConfig(
   nodes: string,
   options: Partial<QuorumOptions> = {},
   standing?: QuorumStanding,

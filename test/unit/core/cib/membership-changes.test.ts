@@ -1,0 +1,29 @@
+/** What is different between two layouts. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { describeMembershipChanges } from "../../../../src/core/cib/membership-changes.js";
+import { membershipConfig } from "../quorum/membership-configs.js";
+
+test("nodes that come and go, votes, addresses, options", () => {
+  const before = membershipConfig("a b c", { expectedVotes: 5 });
+  const after = membershipConfig("a:2 b d", { twoNode: true, autoTieBreaker: { kind: "highest" } });
+  assert.deepEqual(describeMembershipChanges(before, after), [
+    "votes of a: 1 -> 2",
+    "node c is gone",
+    "node d is new",
+    "auto_tie_breaker: false -> true",
+    "auto_tie_breaker_node: default -> highest",
+    "expected_votes: 5 -> default",
+    "two_node: false -> true",
+  ]);
+  const moved = { ...before, nodes: { ...before.nodes, a: { id: 9, addresses: ["198.18.0.7"], votes: 1 } } };
+  assert.deepEqual(describeMembershipChanges(before, moved), [
+    "id of a: 1 -> 9",
+    "addresses of a: 198.18.0.1 -> 198.18.0.7",
+  ]);
+});
+
+test("what the DC adapts by itself is no difference", () => {
+  const layout = membershipConfig("a b c", { lastManStanding: true });
+  assert.deepEqual(describeMembershipChanges(layout, { ...layout, standing: { voters: ["a"] } }), []);
+});
