@@ -1,8 +1,8 @@
 /** Every supported cluster of the scheduler corpus settles. Skipped if the corpus is not installed (suite.ts). */
 import { test } from "node:test";
-import { readSimulateOptions } from "../../src/cli/crm-simulate/options.js";
-import { readSource } from "../../src/cli/crm-simulate/source.js";
-import { timeOf } from "../../src/cli/crm-simulate/time.js";
+import { readSimulateOptions } from "../../src/cli/operations/simulation/options.js";
+import { readSource } from "../../src/cli/operations/simulation/source.js";
+import { timeOf } from "../../src/cli/operations/simulation/time.js";
 import { assertSettles } from "../unit/core/scheduler/settle.js";
 import { inputOf, isSupported, SUITE, suiteCases } from "./suite.js";
 

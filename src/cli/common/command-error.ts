@@ -60,3 +60,6 @@ export function asCommandError(error: unknown): CommandError {
 function isAboutFile(error: unknown): error is NodeJS.ErrnoException {
   return error instanceof Error && "syscall" in error && "path" in error;
 }
+
+export const SITES =
+  "one cluster can span the sites, with a witness at a third; a rule on a node attribute keeps a resource at a site";

@@ -16,8 +16,7 @@ import {
 } from "../../status/display-options.js";
 import type { PageOptions } from "../../status/html.js";
 import type { StatusForm } from "../../status/render.js";
-import { notSupported, usageError } from "../common/command-error.js";
-import { SITES } from "../crm/refusals.js";
+import { notSupported, SITES, usageError } from "../common/command-error.js";
 import type { AgentOptions } from "./external-agent.js";
 import { exclude, include } from "./sections.js";
 

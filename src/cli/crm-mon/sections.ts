@@ -11,8 +11,7 @@ import {
   withoutSections,
   withSections,
 } from "../../status/display-options.js";
-import { notSupported, usageError } from "../common/command-error.js";
-import { SITES } from "../crm/refusals.js";
+import { notSupported, SITES, usageError } from "../common/command-error.js";
 
 export function include(options: DisplayOptions, list: string): DisplayOptions {
   let shown = options;

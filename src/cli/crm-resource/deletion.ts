@@ -1,8 +1,8 @@
 /** `crm_resource -D -t TYPE`: what is to be deleted is named with its kind, so that a slip of the finger deletes nothing. */
 import { allResources, type Resource } from "../../core/cib/configuration.js";
 import { usageError } from "../common/command-error.js";
-import { deleteObjects } from "../crm/configure/removal.js";
-import { knownResource } from "../crm/object-names.js";
+import { runCrmCommand } from "../crm/main.js";
+import { knownResource } from "../operations/object-names.js";
 import type { Asked } from "./tasks.js";
 
 /** As the element of a CIB; `master` is an older word for a clone that can be promoted. */
@@ -22,5 +22,5 @@ export async function deleteResource({ session, given, resource, line }: Asked):
   const id = knownResource(state, resource);
   const found = allResources(state.revision.configuration).find((each) => each.id === id);
   if (found && found.kind !== kind) throw usageError(`${id} is a ${found.kind}, not a ${kind}`);
-  return deleteObjects({ words: [id], options: {}, line, session });
+  return runCrmCommand("configure", "delete", { words: [id], options: {}, line, session });
 }

@@ -4,10 +4,10 @@
  */
 
 import { notSupported, usageError } from "../common/command-error.js";
+import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import type { Session } from "../operations/session.js";
-import type { Given } from "../tools/options.js";
-import { onlyCommand, runTool, type Tool } from "../tools/tool.js";
+import { onlyCommand, runTool, type Tool } from "../operations/tool.js";
 import { INSTEAD, ONLY_WITH, OPTIONS, TASK_NAMES, USAGE } from "./options.js";
 
 /** The process's exit code. */

@@ -1,5 +1,5 @@
 /** The options of `crm_resource`, each with its letters, and what is said of them by `--help`. */
-import type { ToolOptions } from "../tools/options.js";
+import type { ToolOptions } from "../common/command-line.js";
 
 /** What it can be asked to do, one at a time. */
 export const TASK_NAMES = [

@@ -13,8 +13,8 @@ import { findResource, resourceLines, resourceTree } from "../../status/text/res
 import { resourcesXml } from "../../status/xml/resource-xml.js";
 import { notSupported } from "../common/command-error.js";
 import type { Answer } from "../common/command-result.js";
-import { knownResource } from "../crm/object-names.js";
-import { locationLines } from "../crm/resource.js";
+import { knownResource } from "../operations/object-names.js";
+import { locationLines } from "../operations/resource-location.js";
 
 export function listAnswer(state: ClusterState): Answer {
   const picture = takePicture(state, Date.now());

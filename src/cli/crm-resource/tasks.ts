@@ -1,14 +1,13 @@
 /** What `crm_resource` does for each thing that it can be asked. */
 
 import { usageError } from "../common/command-error.js";
+import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { failedOperation } from "../crm/fail-counts.js";
-import { knownNode, knownResource } from "../crm/object-names.js";
-import { forgetting, RESOURCE } from "../crm/resource.js";
-import type { ValueKind } from "../crm/resource-values.js";
+import { failedOperation, forgetting } from "../operations/fail-counts.js";
+import { knownNode, knownResource } from "../operations/object-names.js";
+import type { ValueKind } from "../operations/resource-values.js";
 import type { Session } from "../operations/session.js";
-import type { Given } from "../tools/options.js";
 import type { TaskName } from "./options.js";
 import * as queries from "./queries.js";
 
@@ -41,7 +40,8 @@ export class Asked {
   ): Promise<number> {
     const { session, line } = this;
     const typed = words.filter((word) => word !== undefined);
-    return RESOURCE[name]?.run({ words: typed, options, session, line }) ?? ExitCode.internal;
+    const { runCrmCommand } = await import("../crm/main.js");
+    return runCrmCommand("resource", name, { words: typed, options, session, line });
   }
 }
 
@@ -62,14 +62,14 @@ export const TASKS: Readonly<Record<TaskName, Task>> = {
   "query-xml": async (asked) => queries.configurationAnswer(await asked.session.state(), asked.resource, false),
   "query-xml-raw": async (asked) => queries.configurationAnswer(await asked.session.state(), asked.resource, true),
   "get-parameter": async (asked) => {
-    const { valueAnswer } = await import("../crm/resource-values.js");
+    const { valueAnswer } = await import("../operations/resource-values.js");
     return valueAnswer(await asked.session.state(), kindOf(asked), asked.resource, asked.text("get-parameter") ?? "");
   },
   locate: async (asked) => queries.placesAnswer(await asked.session.state(), asked.resource, asked.given.has("quiet")),
   constraints: (asked) => constraints(asked, asked.given.has("recursive")),
   stack: (asked) => constraints(asked, true),
   why: async (asked) => {
-    const { whyAnswer } = await import("../crm/explanation.js");
+    const { whyAnswer } = await import("../operations/explanation.js");
     return whyAnswer(await asked.session.state(), asked.text("resource"), asked.text("node"));
   },
   cleanup: (asked) => forget(asked, "cleanup"),
@@ -109,12 +109,12 @@ export const TASKS: Readonly<Record<TaskName, Task>> = {
 };
 
 async function byHand(asked: Asked, operation: string, level?: string): Promise<Answer> {
-  const { runByHand } = await import("../crm/by-hand.js");
+  const { runByHand } = await import("../operations/forced-operations.js");
   return runByHand(asked.session, { resource: asked.resource, operation, level, timeout: asked.text("timeout") });
 }
 
 async function operations(asked: Asked, all: boolean): Promise<Answer> {
-  const { operationsAnswer } = await import("../crm/resource-operations.js");
+  const { operationsAnswer } = await import("../operations/resource-operations.js");
   return operationsAnswer(await asked.session.state(), {
     resource: asked.text("resource"),
     node: asked.text("node"),
@@ -123,7 +123,7 @@ async function operations(asked: Asked, all: boolean): Promise<Answer> {
 }
 
 async function constraints(asked: Asked, recursive: boolean): Promise<Answer> {
-  const { constraintsAnswer } = await import("../crm/resource-constraints.js");
+  const { constraintsAnswer } = await import("../operations/resource-constraints.js");
   return constraintsAnswer(await asked.session.state(), asked.resource, recursive);
 }
 
@@ -135,7 +135,7 @@ async function forget({ given, session }: Asked, kind: "cleanup" | "refresh"): P
 }
 
 async function change(asked: Asked, name: string, value?: string): Promise<Answer> {
-  const { changeValue } = await import("../crm/resource-values.js");
+  const { changeValue } = await import("../operations/resource-values.js");
   const wanted = { kind: kindOf(asked), id: asked.resource, name, ...(value === undefined ? {} : { value }) };
   const lines = await changeValue(asked.session, wanted, asked.line);
   return { lines: asked.given.has("quiet") ? [] : lines, xml: [] };

@@ -3,17 +3,16 @@ import { type AgentName, formatAgent } from "../../core/cib/configuration.js";
 import { plainOptions } from "../../core/cib/plain-values.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { notSupported, usageError } from "../common/command-error.js";
-import { ExitCode } from "../common/exit-codes.js";
-import { primitiveOf } from "../crm/by-hand.js";
+import { primitiveOf } from "../operations/forced-operations.js";
 import type { Asked } from "./tasks.js";
 
 export async function validate(asked: Asked): Promise<number> {
   const { session, given, line, words } = asked;
   if (given.get("validate")) throw notSupported("--validate LEVEL", "the agent looks at everything");
-  const { RA } = await import("../crm/ra.js");
+  const { runCrmCommand } = await import("../crm/main.js");
   const { agent, pairs } = given.has("resource") ? configured(await session.state(), asked.resource) : typed(asked);
   if (!given.has("resource") && words.length === 0) session.info("without parameters: --option NAME=VALUE adds one");
-  return RA.validate?.run({ words: [formatAgent(agent), ...pairs], options: {}, line, session }) ?? ExitCode.internal;
+  return runCrmCommand("ra", "validate", { words: [formatAgent(agent), ...pairs], options: {}, line, session });
 }
 
 function configured(

@@ -5,7 +5,7 @@
 import { writeSync } from "node:fs";
 import { asCommandError, errorLines } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { helpText, readSimulateOptions, type SimulateOptions } from "./options.js";
+import { helpText, readSimulateOptions, type SimulateOptions } from "../operations/simulation/options.js";
 
 /** The process's exit code. */
 export async function crmSimulate(argv: readonly string[]): Promise<number> {
@@ -32,7 +32,7 @@ async function run(options: SimulateOptions): Promise<number> {
     const { profile } = await import("./profile.js");
     return profile(options.profile, options.repeat, (line) => write(1, `${line}\n`));
   }
-  const { simulation } = await import("./simulation.js");
+  const { simulation } = await import("../operations/simulation/simulation.js");
   const { complaints, lines, exitCode } = await simulation(options);
   if (complaints.length > 0) write(2, `${complaints.join("\n")}\n`);
   if (lines.length > 0) write(1, `${lines.join("\n")}\n`);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { runScheduler } from "../../core/scheduler/pipeline.js";
 import { asCommandError, CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { readSource } from "./source.js";
+import { readSource } from "../operations/simulation/source.js";
 
 /** What cannot be read is named, and the others are processed all the same. */
 export async function profile(folder: string, repeat: number, print: (line: string) => void): Promise<number> {

@@ -5,11 +5,11 @@ import { formatVersion } from "../../core/cib/revision.js";
 import { confirmation } from "../../core/protocol/client-api.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { readText } from "../operations/configuration-text.js";
 import type { Session } from "../operations/session.js";
 import { Shadow, shadowNames } from "../operations/shadow-cib.js";
 import type { Call, Commands } from "./command.js";
 import { readConfiguration } from "./configuration-reader.js";
-import { readText } from "./configuration-text.js";
 import { changeLines } from "./configure/change-lines.js";
 
 export const CIB: Commands = {

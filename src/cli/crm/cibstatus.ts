@@ -10,9 +10,9 @@ import { OcfRc } from "../../core/model/ocf.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { notSupported, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { knownNode, knownResource } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 import type { Call, Commands } from "./command.js";
-import { knownNode, knownResource } from "./object-names.js";
 import { onlyPlace } from "./placement-words.js";
 
 export const CIBSTATUS: Commands = {

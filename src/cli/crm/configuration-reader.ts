@@ -10,8 +10,8 @@ import type { ConfigurationContext, ConfigurationResult } from "../../formats/co
 import { formatProblem, type Problem, problemText, sortedProblems } from "../../formats/common/problem.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { type TextForm, textForm } from "../operations/configuration-text.js";
 import { mergeConfiguration } from "./configuration-merge.js";
-import { type TextForm, textForm } from "./configuration-text.js";
 
 /** `update`: laid over what is in force; `push`: that, and objects that it does not have are gone; `replace`: nothing else stays. */
 export const LOAD_METHODS = ["replace", "update", "push"] as const;

@@ -4,9 +4,9 @@
  */
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { issuesIn, issueText } from "../operations/configuration-issues.js";
 import type { Call, Command, Commands } from "./command.js";
 import { agentIssues } from "./configuration-reader.js";
-import { issuesIn, issueText } from "./configure/change.js";
 import { edit } from "./configure/edit.js";
 import { modifyGroup } from "./configure/group-members.js";
 import { history } from "./configure/history.js";

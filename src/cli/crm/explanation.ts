@@ -3,14 +3,11 @@
  *
  * The command runs the scheduler on the local node's copy of the cluster state. It does not contact the DC.
  */
-import type { ClusterState } from "../../core/protocol/client-api.js";
-import type { Paragraph } from "../../core/scheduler/explain/explain.js";
-import type { SchedulerRun } from "../../core/scheduler/pipeline.js";
-import { textElement } from "../../formats/cib-xml/xml-element.js";
-import type { Answer } from "../common/command-result.js";
+
 import { ExitCode } from "../common/exit-codes.js";
+import { currentRun, explanationLines, whyAnswer } from "../operations/explanation.js";
+import { knownHistory, knownNode } from "../operations/object-names.js";
 import type { Call, Command } from "./command.js";
-import { knownHistory, knownNode } from "./object-names.js";
 
 export const EXPLAIN: Command = {
   arguments: "<rsc> [node]",
@@ -37,36 +34,4 @@ async function explain({ words, session }: Call): Promise<number> {
 async function why({ words, session }: Call): Promise<number> {
   session.print((await whyAnswer(await session.state(), words[0] ?? "")).lines);
   return ExitCode.ok;
-}
-
-/** Explains one resource, or all of them if `id` is omitted. With a node name, says why it is or is not there. */
-export async function whyAnswer(state: ClusterState, id?: string, name?: string): Promise<Answer> {
-  const { explainState, explainNode } = await import("../../core/scheduler/explain/explain.js");
-  const run = await currentRun(state);
-  const node = name === undefined ? undefined : knownNode(state, name);
-  const resources = id === undefined ? run.settings.resources.map((each) => each.id) : [knownHistory(state, id)];
-  const answers = resources.map((resource) => {
-    const lines = explanationLines(node ? explainNode(run, resource, node) : explainState(run, resource));
-    return { lines, xml: textElement("reason", lines.join("\n"), { resource }) };
-  });
-  return { lines: answers.flatMap(({ lines }) => lines), xml: answers.map(({ xml }) => xml) };
-}
-
-/** Runs the scheduler on the current state. It is loaded on demand, so that other commands start faster. */
-export async function currentRun(state: ClusterState): Promise<SchedulerRun> {
-  const [{ runScheduler }, { schedulerInput }] = await Promise.all([
-    import("../../core/scheduler/pipeline.js"),
-    import("../../client/scheduler-input.js"),
-  ]);
-  return runScheduler(schedulerInput(state, Date.now()));
-}
-
-export function explanationLines(paragraphs: readonly Paragraph[]): string[] {
-  return paragraphs.flatMap(({ heading, points }) => [
-    heading,
-    ...points.flatMap(({ text, command }) => [
-      `  * ${text}`,
-      ...(command === undefined ? [] : [`      to change that: ${command}`]),
-    ]),
-  ]);
 }

@@ -4,16 +4,17 @@
  * Failures are counted by operation; without one all of them are meant together. A count that is set stands for itself: what else was
  * counted of the resource there is forgotten.
  */
-import { allResources, primitivesOf } from "../../core/cib/configuration.js";
-import { countedFailures, failureAttributes } from "../../core/cib/failure-attributes.js";
-import { parseDuration } from "../../core/model/duration.js";
+
+import { allResources } from "../../core/cib/configuration.js";
+import { failureAttributes } from "../../core/cib/failure-attributes.js";
 import { formatScore, parseScore } from "../../core/model/score.js";
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import { failCountAttributes } from "../../core/transition/clear-history.js";
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { countedResource, failCount, failedOperation } from "../operations/fail-counts.js";
+import { knownNode } from "../operations/object-names.js";
 import type { Call } from "./command.js";
-import { knownHistory, knownNode } from "./object-names.js";
 
 /** `RSC show|delete NODE`, `RSC set NODE COUNT [OPERATION] [INTERVAL]`. */
 export async function failCountCommand({ words, session }: Call): Promise<number> {
@@ -35,30 +36,6 @@ export async function failCountCommand({ words, session }: Call): Promise<number
     default:
       throw usageError(`unknown action '${action}': use set, delete or show`);
   }
-}
-
-/** As nodes count: what is cloned by its own name. A group as such never fails. */
-export function countedResource(state: ClusterState, id: string): string {
-  const known = knownHistory(state, id);
-  const resource = allResources(state.revision.configuration).find((each) => each.id === known);
-  if (!resource) return known;
-  const [only, ...more] = primitivesOf(resource);
-  if (only && more.length === 0) return only.id;
-  const names = primitivesOf(resource).map((member) => member.id);
-  throw usageError(`${known} has no fail count of its own: ask for one of ${names.join(", ")}`);
-}
-
-/** `operation`: `monitor_10000`; absent: all. */
-export function failCount(state: ClusterState, resource: string, node: string, operation?: string): string {
-  return formatScore(countedFailures(state.status.nodes[node]?.attributes ?? {}, resource, operation));
-}
-
-/** `monitor_10000`; by default the operation is none that recurs. Undefined: all of them. */
-export function failedOperation(operation: string | undefined, interval = "0"): string | undefined {
-  if (operation === undefined) return undefined;
-  const ms = parseDuration(interval);
-  if (ms === undefined) throw usageError(`'${interval}' is no interval: 10s is`);
-  return `${operation}_${ms}`;
 }
 
 function countRequest(state: ClusterState, resource: string, node: string, words: readonly string[]): Request {

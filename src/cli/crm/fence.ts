@@ -9,9 +9,9 @@ import { formatDate } from "../../status/text/date.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { firstOf, shoot } from "../operations/fence.js";
+import { knownNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 import type { Call, Commands } from "./command.js";
-import { knownNode } from "./object-names.js";
 
 const DEFAULT_LIMIT_MS = 300_000;
 /** A node that was not shot is heard, and told so, within some tokens. */

@@ -9,12 +9,12 @@ import { compilePattern, type Pattern } from "../../core/model/pattern.js";
 import { formatDate } from "../../status/text/date.js";
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { knownNode } from "../operations/object-names.js";
 import type { Call, CommandOption, Commands } from "./command.js";
 import { concernsNode, concernsResource, isNotable } from "./history/filters.js";
 import { readJournal, show } from "./history/journal.js";
 import { iso, json, wantsJson } from "./history/telling.js";
 import { latest, transition, transitionNames, transitions } from "./history/transitions.js";
-import { knownNode } from "./object-names.js";
 
 const FORM: CommandOption = { flags: "--output-as <form>", summary: "text or json" };
 const DETAIL: CommandOption = { flags: "--detail", summary: "with the reasons of each decision" };

@@ -3,7 +3,9 @@
 import { ExitCode } from "../common/exit-codes.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";
 import { Session } from "../operations/session.js";
+import type { Call } from "./command.js";
 import { effectiveOptions, type GivenOptions, parseGlobalLine } from "./command-line.js";
+import { loadCommand } from "./levels.js";
 import { complain, runLine } from "./line.js";
 
 /** The process's exit code. */
@@ -21,6 +23,20 @@ export async function crm(argv: readonly string[]): Promise<number> {
   } catch (error) {
     return complain(error, "crm", terminal);
   }
+}
+
+/**
+ * Runs a command for a tool that is an alias of it, without parsing a command line. The caller commits pending changes
+ * and reports errors.
+ */
+export async function runCrmCommand(level: string, name: string, call: Call): Promise<number> {
+  return (await loadCommand(level, name)).run(call);
+}
+
+/** Runs a whole `crm` command line in another tool's session. Reports errors as `crm` does; returns the exit code. */
+export async function runCrmLine(words: readonly string[], session: Session): Promise<number> {
+  const outcome = await runLine(words, { options: session.options }, session);
+  return outcome.kind === "done" ? outcome.exitCode : ExitCode.ok;
 }
 
 async function runOnce(words: readonly string[], options: GivenOptions, terminal: Terminal): Promise<number> {

@@ -26,7 +26,7 @@ async function action({ words, session }: Call): Promise<number> {
     const hint = nearest === undefined ? `: ${ACTIONS.join(", ")}` : `, nearest: ${nearest}`;
     throw usageError(`'${operation}' is no action${hint}`);
   }
-  const { runByHand } = await import("./by-hand.js");
+  const { runByHand } = await import("../operations/forced-operations.js");
   const { lines, exitCode = ExitCode.ok } = await runByHand(session, { resource, operation });
   session.print(lines);
   return way === undefined ? exitCode : Math.max(exitCode, await actionElsewhere(resource, operation, session));

@@ -1,10 +1,10 @@
 /** A stopped node is taken out of the cluster, after asking: `crm node delete`, `crm cluster remove`. */
 
 import { ExitCode } from "../common/exit-codes.js";
+import { knownNode } from "../operations/object-names.js";
 import { waitForRotation } from "./cluster/rotate-key.js";
 import type { Call } from "./command.js";
 import { membershipChangeRequest } from "./membership-requests.js";
-import { knownNode } from "./object-names.js";
 
 /** `--force` also drops what names the node in the configuration, and takes a lost node to be off. */
 export async function removeNode({ session, line }: Pick<Call, "session" | "line">, name: string): Promise<number> {

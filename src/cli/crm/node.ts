@@ -1,4 +1,5 @@
 /** `crm node`: nodes in and out of service, and what is said about them. */
+
 import type { Values } from "../../core/cib/configuration.js";
 import { allResources } from "../../core/cib/configuration.js";
 import { plainValues } from "../../core/cib/plain-values.js";
@@ -7,11 +8,12 @@ import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { permanentAttribute, standbyRequest, withoutAttribute } from "../operations/node-attributes.js";
+import { knownNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 import type { Call, Commands } from "./command.js";
 import { membershipChangeRequest, wholeNumber } from "./membership-requests.js";
 import { removeNode } from "./node-removal.js";
-import { knownNode } from "./object-names.js";
 
 const ALL = [{ flags: "--all", summary: "every node" }];
 
@@ -120,28 +122,6 @@ export function readNodes(words: readonly string[], all: boolean, state: Cluster
 
 function oneNode(words: readonly string[], state: ClusterState): NodeName {
   return words[0] === undefined ? state.self : knownNode(state, words[0]);
-}
-
-export function standbyRequest(node: NodeName, reboot: boolean, comment: string): Request {
-  const set = { standby: "on" };
-  return reboot ? { kind: "set-status-attributes", node, set, remove: [] } : permanentAttribute(node, set, [], comment);
-}
-
-function permanentAttribute(node: NodeName, set: Values, remove: readonly string[], comment: string): Request {
-  return { kind: "edit", edit: { kind: "node-attribute", node, set, remove }, comment };
-}
-
-/**
- * The requests that remove an attribute, permanent or transient. `state` may be stale, so there is always at least one,
- * and the DC decides whether anything changes.
- */
-export function withoutAttribute(state: ClusterState, node: NodeName, name: string, comment: string): Request[] {
-  const isPermanent = Object.hasOwn(state.revision.configuration.nodes[node]?.attributes ?? {}, name);
-  const isTransient = Object.hasOwn(state.status.nodes[node]?.attributes ?? {}, name);
-  const requests: Request[] = [];
-  if (isPermanent || !isTransient) requests.push(permanentAttribute(node, {}, [name], comment));
-  if (isTransient || !state.quorate) requests.push({ kind: "set-status-attributes", node, set: {}, remove: [name] });
-  return requests;
 }
 
 async function ready({ words, session, line }: Call): Promise<number> {

@@ -1,12 +1,11 @@
 /** `RSC [NODE] [LIFETIME] [force]`, as `move` and `ban` take it: the words behind RSC may stand in any order. */
+
 import type { NodeName } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { instanceViews } from "../../core/scheduler/current.js";
-import { takePicture } from "../../status/model.js";
-import { findResource } from "../../status/text/resource-lines.js";
 import { usageError } from "../common/command-error.js";
+import { knownNode, knownResource } from "../operations/object-names.js";
+import { placesOf } from "../operations/resource-location.js";
 import { endOfLifetime, isLifetime } from "./lifetime.js";
-import { knownNode, knownResource } from "./object-names.js";
 
 export interface PlacementWords {
   readonly resource: string;
@@ -33,13 +32,6 @@ export function readEnd(word: string, now: number): string {
   const until = endOfLifetime(word, now);
   if (until !== undefined) return until;
   throw usageError(`'${word}' is no lifetime that ends in the future: use PT10M, P1D, 1h or 2026-12-24T18:00`);
-}
-
-/** Where it is, or may be, active. */
-export function placesOf(resource: string, state: ClusterState, now: number): NodeName[] {
-  const found = findResource(takePicture(state, now).view.resources, resource);
-  const places = found ? instanceViews(found).flatMap((instance) => instance.on.map((on) => on.node)) : [];
-  return [...new Set(places)];
 }
 
 /** The one node that is meant when none is named. */

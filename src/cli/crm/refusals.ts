@@ -2,13 +2,11 @@
  * What operators know from other tools and Quorate does not do: each with what serves instead. Looked at only for a command that is not
  * there, so whatever comes later needs no change here.
  */
-import { CommandError, notSupported } from "../common/command-error.js";
+import { CommandError, notSupported, SITES } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { commandName } from "./command.js";
 
 const EXAMPLES = "take a file of examples/ and load it: crm configure load update FILE";
-export const SITES =
-  "one cluster can span the sites, with a witness at a third; a rule on a node attribute keeps a resource at a site";
 const SAME_EVERYWHERE = "every node has the same configuration by itself, there is nothing to copy or to compare";
 
 /** By level, or by level and command. */

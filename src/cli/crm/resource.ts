@@ -1,21 +1,24 @@
 /** `crm resource`: what runs, and where. */
+
 import { allResources, type Resource } from "../../core/cib/configuration.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { INFINITY } from "../../core/model/score.js";
 import type { ClusterState, Edit, Request } from "../../core/protocol/client-api.js";
-import { instanceViews, type ResourceView } from "../../core/scheduler/current.js";
 import { DEFAULT_DISPLAY } from "../../status/display-options.js";
 import { takePicture } from "../../status/model.js";
 import { colouredText, plainText } from "../../status/text/lines.js";
 import { findResource, resourceLines } from "../../status/text/resource-lines.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { currentRun } from "../operations/explanation.js";
+import { forgetting } from "../operations/fail-counts.js";
+import { knownNode, knownResource } from "../operations/object-names.js";
+import { locationLines } from "../operations/resource-location.js";
+import type { ValueKind } from "../operations/resource-values.js";
 import type { Session } from "../operations/session.js";
 import type { Call, Command, Commands } from "./command.js";
-import { currentRun, EXPLAIN, WHY } from "./explanation.js";
-import { knownHistory, knownNode, knownResource } from "./object-names.js";
+import { EXPLAIN, WHY } from "./explanation.js";
 import { onlyPlace, readEnd, readPlacement } from "./placement-words.js";
-import type { ValueKind } from "./resource-values.js";
 import { TRACING } from "./tracing.js";
 
 const PROMOTED = { flags: "--promoted", summary: "only the promoted copy of a promotable clone" };
@@ -109,7 +112,7 @@ export const RESOURCE: Commands = {
     arguments: "<rsc>",
     summary: "where a resource is said to run, and beside what",
     run: async ({ words, session }) => {
-      const { constraintsAnswer } = await import("./resource-constraints.js");
+      const { constraintsAnswer } = await import("../operations/resource-constraints.js");
       const { lines } = constraintsAnswer(await session.state(), words[0] ?? "", false);
       if (lines.length === 0) session.info(`${words[0]} has no constraints`);
       session.print(lines);
@@ -120,7 +123,7 @@ export const RESOURCE: Commands = {
     arguments: "[rsc] [node]",
     summary: "starts and monitors in force of what is active",
     run: async ({ words: [resource, node], session }) => {
-      const { operationsAnswer } = await import("./resource-operations.js");
+      const { operationsAnswer } = await import("../operations/resource-operations.js");
       session.print(operationsAnswer(await session.state(), { resource, node, all: false }).lines);
       return ExitCode.ok;
     },
@@ -157,16 +160,6 @@ async function status({ words, session }: Call): Promise<number> {
     if (resource) session.print(locationLines(id, resource));
   }
   return ExitCode.ok;
-}
-
-/** One line for each place where it is active; a role is named where it is not the plain one. */
-export function locationLines(id: string, resource: ResourceView): string[] {
-  const places = new Map<string, string>();
-  for (const { on } of instanceViews(resource)) {
-    for (const { node, role } of on) places.set(node, role === "Promoted" ? role : (places.get(node) ?? ""));
-  }
-  if (places.size === 0) return [`resource ${id} is NOT running`];
-  return [...places].map(([node, role]) => `resource ${id} is running on: ${node} ${role}`);
 }
 
 const TARGET_ROLE = "target-role";
@@ -340,23 +333,4 @@ export function forgetRequest(kind: "cleanup" | "refresh", words: readonly strin
   const [id, name, surplus] = names;
   if (surplus !== undefined) throw usageError(`too much: '${surplus}'; expected [RSC] [NODE] [force]`);
   return forgetting(kind, { resource: id, node: name }, state);
-}
-
-export interface Forgotten {
-  readonly resource?: string | undefined;
-  readonly node?: string | undefined;
-  /** As in `monitor_10000`. */
-  readonly operation?: string | undefined;
-}
-
-export function forgetting(
-  kind: "cleanup" | "refresh",
-  { resource, node, operation }: Forgotten,
-  state: ClusterState,
-): Request {
-  const what = {
-    ...(resource === undefined ? {} : { resource: knownHistory(state, resource) }),
-    ...(node === undefined ? {} : { node: knownNode(state, node) }),
-  };
-  return kind === "cleanup" && operation !== undefined ? { kind, ...what, operation } : { kind, ...what };
 }

@@ -5,9 +5,9 @@ import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { placesOf } from "../operations/resource-location.js";
 import type { Session } from "../operations/session.js";
 import { followStates, underWay } from "../operations/wait-idle.js";
-import { placesOf } from "./placement-words.js";
 
 export async function restartResource(id: string, before: ClusterState, session: Session): Promise<void> {
   if (placesOf(id, before, Date.now()).length === 0) {

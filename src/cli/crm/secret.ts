@@ -8,9 +8,9 @@ import { nearestName } from "../../core/model/nearest-name.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { readText } from "../operations/configuration-text.js";
+import { knownResource } from "../operations/object-names.js";
 import type { Call } from "./command.js";
-import { readText } from "./configuration-text.js";
-import { knownResource } from "./object-names.js";
 
 export async function secretCommand({ words, session }: Call): Promise<number> {
   const [id = "", action = "", name = "", typed, ...surplus] = words;

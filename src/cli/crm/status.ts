@@ -9,11 +9,10 @@ import {
   withSections,
 } from "../../status/display-options.js";
 import type { StatusForm } from "../../status/render.js";
-import { notSupported, usageError } from "../common/command-error.js";
+import { notSupported, SITES, usageError } from "../common/command-error.js";
 import { matchWord } from "./abbreviations.js";
 import type { Call, CommandOption, Commands } from "./command.js";
 import { EXPLAIN, WHY } from "./explanation.js";
-import { SITES } from "./refusals.js";
 
 type Change = (options: DisplayOptions) => DisplayOptions;
 

@@ -12,8 +12,8 @@ import { nearestName } from "../../core/model/nearest-name.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { knownResource } from "../operations/object-names.js";
 import type { Call, Commands } from "./command.js";
-import { knownResource } from "./object-names.js";
 
 export const TRACING: Commands = {
   trace: {

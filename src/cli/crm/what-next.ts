@@ -6,11 +6,11 @@
 import type { Run } from "../../core/scheduler/explain/context.js";
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { issuesIn, issueText } from "../operations/configuration-issues.js";
+import { currentRun } from "../operations/explanation.js";
+import { knownNode } from "../operations/object-names.js";
 import type { Call } from "./command.js";
 import { agentIssues } from "./configuration-reader.js";
-import { issuesIn, issueText } from "./configure/change.js";
-import { currentRun } from "./explanation.js";
-import { knownNode } from "./object-names.js";
 
 /** Exit code 1 where there is anything to complain of. */
 export async function verify({ words, session }: Call): Promise<number> {
@@ -42,7 +42,7 @@ export async function simulate({ options, session }: Call): Promise<number> {
     throw usageError("what shall have happened? --down NODE, --fail NODE or --up NODE; crm_simulate can do more");
   }
   const [{ modify }, { runScheduler }, { schedulerInput }] = await Promise.all([
-    import("../crm-simulate/modifications.js"),
+    import("../operations/simulation/modifications.js"),
     import("../../core/scheduler/pipeline.js"),
     import("../../client/scheduler-input.js"),
   ]);

@@ -10,12 +10,12 @@ import type { JoinTokenInfo } from "../../core/cib/credentials.js";
 import { NO_REVISION } from "../../core/cib/history.js";
 import type { Revision, RevisionVersion } from "../../core/cib/revision.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
+import type { Pattern } from "../../core/model/pattern.js";
 import { type ClusterState, REQUEST_CLASSES, type Request, type Response } from "../../core/protocol/client-api.js";
 import { type Environment, refuseUnsupportedEnvironment } from "../common/cib-environment.js";
 import { asCommandError, CommandError, RequestError } from "../common/command-error.js";
 import { ExitCode, refusalExitCode } from "../common/exit-codes.js";
 import type { Terminal } from "../common/terminal.js";
-import type { Looking } from "../crm/history/journal.js";
 import { Draft } from "./pending-changes.js";
 import type { Shadow } from "./shadow-cib.js";
 
@@ -256,4 +256,13 @@ export function connectionError(error: unknown): CommandError {
   if (error instanceof CommandError) return error;
   const why = error instanceof Error ? error.message : String(error);
   return new CommandError(ExitCode.disconnected, `Connection to cluster failed: ${why}`);
+}
+
+export interface Looking {
+  /** As they are typed. */
+  readonly from?: string;
+  readonly to?: string;
+  readonly detail?: boolean;
+  /** Lines that match it are left out. */
+  readonly exclude?: Pattern;
 }

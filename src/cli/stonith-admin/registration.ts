@@ -3,8 +3,8 @@ import type { Configuration, FencingLevel } from "../../core/cib/configuration.j
 import { targetName } from "../../core/cib/configuration.js";
 import { noSuchObject } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { runLine } from "../crm/line.js";
-import { knownDevice, knownNode } from "../crm/object-names.js";
+import { runCrmLine } from "../crm/main.js";
+import { knownDevice, knownNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 import type { AdminTask } from "./options.js";
 
@@ -30,8 +30,7 @@ export async function deregister(session: Session, device: string): Promise<numb
 }
 
 async function configure(session: Session, words: readonly string[]): Promise<number> {
-  const outcome = await runLine(["configure", ...words], { options: session.options }, session);
-  return outcome.kind === "done" ? outcome.exitCode : ExitCode.ok;
+  return runCrmLine(["configure", ...words], session);
 }
 
 /** Without devices the level is taken out. */

@@ -3,12 +3,12 @@ import { parseDuration } from "../../core/model/duration.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { element } from "../../formats/cib-xml/xml-element.js";
 import { noSuchObject, usageError } from "../common/command-error.js";
+import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
+import { type Caller, nodeName, onlyCommand, runTool, type Tool } from "../operations/tool.js";
 import { attributeOf, changeAttribute } from "./node-attribute.js";
-import type { Given } from "./options.js";
-import { type Caller, nodeName, onlyCommand, runTool, type Tool } from "./tool.js";
 
 const COMMANDS = ["update", "update-both", "update-delay", "query", "delete", "refresh"] as const;
 

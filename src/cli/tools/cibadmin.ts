@@ -14,11 +14,11 @@ import { childOf, type XmlElement } from "../../formats/cib-xml/xml-element.js";
 import { printXml } from "../../formats/cib-xml/xml-printer.js";
 import { formatDate } from "../../status/text/date.js";
 import { CommandError, notSupported, usageError } from "../common/command-error.js";
+import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
-import type { Given } from "./options.js";
-import { onlyCommand, runTool, type Tool } from "./tool.js";
+import { onlyCommand, runTool, type Tool } from "../operations/tool.js";
 
 const LOAD = "which takes YAML (`crm configure show yaml`), crm lines or a CIB";
 
@@ -149,6 +149,6 @@ async function erase(given: Given, session: Session): Promise<number> {
       ExitCode.unsafe,
       "this removes every resource, constraint and option; add --force to mean it",
     );
-  const { erase: eraseAll } = await import("../crm/configure/removal.js");
-  return eraseAll({ words: [], line: "cibadmin --erase", options: {}, session });
+  const { runCrmCommand } = await import("../crm/main.js");
+  return runCrmCommand("configure", "erase", { words: [], line: "cibadmin --erase", options: {}, session });
 }

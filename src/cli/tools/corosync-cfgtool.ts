@@ -1,10 +1,10 @@
 /** `corosync-cfgtool`: which nodes each link of this one reaches (corosync-cfgtool(8)). */
 import { nodeStatusLines, ringStatusLines } from "../../status/text/link-lines.js";
 import { notSupported, usageError } from "../common/command-error.js";
+import type { Given } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
-import type { Given } from "./options.js";
-import { onlyCommand, runTool, type Tool } from "./tool.js";
+import { onlyCommand, runTool, type Tool } from "../operations/tool.js";
 
 const CFGTOOL: Tool = {
   name: "corosync-cfgtool",

@@ -4,10 +4,10 @@ import { memberNames } from "../../core/membership/view.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { memberLines, quorumToolLines } from "../../status/text/quorum-lines.js";
 import { notSupported } from "../common/command-error.js";
+import type { Given } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
-import type { Given } from "./options.js";
-import { onlyCommand, runTool, type Tool } from "./tool.js";
+import { onlyCommand, runTool, type Tool } from "../operations/tool.js";
 
 const NOT_QUORATE = 2;
 

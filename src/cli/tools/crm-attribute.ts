@@ -11,12 +11,12 @@ import { compilePattern, type Pattern } from "../../core/model/pattern.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/cib-xml/xml-element.js";
 import { noSuchObject, notSupported, usageError } from "../common/command-error.js";
+import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Environment, Session } from "../operations/session.js";
+import { type Caller, nodeName, onlyCommand, runTool, type Tool } from "../operations/tool.js";
 import { attributeOf, changeAttribute, type Lifetime, own, readLifetime } from "./node-attribute.js";
-import type { Given } from "./options.js";
-import { type Caller, nodeName, onlyCommand, runTool, type Tool } from "./tool.js";
 
 const COMMANDS = ["query", "update", "delete"] as const;
 
@@ -212,8 +212,13 @@ async function change(given: Given, subject: Subject, value: string | undefined,
       return;
     }
     case "default": {
-      const { options } = await import("../crm/configure/options.js");
-      await options(subject.section, { words: [`${name}=${value ?? ""}`], options: {}, line: comment, session });
+      const { runCrmCommand } = await import("../crm/main.js");
+      await runCrmCommand("configure", subject.section, {
+        words: [`${name}=${value ?? ""}`],
+        options: {},
+        line: comment,
+        session,
+      });
       return;
     }
     case "pattern": {

@@ -4,11 +4,11 @@ import { diffConfigurations } from "../../core/cib/difference.js";
 import { readCib } from "../../formats/cib-xml/cib-reader.js";
 import { formatProblem } from "../../formats/common/problem.js";
 import { CommandError, notSupported, usageError } from "../common/command-error.js";
+import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { readText } from "../crm/configuration-text.js";
-import type { Given } from "./options.js";
-import { runTool, type Tool } from "./tool.js";
+import { readText } from "../operations/configuration-text.js";
+import { runTool, type Tool } from "../operations/tool.js";
 
 const CRM_DIFF: Tool = {
   name: "crm_diff",

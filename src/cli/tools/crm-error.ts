@@ -2,11 +2,11 @@
 import { getSystemErrorMap } from "node:util";
 import { element } from "../../formats/cib-xml/xml-element.js";
 import { usageError } from "../common/command-error.js";
+import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { exitCodeName, exitCodeText, KNOWN_EXIT_CODES } from "../common/exit-codes.js";
+import { runTool, type Tool } from "../operations/tool.js";
 import { RETURN_CODES } from "./crm-error-codes.js";
-import type { Given } from "./options.js";
-import { runTool, type Tool } from "./tool.js";
 
 const CRM_ERROR: Tool = {
   name: "crm_error",

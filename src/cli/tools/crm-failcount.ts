@@ -1,13 +1,13 @@
 /** `crm_failcount`: how often a resource failed on a node; and that it is forgotten (crm_failcount(8)). */
 import { element } from "../../formats/cib-xml/xml-element.js";
 import { usageError } from "../common/command-error.js";
+import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { countedResource, failCount, failedOperation } from "../crm/fail-counts.js";
-import { knownNode } from "../crm/object-names.js";
+import { countedResource, failCount, failedOperation } from "../operations/fail-counts.js";
+import { knownNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
-import type { Given } from "./options.js";
-import { type Caller, nodeName, onlyCommand, runTool, type Tool } from "./tool.js";
+import { type Caller, nodeName, onlyCommand, runTool, type Tool } from "../operations/tool.js";
 
 const CRM_FAILCOUNT: Tool = {
   name: "crm_failcount",

@@ -3,10 +3,10 @@ import { memberNames } from "../../core/membership/view.js";
 import { sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../common/command-error.js";
+import type { Given } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
-import type { Given } from "./options.js";
-import { type Caller, runTool, type Tool } from "./tool.js";
+import { type Caller, runTool, type Tool } from "../operations/tool.js";
 
 const COMMANDS = ["name", "cluster-id", "list", "partition", "quorum", "name-for-id", "remove"] as const;
 type Command = (typeof COMMANDS)[number];
@@ -45,9 +45,9 @@ async function run(given: Given, session: Session): Promise<number> {
   const command = [...given.keys()].findLast((name): name is Command => (COMMANDS as readonly string[]).includes(name));
   if (command === undefined) throw usageError("what to show? --name, --list, --partition, --quorum...");
   if (command === "remove") {
-    const { removeNode } = await import("../crm/node-removal.js");
+    const { runCrmCommand } = await import("../crm/main.js");
     const name = given.get("remove") ?? "";
-    return removeNode({ session, line: `crm_node --remove ${name}` }, name);
+    return runCrmCommand("node", "delete", { words: [name], options: {}, session, line: `crm_node --remove ${name}` });
   }
   session.print(lines(command, given, await session.state()));
   return ExitCode.ok;

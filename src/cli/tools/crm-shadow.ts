@@ -6,13 +6,13 @@
  */
 import { spawnSync } from "node:child_process";
 import { CommandError, usageError } from "../common/command-error.js";
+import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { runLine } from "../crm/line.js";
+import { runCrmLine } from "../crm/main.js";
 import type { Session } from "../operations/session.js";
 import { Shadow } from "../operations/shadow-cib.js";
-import type { Given } from "./options.js";
-import { onlyCommand, runTool, type Tool } from "./tool.js";
+import { onlyCommand, runTool, type Tool } from "../operations/tool.js";
 
 const CRM_SHADOW: Tool = {
   name: "crm_shadow",
@@ -95,8 +95,7 @@ function text(lines: readonly string[]): Answer {
 }
 
 async function crm(session: Session, ...words: readonly string[]): Promise<number> {
-  const outcome = await runLine(words, { options: session.options }, session);
-  return outcome.kind === "done" ? outcome.exitCode : ExitCode.ok;
+  return runCrmLine(words, session);
 }
 
 function goOnWith(name: string, given: Given, { terminal }: Session): number {

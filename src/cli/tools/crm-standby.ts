@@ -2,14 +2,14 @@
 import { parseBoolean } from "../../core/model/boolean.js";
 import { element } from "../../formats/cib-xml/xml-element.js";
 import { usageError } from "../common/command-error.js";
+import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { standbyRequest, withoutAttribute } from "../crm/node.js";
-import { knownNode } from "../crm/object-names.js";
+import { standbyRequest, withoutAttribute } from "../operations/node-attributes.js";
+import { knownNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
+import { nodeName, onlyCommand, runTool, type Tool } from "../operations/tool.js";
 import { attributeOf, changeAttribute, type Lifetime, readLifetime } from "./node-attribute.js";
-import type { Given } from "./options.js";
-import { nodeName, onlyCommand, runTool, type Tool } from "./tool.js";
 
 const CRM_STANDBY: Tool = {
   name: "crm_standby",

@@ -6,13 +6,13 @@ import { writeFileSync } from "node:fs";
 import type { ConfigurationResult } from "../../formats/common/configuration-result.js";
 import { formatProblem, sortedProblems } from "../../formats/common/problem.js";
 import { CommandError, usageError } from "../common/command-error.js";
+import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { readText } from "../crm/configuration-text.js";
-import { issuesIn, issueText } from "../crm/configure/change.js";
+import { issuesIn, issueText } from "../operations/configuration-issues.js";
+import { readText } from "../operations/configuration-text.js";
 import type { Session } from "../operations/session.js";
-import type { Given } from "./options.js";
-import { onlyCommand, runTool, type Tool } from "./tool.js";
+import { onlyCommand, runTool, type Tool } from "../operations/tool.js";
 
 const CRM_VERIFY: Tool = {
   name: "crm_verify",

@@ -3,12 +3,12 @@ import { nodesById } from "../../core/cib/membership-config.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/cib-xml/xml-element.js";
 import { CommandError, usageError } from "../common/command-error.js";
+import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { knownNode } from "../crm/object-names.js";
+import { knownNode } from "../operations/object-names.js";
+import { onlyCommand, runTool, type Tool } from "../operations/tool.js";
 import { underWay } from "../operations/wait-idle.js";
-import type { Given } from "./options.js";
-import { onlyCommand, runTool, type Tool } from "./tool.js";
 
 const CRMADMIN: Tool = {
   name: "crmadmin",

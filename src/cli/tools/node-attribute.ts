@@ -1,7 +1,7 @@
 /** An attribute of a node, asked for or changed: until the node restarts (`reboot`), or for good (`forever`). */
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import { usageError } from "../common/command-error.js";
-import { knownNode } from "../crm/object-names.js";
+import { knownNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 
 export type Lifetime = "reboot" | "forever";

@@ -1,6 +1,6 @@
 /** Tools of the field that have nothing to do here: each says what does their work instead. Scripts that ask for `--version` get an answer. */
 import { notSupported } from "../common/command-error.js";
-import { runTool, type Tool } from "./tool.js";
+import { runTool, type Tool } from "../operations/tool.js";
 
 /** Whatever is typed behind them is theirs. */
 function refused(name: string, advice: string): (argv: readonly string[]) => Promise<number> {

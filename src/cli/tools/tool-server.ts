@@ -9,11 +9,11 @@
 import type { Socket } from "node:net";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Terminal } from "../common/terminal.js";
+import type { Caller } from "../operations/tool.js";
 import { attrdUpdater } from "./attrd-updater.js";
 import { crmAttribute, crmMaster } from "./crm-attribute.js";
 import { crmFailcount } from "./crm-failcount.js";
 import { crmNode } from "./crm-node.js";
-import type { Caller } from "./tool.js";
 
 type Run = (argv: readonly string[], caller: Caller) => Promise<number>;
 

@@ -1,6 +1,6 @@
 /** Schedules one corpus case and compares the result with Pacemaker's. */
 import { readFileSync } from "node:fs";
-import { timeOf } from "../../../src/cli/crm-simulate/time.js";
+import { timeOf } from "../../../src/cli/operations/simulation/time.js";
 import type { ScheduleInput } from "../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
 import { readCib, schedulingOf } from "../../../src/formats/cib-xml/cib-reader.js";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mergeConfiguration } from "../../../src/cli/crm/configuration-merge.js";
-import { textForm } from "../../../src/cli/crm/configuration-text.js";
 import { readSettings } from "../../../src/cli/crm/configure/options.js";
+import { textForm } from "../../../src/cli/operations/configuration-text.js";
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
 import { API, CONFIGURATION, FENCE, HAPROXY, VIP, WEB } from "../tui/cluster-states.js";
 

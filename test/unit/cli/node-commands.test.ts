@@ -1,16 +1,9 @@
 /** `crm node`: words and a picture of the cluster in, requests or lines out. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import {
-  attributeRequest,
-  nodeDescription,
-  ownFlags,
-  readNodes,
-  shownAttribute,
-  standbyRequest,
-  withoutAttribute,
-} from "../../../src/cli/crm/node.js";
+import { attributeRequest, nodeDescription, ownFlags, readNodes, shownAttribute } from "../../../src/cli/crm/node.js";
 import { nodeEvidence } from "../../../src/cli/crm/node-evidence.js";
+import { standbyRequest, withoutAttribute } from "../../../src/cli/operations/node-attributes.js";
 import { CONFIGURATION, clusterState, member, NOW, running, VIP } from "../tui/cluster-states.js";
 
 const STATE = clusterState();

@@ -2,15 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { endOfLifetime } from "../../../src/cli/crm/lifetime.js";
-import {
-  contraryChildren,
-  forgetRequest,
-  locationLines,
-  optionRequest,
-  readBan,
-  readMove,
-} from "../../../src/cli/crm/resource.js";
+import { contraryChildren, forgetRequest, optionRequest, readBan, readMove } from "../../../src/cli/crm/resource.js";
 import { Progress } from "../../../src/cli/crm/restart.js";
+import { locationLines } from "../../../src/cli/operations/resource-location.js";
 import { takePicture } from "../../../src/status/model.js";
 import { findResource } from "../../../src/status/text/resource-lines.js";
 import {

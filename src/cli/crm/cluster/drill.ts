@@ -10,11 +10,11 @@ import type { ClusterState, Request } from "../../../core/protocol/client-api.js
 import { takePicture } from "../../../status/model.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { standbyRequest } from "../../operations/node-attributes.js";
+import { knownNode } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";
 import { followStates, underWay } from "../../operations/wait-idle.js";
 import type { Call, Command } from "../command.js";
-import { standbyRequest } from "../node.js";
-import { knownNode } from "../object-names.js";
 import { Absences, servicesOn, servingIn } from "./downtime.js";
 
 export const DRILL: Command = {

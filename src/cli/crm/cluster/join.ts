@@ -19,9 +19,9 @@ import type { RefusalCode } from "../../../core/protocol/client-api.js";
 import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";
 import { CommandError, notSupported, RequestError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { readText } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
 import type { Call, Command } from "../command.js";
-import { readText } from "../configuration-text.js";
 import { membershipChangeRequest } from "../membership-requests.js";
 import { ALL_STAGES } from "./init.js";
 import {

@@ -2,14 +2,15 @@
  * What every command does that changes the draft: nothing when nothing changes, a refusal with all mistakes when it would make no sense,
  * and a word of each warning that did not hold before.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../../core/cib/configuration.js";
-import { formatPath } from "../../../core/cib/path.js";
-import { type Issue, validateConfiguration } from "../../../core/cib/validation.js";
+import { type Issue } from "../../../core/cib/validation.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { problemText } from "../../../formats/common/problem.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { issuesIn } from "../../operations/configuration-issues.js";
 import type { Call } from "../command.js";
 import { agentIssues, changedResources } from "../configuration-reader.js";
 
@@ -49,12 +50,4 @@ export async function takeChecked(
     session.info("the configuration is like that already: nothing was changed");
   } else session.draft.change(before, after, line, whole);
   return ExitCode.ok;
-}
-
-export function issuesIn(configuration: Configuration, { layout }: ClusterState): readonly Issue[] {
-  return validateConfiguration(configuration, { nodes: Object.keys(layout.nodes) });
-}
-
-export function issueText(issue: Issue): string {
-  return `${formatPath(issue.path)}: ${problemText(issue)}`;
 }

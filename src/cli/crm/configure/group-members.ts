@@ -4,8 +4,8 @@ import { withEachResource } from "../../../core/cib/each-resource.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
+import { knownResource } from "../../operations/object-names.js";
 import type { Call } from "../command.js";
-import { knownResource } from "../object-names.js";
 import { changeDraft } from "./change.js";
 
 /** `ID add RSC [after|before RSC]`, `ID remove RSC` */

@@ -14,10 +14,10 @@ import type { MachineFile } from "../../../formats/keepalived/translation.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { ALERT_AGENTS } from "../../common/installation.js";
+import { readText, textForm } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
 import type { Call } from "../command.js";
 import { readConfiguration } from "../configuration-reader.js";
-import { readText, textForm } from "../configuration-text.js";
 import { includedFiles, scriptText } from "./keepalived-files.js";
 import { takeText } from "./texts.js";
 

@@ -9,12 +9,13 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { problemText } from "../../../formats/common/problem.js";
 import { CommandError, notSupported } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { issuesIn } from "../../operations/configuration-issues.js";
+import { objectIds } from "../../operations/object-names.js";
 import type { Call, Command } from "../command.js";
 import { mergeConfiguration } from "../configuration-merge.js";
 import { readConfiguration } from "../configuration-reader.js";
-import { objectIds } from "../object-names.js";
 import { crmLine } from "../typed-line.js";
-import { issuesIn, takeChecked } from "./change.js";
+import { takeChecked } from "./change.js";
 
 /** `keyword`: the first word of the crm line. */
 export function defining(keyword: string, expected: string, summary: string): Command {

@@ -6,8 +6,8 @@ import { plainOptions } from "../../../core/cib/plain-values.js";
 import { parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
+import { knownResource } from "../../operations/object-names.js";
 import type { Call } from "../command.js";
-import { knownResource } from "../object-names.js";
 import { changeDraft } from "./change.js";
 
 /** `RSC[:ROLE] INTERVAL[:TIMEOUT]` */

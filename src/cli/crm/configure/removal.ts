@@ -5,9 +5,9 @@ import { renamed } from "../../../core/cib/renaming.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { objectIds, unknownObject } from "../../operations/object-names.js";
+import { placesOf } from "../../operations/resource-location.js";
 import type { Call } from "../command.js";
-import { objectIds, unknownObject } from "../object-names.js";
-import { placesOf } from "../placement-words.js";
 import { changeDraft } from "./change.js";
 
 export async function deleteObjects(call: Call): Promise<number> {

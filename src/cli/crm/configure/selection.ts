@@ -10,7 +10,7 @@ import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { crmStatements, type PrintedStatement } from "../../../formats/crm/printer.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
-import { objectIds, unknownObject } from "../object-names.js";
+import { objectIds, unknownObject } from "../../operations/object-names.js";
 
 /** Undefined: everything. `before`: what the draft began with. */
 export function select(

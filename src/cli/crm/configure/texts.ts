@@ -3,9 +3,9 @@ import type { Configuration } from "../../../core/cib/configuration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { notSupported, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { readText } from "../../operations/configuration-text.js";
 import type { Call } from "../command.js";
 import { LOAD_METHODS, type LoadMethod, type ReadOptions, readConfiguration } from "../configuration-reader.js";
-import { readText } from "../configuration-text.js";
 import { takeChecked } from "./change.js";
 
 export async function load(call: Call): Promise<number> {

@@ -14,13 +14,13 @@ import type { ScheduleInput } from "../../../core/scheduler/input.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { readSimulateOptions } from "../../crm-simulate/options.js";
-import { simulation } from "../../crm-simulate/simulation.js";
-import { readSource } from "../../crm-simulate/source.js";
+import { readText } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
+import { readSimulateOptions } from "../../operations/simulation/options.js";
+import { simulation } from "../../operations/simulation/simulation.js";
+import { readSource } from "../../operations/simulation/source.js";
 import type { Call } from "../command.js";
 import { readConfiguration } from "../configuration-reader.js";
-import { readText } from "../configuration-text.js";
 import { changeLines } from "./change-lines.js";
 import { takeOver } from "./texts.js";
 

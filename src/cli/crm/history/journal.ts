@@ -1,9 +1,4 @@
-/**
- * The journal that `crm history` reads, and the part of it that is looked at: by default the last hour, of a report all of it. What `limit`,
- * `detail`, `exclude` and `source` say holds until the shell ends.
- */
 import { type EntryId, entryKey, type JournalEntry } from "../../../core/journal/entry.js";
-import type { Pattern } from "../../../core/model/pattern.js";
 import { formatDate } from "../../../status/text/date.js";
 import type { FindEntry } from "../../../status/text/journal-words.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -11,15 +6,6 @@ import type { Session } from "../../operations/session.js";
 import type { Call } from "../command.js";
 import { parseTime } from "../history-time.js";
 import { entryJson, entryLines, json, print, wantsJson } from "./telling.js";
-
-export interface Looking {
-  /** As they are typed. */
-  readonly from?: string;
-  readonly to?: string;
-  readonly detail?: boolean;
-  /** Lines that match it are left out. */
-  readonly exclude?: Pattern;
-}
 
 const HOUR_MS = 3_600_000;
 

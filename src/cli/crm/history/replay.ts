@@ -20,7 +20,7 @@ export async function showScores(which: string, call: Call): Promise<number> {
 }
 
 export async function showGraph(which: string, call: Call): Promise<number> {
-  const { printDot } = await import("../../crm-simulate/graph-formats.js");
+  const { printDot } = await import("../../operations/simulation/graph-formats.js");
   const { runScheduler } = await import("../../../core/scheduler/pipeline.js");
   const { graph } = runScheduler(await inputOf(which, call));
   call.session.print(printDot(graph).trimEnd().split("\n"));
@@ -28,8 +28,8 @@ export async function showGraph(which: string, call: Call): Promise<number> {
 }
 
 export async function showStatus(which: string, call: Call): Promise<number> {
-  const { simulation } = await import("../../crm-simulate/simulation.js");
-  const { readSimulateOptions } = await import("../../crm-simulate/options.js");
+  const { simulation } = await import("../../operations/simulation/simulation.js");
+  const { readSimulateOptions } = await import("../../operations/simulation/options.js");
   const { lines } = await simulation(readSimulateOptions([]), {
     input: await inputOf(which, call),
     document: undefined,

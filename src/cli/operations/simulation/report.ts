@@ -1,19 +1,19 @@
 /** The sections of `crm_simulate`'s output. The status comes from the renderer of `crm_mon`. */
-import { ocfWord } from "../../core/model/ocf.js";
-import type { AppliedGraph } from "../../core/planner/apply-graph.js";
-import type { ClusterView } from "../../core/scheduler/current.js";
-import { scoreLines } from "../../core/scheduler/explain/scores.js";
-import type { Action } from "../../core/scheduler/graph.js";
-import type { SchedulerRun } from "../../core/scheduler/pipeline.js";
-import type { Utilization } from "../../core/scheduler/resolve/settings.js";
-import { describeAction } from "../../core/transition/transition.js";
-import { DEFAULT_DISPLAY, withSections } from "../../status/display-options.js";
-import { attributeLines } from "../../status/text/attribute-lines.js";
-import { historyLines } from "../../status/text/history-lines.js";
-import { item, joinSections, type Line, line, plainText } from "../../status/text/lines.js";
-import { nodeLines } from "../../status/text/node-lines.js";
-import { resourceLines } from "../../status/text/resource-lines.js";
-import { maintenanceLines } from "../../status/text/summary-lines.js";
+import { ocfWord } from "../../../core/model/ocf.js";
+import type { AppliedGraph } from "../../../core/planner/apply-graph.js";
+import type { ClusterView } from "../../../core/scheduler/current.js";
+import { scoreLines } from "../../../core/scheduler/explain/scores.js";
+import type { Action } from "../../../core/scheduler/graph.js";
+import type { SchedulerRun } from "../../../core/scheduler/pipeline.js";
+import type { Utilization } from "../../../core/scheduler/resolve/settings.js";
+import { describeAction } from "../../../core/transition/transition.js";
+import { DEFAULT_DISPLAY, withSections } from "../../../status/display-options.js";
+import { attributeLines } from "../../../status/text/attribute-lines.js";
+import { historyLines } from "../../../status/text/history-lines.js";
+import { item, joinSections, type Line, line, plainText } from "../../../status/text/lines.js";
+import { nodeLines } from "../../../status/text/node-lines.js";
+import { resourceLines } from "../../../status/text/resource-lines.js";
+import { maintenanceLines } from "../../../status/text/summary-lines.js";
 import type { SimulateOptions } from "./options.js";
 
 const DISPLAY = withSections({ ...DEFAULT_DISPLAY, inactive: true }, ["attributes", "failcounts"]);

@@ -1,11 +1,11 @@
 /** One run of `crm_simulate`: read the cluster, modify it, run the scheduler, execute the transition, save the results. */
-import { type AppliedGraph, applyGraph } from "../../core/planner/apply-graph.js";
-import { inputView, observedView } from "../../core/scheduler/current.js";
-import { outageLines } from "../../core/scheduler/explain/outages.js";
-import { transitionSummary } from "../../core/scheduler/explain/summary.js";
-import type { Action } from "../../core/scheduler/graph.js";
-import { runScheduler, type SchedulerRun } from "../../core/scheduler/pipeline.js";
-import { ExitCode } from "../common/exit-codes.js";
+import { type AppliedGraph, applyGraph } from "../../../core/planner/apply-graph.js";
+import { inputView, observedView } from "../../../core/scheduler/current.js";
+import { outageLines } from "../../../core/scheduler/explain/outages.js";
+import { transitionSummary } from "../../../core/scheduler/explain/summary.js";
+import type { Action } from "../../../core/scheduler/graph.js";
+import { runScheduler, type SchedulerRun } from "../../../core/scheduler/pipeline.js";
+import { ExitCode } from "../../common/exit-codes.js";
 import { modify, resolveOutcome } from "./modifications.js";
 import type { Outcome, SimulateOptions } from "./options.js";
 import { bullet, executionLines, placementSection, statusLines } from "./report.js";

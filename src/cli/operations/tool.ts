@@ -6,12 +6,12 @@
  */
 
 import { asCommandError, type CommandError, errorLines, usageError } from "../common/command-error.js";
+import { type Given, readLine, type ToolLine, type ToolOptions } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";
-import { type Environment, Session } from "../operations/session.js";
-import { type Given, readLine, type ToolLine, type ToolOptions } from "./options.js";
+import { type Environment, Session } from "./session.js";
 
 export interface Tool {
   readonly name: string;
@@ -109,7 +109,7 @@ function wantsXml(given: Given): boolean {
 async function outputOf(given: Given, terminal: Terminal): Promise<Terminal> {
   const file = given.get("output-to") ?? "-";
   if (file === "-") return terminal;
-  const { fileTerminal } = await import("./file-terminal.js");
+  const { fileTerminal } = await import("../common/file-terminal.js");
   return fileTerminal(file, terminal);
 }
 

@@ -3,8 +3,8 @@
  * often thousands of times by a script, and the package that reads the options of the other tools takes as long to load as the answer
  * takes to be computed.
  */
-import { nearestName } from "../../core/model/nearest-name.js";
-import { usageError } from "../common/command-error.js";
+import { nearestName } from "../../../core/model/nearest-name.js";
+import { usageError } from "../../common/command-error.js";
 
 export interface SimulateOptions {
   readonly show: "help" | "version" | undefined;

@@ -3,7 +3,7 @@
  * with a dash, for scores do (`crm_master -v -INFINITY`). Node's own reader refuses that.
  */
 import { nearestName } from "../../core/model/nearest-name.js";
-import { usageError } from "../common/command-error.js";
+import { usageError } from "./command-error.js";
 
 export interface ToolOption {
   readonly type: "boolean" | "string";

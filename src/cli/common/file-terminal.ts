@@ -1,8 +1,8 @@
 /** A terminal whose standard output is a file (`--output-to FILE`): it is emptied first, as a shell's redirection does. */
 import { appendFileSync, writeFileSync } from "node:fs";
-import { CommandError } from "../common/command-error.js";
-import { ExitCode } from "../common/exit-codes.js";
-import type { Terminal } from "../common/terminal.js";
+import { CommandError } from "./command-error.js";
+import { ExitCode } from "./exit-codes.js";
+import type { Terminal } from "./terminal.js";
 
 export function fileTerminal(file: string, terminal: Terminal): Terminal {
   try {

@@ -1,10 +1,10 @@
 /** What is kept of a simulation: its input, its result, its graph. */
 import { writeFileSync } from "node:fs";
-import type { Configuration } from "../../core/cib/configuration.js";
-import type { ScheduleInput } from "../../core/scheduler/input.js";
-import type { SchedulerRun } from "../../core/scheduler/pipeline.js";
-import { CommandError, usageError } from "../common/command-error.js";
-import { ExitCode } from "../common/exit-codes.js";
+import type { Configuration } from "../../../core/cib/configuration.js";
+import type { ScheduleInput } from "../../../core/scheduler/input.js";
+import type { SchedulerRun } from "../../../core/scheduler/pipeline.js";
+import { CommandError, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
 import type { SimulateOptions, Source } from "./options.js";
 import type { SimulatedSource } from "./source.js";
 
@@ -50,7 +50,7 @@ function pathOf(source: Source): string | undefined {
 }
 
 async function cibText({ document }: SimulatedSource, input: ScheduleInput): Promise<string> {
-  const { printQuestion } = await import("../../formats/cib-xml/print-status.js");
+  const { printQuestion } = await import("../../../formats/cib-xml/print-status.js");
   const configuration = withWatchdog(input.configuration, input.haveWatchdog);
   return printQuestion({ ...input, configuration }, document?.attributes ?? {});
 }

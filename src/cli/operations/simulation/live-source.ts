@@ -1,9 +1,9 @@
 /** The running cluster, as the daemon of this node knows it. */
 
-import { schedulerInput } from "../../client/scheduler-input.js";
-import type { ScheduleInput } from "../../core/scheduler/input.js";
-import { processTerminal } from "../common/terminal.js";
-import { Session } from "../operations/session.js";
+import { schedulerInput } from "../../../client/scheduler-input.js";
+import type { ScheduleInput } from "../../../core/scheduler/input.js";
+import { processTerminal } from "../../common/terminal.js";
+import { Session } from "../session.js";
 
 export async function readLiveCluster(now: number): Promise<ScheduleInput> {
   const nothingAsked = { force: false, yes: false, no: true, wait: false, colour: false };

@@ -1,7 +1,7 @@
 /** Which time it is for the simulated cluster: what was asked for, else what the CIB says, else the clock. */
 
-import { parseTime } from "../../core/model/iso8601.js";
-import { usageError } from "../common/command-error.js";
+import { parseTime } from "../../../core/model/iso8601.js";
+import { usageError } from "../../common/command-error.js";
 
 export interface SimulatedTime {
   /** Milliseconds; undefined: now. */

@@ -10,9 +10,9 @@ import { element } from "../../formats/cib-xml/xml-element.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
-import type { Session } from "../operations/session.js";
 import { knownResource } from "./object-names.js";
-import { placesOf } from "./placement-words.js";
+import { placesOf } from "./resource-location.js";
+import type { Session } from "./session.js";
 
 const ACTIVATING = ["start", "promote"];
 

@@ -1,11 +1,11 @@
 /** Where the simulated cluster comes from: a CIB as XML, our own YAML, or the running cluster. Only what is needed is loaded. */
 import { isAscii } from "node:buffer";
 import { readFileSync } from "node:fs";
-import type { ScheduleInput } from "../../core/scheduler/input.js";
-import type { CibDocument } from "../../formats/cib-xml/cib-reader.js";
-import { formatProblem, type Problem } from "../../formats/common/problem.js";
-import { CommandError } from "../common/command-error.js";
-import { ExitCode } from "../common/exit-codes.js";
+import type { ScheduleInput } from "../../../core/scheduler/input.js";
+import type { CibDocument } from "../../../formats/cib-xml/cib-reader.js";
+import { formatProblem, type Problem } from "../../../formats/common/problem.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
 import type { Source } from "./options.js";
 
 export interface SimulatedSource {
@@ -45,7 +45,7 @@ function isXml(text: string): boolean {
 }
 
 async function readXmlSource(text: string, name: string, notes: boolean): Promise<SimulatedSource> {
-  const { readCib, schedulingOf } = await import("../../formats/cib-xml/cib-reader.js");
+  const { readCib, schedulingOf } = await import("../../../formats/cib-xml/cib-reader.js");
   const document = readCib(text, name, { notes });
   if (document.problems.length > 0) {
     throw invalid(document.problems, document.problemKind === "data" ? ExitCode.data : ExitCode.invalidConfiguration);

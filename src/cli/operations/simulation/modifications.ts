@@ -1,12 +1,12 @@
 /** Applies the events that `crm_simulate` is asked to assume before it runs the scheduler. */
-import { parseBoolean } from "../../core/model/boolean.js";
-import type { NodeName } from "../../core/model/names.js";
-import { OcfRc } from "../../core/model/ocf.js";
-import { type Membership, type OperationResult, StatusEditor } from "../../core/planner/status-editor.js";
-import type { ScheduleInput, TicketState } from "../../core/scheduler/input.js";
-import { resolve } from "../../core/scheduler/resolve/resolve.js";
-import type { OperationSettings } from "../../core/scheduler/resolve/settings.js";
-import { noSuchObject, usageError } from "../common/command-error.js";
+import { parseBoolean } from "../../../core/model/boolean.js";
+import type { NodeName } from "../../../core/model/names.js";
+import { OcfRc } from "../../../core/model/ocf.js";
+import { type Membership, type OperationResult, StatusEditor } from "../../../core/planner/status-editor.js";
+import type { ScheduleInput, TicketState } from "../../../core/scheduler/input.js";
+import { resolve } from "../../../core/scheduler/resolve/resolve.js";
+import type { OperationSettings } from "../../../core/scheduler/resolve/settings.js";
+import { noSuchObject, usageError } from "../../common/command-error.js";
 import type { Modifications, Outcome } from "./options.js";
 
 export interface Modified {

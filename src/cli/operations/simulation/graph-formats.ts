@@ -1,9 +1,9 @@
 /** A transition graph as XML (`--save-graph`) and in the DOT language of Graphviz (`--save-dotfile`). */
-import { formatAgent, type Values } from "../../core/cib/configuration.js";
-import type { Action, TransitionGraph } from "../../core/scheduler/graph.js";
-import { describeAction } from "../../core/transition/transition.js";
-import { element, type XmlElement } from "../../formats/cib-xml/xml-element.js";
-import { printXml } from "../../formats/cib-xml/xml-printer.js";
+import { formatAgent, type Values } from "../../../core/cib/configuration.js";
+import type { Action, TransitionGraph } from "../../../core/scheduler/graph.js";
+import { describeAction } from "../../../core/transition/transition.js";
+import { element, type XmlElement } from "../../../formats/cib-xml/xml-element.js";
+import { printXml } from "../../../formats/cib-xml/xml-printer.js";
 
 /** One `<action>` per action. Its `after` attribute lists the ids of the actions that must succeed first. */
 export function printGraphXml({ actions }: TransitionGraph): string {

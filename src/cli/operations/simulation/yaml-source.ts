@@ -4,12 +4,12 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { NodeName } from "../../core/model/names.js";
-import type { NodeStateInput, ScheduleInput } from "../../core/scheduler/input.js";
-import { parseClusterYaml } from "../../formats/cluster-yaml/parser.js";
-import { type Problem, problemList } from "../../formats/common/problem.js";
-import { readMapping, readYaml } from "../../formats/common/yaml-item.js";
-import { parseQuorateYaml } from "../../formats/node-config/quorate-yaml.js";
+import type { NodeName } from "../../../core/model/names.js";
+import type { NodeStateInput, ScheduleInput } from "../../../core/scheduler/input.js";
+import { parseClusterYaml } from "../../../formats/cluster-yaml/parser.js";
+import { type Problem, problemList } from "../../../formats/common/problem.js";
+import { readMapping, readYaml } from "../../../formats/common/yaml-item.js";
+import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
 
 export type YamlCluster =
   | { readonly kind: "ok"; readonly input: ScheduleInput }

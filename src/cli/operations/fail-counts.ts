@@ -1,0 +1,52 @@
+/** Reads and clears the fail counts of resources. */
+
+import { allResources, primitivesOf } from "../../core/cib/configuration.js";
+import { countedFailures } from "../../core/cib/failure-attributes.js";
+import { parseDuration } from "../../core/model/duration.js";
+import { formatScore } from "../../core/model/score.js";
+import type { ClusterState, Request } from "../../core/protocol/client-api.js";
+import { usageError } from "../common/command-error.js";
+import { knownHistory, knownNode } from "./object-names.js";
+
+/** As nodes count: what is cloned by its own name. A group as such never fails. */
+export function countedResource(state: ClusterState, id: string): string {
+  const known = knownHistory(state, id);
+  const resource = allResources(state.revision.configuration).find((each) => each.id === known);
+  if (!resource) return known;
+  const [only, ...more] = primitivesOf(resource);
+  if (only && more.length === 0) return only.id;
+  const names = primitivesOf(resource).map((member) => member.id);
+  throw usageError(`${known} has no fail count of its own: ask for one of ${names.join(", ")}`);
+}
+
+/** `operation`: `monitor_10000`; absent: all. */
+export function failCount(state: ClusterState, resource: string, node: string, operation?: string): string {
+  return formatScore(countedFailures(state.status.nodes[node]?.attributes ?? {}, resource, operation));
+}
+
+/** `monitor_10000`; by default the operation is none that recurs. Undefined: all of them. */
+export function failedOperation(operation: string | undefined, interval = "0"): string | undefined {
+  if (operation === undefined) return undefined;
+  const ms = parseDuration(interval);
+  if (ms === undefined) throw usageError(`'${interval}' is no interval: 10s is`);
+  return `${operation}_${ms}`;
+}
+
+export interface Forgotten {
+  readonly resource?: string | undefined;
+  readonly node?: string | undefined;
+  /** As in `monitor_10000`. */
+  readonly operation?: string | undefined;
+}
+
+export function forgetting(
+  kind: "cleanup" | "refresh",
+  { resource, node, operation }: Forgotten,
+  state: ClusterState,
+): Request {
+  const what = {
+    ...(resource === undefined ? {} : { resource: knownHistory(state, resource) }),
+    ...(node === undefined ? {} : { node: knownNode(state, node) }),
+  };
+  return kind === "cleanup" && operation !== undefined ? { kind, ...what, operation } : { kind, ...what };
+}

@@ -1,0 +1,24 @@
+/** Finds the nodes on which a resource is active. */
+
+import type { NodeName } from "../../core/model/names.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { instanceViews, type ResourceView } from "../../core/scheduler/current.js";
+import { takePicture } from "../../status/model.js";
+import { findResource } from "../../status/text/resource-lines.js";
+
+/** One line for each place where it is active; a role is named where it is not the plain one. */
+export function locationLines(id: string, resource: ResourceView): string[] {
+  const places = new Map<string, string>();
+  for (const { on } of instanceViews(resource)) {
+    for (const { node, role } of on) places.set(node, role === "Promoted" ? role : (places.get(node) ?? ""));
+  }
+  if (places.size === 0) return [`resource ${id} is NOT running`];
+  return [...places].map(([node, role]) => `resource ${id} is running on: ${node} ${role}`);
+}
+
+/** Where it is, or may be, active. */
+export function placesOf(resource: string, state: ClusterState, now: number): NodeName[] {
+  const found = findResource(takePicture(state, now).view.resources, resource);
+  const places = found ? instanceViews(found).flatMap((instance) => instance.on.map((on) => on.node)) : [];
+  return [...new Set(places)];
+}

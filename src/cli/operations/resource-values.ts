@@ -1,0 +1,90 @@
+/** Reads and changes the parameters, meta-attributes and utilization of a resource. */
+
+import { type AttributeSet, allResources, type Values } from "../../core/cib/configuration.js";
+import { isSecretName, OBSCURED } from "../../core/cib/secrets.js";
+import type { ClusterState, Request } from "../../core/protocol/client-api.js";
+import { confirmation } from "../../core/protocol/client-api.js";
+import { idOf } from "../../formats/cib-xml/cib-names.js";
+import { element, textElement } from "../../formats/cib-xml/xml-element.js";
+import { takePicture } from "../../status/model.js";
+import { noSuchObject } from "../common/command-error.js";
+import type { Answer } from "../common/command-result.js";
+import { knownResource } from "./object-names.js";
+import type { Session } from "./session.js";
+
+export type ValueKind = "param" | "meta" | "utilization";
+
+/** Of each kind the edit that changes it, where a configuration has it, and what a CIB calls its set. */
+export const KINDS = {
+  param: { edit: "resource-params", values: "params", sets: "paramSets", set: "instance_attributes" },
+  meta: { edit: "resource-meta", values: "meta", sets: "metaSets", set: "meta_attributes" },
+  utilization: { edit: "resource-utilization", values: "utilization", sets: "utilizationSets", set: "utilization" },
+} as const;
+
+/** Throws CommandError where there is none. */
+export function valueAnswer(state: ClusterState, kind: ValueKind, id: string, name: string): Answer {
+  const resource = knownResource(state, id);
+  const values = valuesInForce(state, kind, resource);
+  const value = Object.hasOwn(values, name) ? values[name] : undefined;
+  if (value === undefined) throw noSuchObject(`Attribute '${name}' not found for '${resource}'`);
+  const item = textElement("item", value, { name });
+  return { lines: [value], xml: [element("list", { name: "attributes", count: "1" }, [item])] };
+}
+
+function valuesInForce(state: ClusterState, kind: ValueKind, id: string): Values {
+  const { resourcesById, nodesByName, nodes } = takePicture(state, Date.now()).view.settings;
+  const resource = resourcesById.get(id);
+  const node = nodesByName.get(state.self) ?? nodes[0];
+  if (kind === "meta") return resource?.meta ?? {};
+  if (resource?.kind !== "primitive") return {};
+  if (kind === "param") return node ? resource.parametersOn(node) : {};
+  return Object.fromEntries(Object.entries(resource.utilization).map(([name, number]) => [name, String(number)]));
+}
+
+export interface ValueChange {
+  readonly kind: ValueKind;
+  readonly id: string;
+  readonly name: string;
+  /** Undefined: to be removed. */
+  readonly value?: string;
+}
+
+/** What the field's tools say of it; nothing where there is nothing to remove. */
+export async function changeValue(session: Session, change: ValueChange, comment: string): Promise<readonly string[]> {
+  const { kind, name, value } = change;
+  const state = await session.state();
+  const typed = knownResource(state, change.id);
+  const id = kind === "meta" ? (cloneOf(state, typed) ?? typed) : typed;
+  if (id !== typed) session.info(`${name} is kept on ${id}, the clone of ${typed}`);
+  if (value === undefined && !isWritten(state, { kind, id, name })) {
+    await session.request(confirmation(state));
+    return [];
+  }
+  await session.request(valueRequest({ ...change, id }, withoutSecret(comment, change)));
+  const set = idOf(id, KINDS[kind].set);
+  const option = `'${id}' option: id=${idOf(set, name)}`;
+  if (value === undefined) return [`Deleted ${option} name=${name}`];
+  return [`Set ${option} set=${set} name=${name} value=${isSecretName(name) ? OBSCURED : value}`];
+}
+
+/** Everybody can read the history. */
+function withoutSecret(comment: string, { name, value }: ValueChange): string {
+  return value && isSecretName(name) ? comment.replaceAll(value, OBSCURED) : comment;
+}
+
+function cloneOf({ revision }: ClusterState, id: string): string | undefined {
+  return revision.configuration.resources.find((top) => top.kind === "clone" && top.child.id === id)?.id;
+}
+
+function isWritten({ revision }: ClusterState, { kind, id, name }: ValueChange): boolean {
+  const resource = allResources(revision.configuration).find((each) => each.id === id);
+  const { values, sets } = KINDS[kind];
+  const written: Partial<Record<typeof values, Values> & Record<typeof sets, readonly AttributeSet[]>> = resource ?? {};
+  const all = [written[values] ?? {}, ...(written[sets] ?? []).map((set) => set.values)];
+  return all.some((each) => Object.hasOwn(each, name));
+}
+
+export function valueRequest({ kind, id, name, value }: ValueChange, comment: string): Request {
+  const change = value === undefined ? { set: {}, remove: [name] } : { set: { [name]: value }, remove: [] };
+  return { kind: "edit", edit: { kind: KINDS[kind].edit, resource: id, ...change }, comment };
+}
