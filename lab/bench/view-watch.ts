@@ -6,10 +6,10 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { type ClusterClient, NotConnected } from "../../src/client/cluster-client.js";
-import { formatViewId, type Member, type View } from "../../src/core/membership/view.js";
-import type { Millis } from "../../src/core/model/duration.js";
-import { formatDuration } from "../../src/core/model/duration.js";
+import type { Member, View } from "../../src/core/membership/view.js";
+import { formatDuration, type Millis } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
+import { formatViewId } from "../../src/core/model/view-id.js";
 import { LabError } from "../command.js";
 import { monotonicMs } from "../monotonic.js";
 import type { LabNode } from "../node.js";

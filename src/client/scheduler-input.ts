@@ -1,6 +1,6 @@
 /** What a node's picture of its cluster asks the scheduler. */
 import { withSecretValues } from "../core/cib/secret-values.js";
-import { factsOf } from "../core/node/controller/scheduler-input.js";
+import { factsOf } from "../core/client/table-facts.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import type { ScheduleInput } from "../core/scheduler/input.js";
 import { tableInput } from "../core/scheduler/table-input.js";

@@ -11,10 +11,12 @@
 
 import { randomBytes } from "node:crypto";
 import type { AlertRun } from "../core/alerts/alert-runs.js";
-import { type Credentials, credentialsOf, type Keyring, withoutCredentials } from "../core/cib/credentials.js";
+import type { Credentials, Keyring } from "../core/cib/credentials.js";
 import type { MembershipConfig, WitnessOptions } from "../core/cib/membership-config.js";
-import type { Revision } from "../core/cib/revision.js";
+import { credentialsOf, type Revision, withoutCredentials } from "../core/cib/revision.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../core/fencing/agent-call.js";
 import type { JournalEntry } from "../core/journal/entry.js";
+import type { Heartbeat } from "../core/membership/heartbeat.js";
 import { assertNever } from "../core/model/invariant.js";
 import type { NodeName, ResourceId } from "../core/model/names.js";
 import type { Now, Step } from "../core/model/step.js";
@@ -27,8 +29,6 @@ import type {
   AskOutcome,
   DiskRecord,
   DiskState,
-  FenceAgentResult,
-  FenceAgentSpec,
   NodeEffect,
   NodeInput,
   NodeSettings,
@@ -37,7 +37,7 @@ import type {
   WatchdogAct,
   WitnessKeyUpdate,
 } from "../core/protocol/host-io.js";
-import type { Heartbeat, PeerMessage } from "../core/protocol/peer-messages.js";
+import type { PeerMessage } from "../core/protocol/peer-messages.js";
 import type { WitnessQuestion } from "../core/witness/question.js";
 import { SteadyClock } from "./steady-clock.js";
 import { isSliceUsedUp, startSlice } from "./time-slice.js";

@@ -4,7 +4,8 @@
  * The command line tools read far more and check it against the cluster; a story needs only what changes something.
  */
 import { SECRET_CHANGES } from "../core/cib/secret-values.js";
-import type { MembershipEdit, Request } from "../core/protocol/client-api.js";
+import type { Request } from "../core/protocol/client-api.js";
+import type { MembershipEdit } from "../core/quorum/membership-edits.js";
 
 export function commandRequest(words: readonly string[]): Request {
   const [level = "", command = "", first = "", second] = words;

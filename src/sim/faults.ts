@@ -7,7 +7,7 @@
  */
 import { assertNever } from "../core/model/invariant.js";
 import type { NodeName } from "../core/model/names.js";
-import type { MembershipEdit } from "../core/protocol/client-api.js";
+import type { MembershipEdit } from "../core/quorum/membership-edits.js";
 import type { Disk } from "./disk.js";
 import type { DiskSpoiled, Fault, NetworkFault } from "./fault.js";
 import type { Link } from "./network.js";

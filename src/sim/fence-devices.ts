@@ -5,9 +5,10 @@
  * agent loses its own power first, nobody shoots, unless the device is one that shoots late: it has the order and
  * carries it out long after its agent gave up.
  */
+
+import type { FenceAgentResult, FenceAgentSpec } from "../core/fencing/agent-call.js";
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName } from "../core/model/names.js";
-import type { FenceAgentResult, FenceAgentSpec } from "../core/protocol/host-io.js";
 import type { EventQueue } from "./event-queue.js";
 
 export interface DeviceManner {

@@ -4,10 +4,10 @@
  */
 import type { Configuration } from "../core/cib/configuration.js";
 import type { QuorumOptions } from "../core/cib/membership-config.js";
+import { readQuorumOptions } from "../core/cib/quorum-options.js";
 import { neededTimeout } from "../core/fencing/watchdog.js";
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName } from "../core/model/names.js";
-import { readQuorumOptions } from "../core/quorum/options.js";
 import { type FuzzVariety, fuzzConfiguration } from "./fuzz-configuration.js";
 import { Random } from "./random.js";
 

@@ -19,23 +19,16 @@
  * knows all that could be active anywhere. A node takes leave only when nothing runs on it, and never shoots itself.
  */
 import { type Configuration, primitivesOf } from "../core/cib/configuration.js";
+import type { OperationSpec } from "../core/cib/operation-spec.js";
 import { clusterProperty } from "../core/cib/option-tables.js";
 import { compareVersions, formatVersion, type Revision, type RevisionVersion } from "../core/cib/revision.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../core/cib/status.js";
-import {
-  compareViewIds,
-  formatViewId,
-  memberNames,
-  sameViewId,
-  type View,
-  type ViewId,
-  viewKey,
-} from "../core/membership/view.js";
+import { memberNames, type View } from "../core/membership/view.js";
 import { sameData } from "../core/model/deep-equal.js";
 import { type NodeName, type ResourceId, sortedNames } from "../core/model/names.js";
 import { OcfRc } from "../core/model/ocf.js";
+import { compareViewIds, formatViewId, sameViewId, type ViewId, viewKey } from "../core/model/view-id.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
-import type { OperationSpec } from "../core/protocol/host-io.js";
 import type { PeerMessage } from "../core/protocol/peer-messages.js";
 import { Violation } from "./violation.js";
 

@@ -1,7 +1,8 @@
 /** Liveness during a partial failure: the healthy majority stays up, keeps one view and accepts writes. */
-import { memberNames, sameViewId } from "../core/membership/view.js";
+import { memberNames } from "../core/membership/view.js";
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName } from "../core/model/names.js";
+import { sameViewId } from "../core/model/view-id.js";
 import { partialFailure } from "./fault-plan.js";
 import { Faults } from "./faults.js";
 import { MARK_PREFIX } from "./invariants.js";

@@ -12,10 +12,12 @@
  * What migrates goes on running on the target from the end of `migrate_to` on, as a virtual machine does. A leased address does not: the source
  * lets it go, and `migrate_from` gives it to the target, as the agent `vip` does.
  */
+
+import type { OperationSpec } from "../core/cib/operation-spec.js";
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName, ResourceId } from "../core/model/names.js";
 import { type ExitCode, OcfRc, ocfWord } from "../core/model/ocf.js";
-import type { OperationResult, OperationSpec } from "../core/protocol/host-io.js";
+import type { OperationResult } from "../core/protocol/host-io.js";
 import type { EventQueue } from "./event-queue.js";
 
 export type Activity = "starting" | "started" | "stopping";

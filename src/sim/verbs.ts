@@ -43,12 +43,12 @@
 import type { Configuration } from "../core/cib/configuration.js";
 import { historyOf, orphansOf } from "../core/cib/history.js";
 import { nodeIdsByName, type QuorumOptions } from "../core/cib/membership-config.js";
+import { QUORUM_OPTIONS, readQuorumOptions } from "../core/cib/quorum-options.js";
 import { formatVersion } from "../core/cib/revision.js";
 import { admit, quorumForSize } from "../core/joining/admission.js";
 import { memberNames } from "../core/membership/view.js";
 import { sameData } from "../core/model/deep-equal.js";
 import { type NodeName, sortedKeys, sortedNames } from "../core/model/names.js";
-import { QUORUM_OPTIONS, readQuorumOptions } from "../core/quorum/options.js";
 import { currentView, instanceViews } from "../core/scheduler/current.js";
 import { commandRequest } from "./commands.js";
 import { directions } from "./faults.js";

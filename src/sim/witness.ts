@@ -7,9 +7,10 @@
  * there refuses at once; a machine without power says nothing. A new process knows nothing of the old one.
  */
 import type { WitnessOptions } from "../core/cib/membership-config.js";
-import { formatViewId, memberNames } from "../core/membership/view.js";
+import { memberNames } from "../core/membership/view.js";
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName } from "../core/model/names.js";
+import { formatViewId } from "../core/model/view-id.js";
 import type { AskOutcome } from "../core/protocol/host-io.js";
 import {
   type ArbiterState,

@@ -9,24 +9,20 @@
 
 import { NO_REVISION } from "../core/cib/history.js";
 import type { MembershipConfig, QuorumOptions } from "../core/cib/membership-config.js";
+import type { OperationSpec } from "../core/cib/operation-spec.js";
 import { type AttemptResult, RETRY_WINDOW_MS } from "../core/client/retry.js";
+import type { FenceAgentSpec } from "../core/fencing/agent-call.js";
 import type { JournalEntry } from "../core/journal/entry.js";
-import { memberNames, sameViewId } from "../core/membership/view.js";
+import type { Heartbeat } from "../core/membership/heartbeat.js";
+import { memberNames } from "../core/membership/view.js";
 import type { Millis } from "../core/model/duration.js";
 import { compareNames, type NodeName, type ResourceId } from "../core/model/names.js";
 import type { Now, Step } from "../core/model/step.js";
+import { sameViewId } from "../core/model/view-id.js";
 import { runSchedulerJob } from "../core/planner/scheduler-job.js";
 import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
-import type {
-  DiskRecord,
-  FenceAgentSpec,
-  NodeEffect,
-  NodeInput,
-  NodeSettings,
-  OperationSpec,
-  WatchdogAct,
-} from "../core/protocol/host-io.js";
-import type { Heartbeat, PeerMessage } from "../core/protocol/peer-messages.js";
+import type { DiskRecord, NodeEffect, NodeInput, NodeSettings, WatchdogAct } from "../core/protocol/host-io.js";
+import type { PeerMessage } from "../core/protocol/peer-messages.js";
 import { heartbeatCodec, peerMessageCodec } from "../wire/codec.js";
 import { runClient } from "./client.js";
 import { Disk } from "./disk.js";

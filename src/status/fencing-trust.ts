@@ -5,8 +5,9 @@
  * node that was proved last of all. A watchdog proves itself by being fed. Nobody need be shot where addresses are leased (core/lease), and
  * of everything else somebody has said that it does no harm twice.
  */
+
+import { countsOnWatchdogs } from "../core/cib/option-tables.js";
 import { fencingPlan, lastProof } from "../core/fencing/facts.js";
-import { countsOnWatchdogs } from "../core/fencing/watchdog.js";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import type { PrimitiveSettings, Settings } from "../core/scheduler/resolve/settings.js";

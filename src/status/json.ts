@@ -5,14 +5,15 @@
 
 import { clusterName } from "../cli/crm/cluster/name.js";
 import { formatAgent } from "../core/cib/configuration.js";
+import { quorumValues } from "../core/cib/quorum-options.js";
 import { formatVersion } from "../core/cib/revision.js";
 import type { OperationRecord } from "../core/cib/status.js";
 import { shownFencing } from "../core/fencing/facts.js";
-import { formatViewId, memberNames } from "../core/membership/view.js";
+import { memberNames } from "../core/membership/view.js";
 import { sortedKeys, sortedNames } from "../core/model/names.js";
 import { ocfWord } from "../core/model/ocf.js";
+import { formatViewId } from "../core/model/view-id.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
-import { quorumValues } from "../core/quorum/options.js";
 import { votersOf } from "../core/quorum/quorum.js";
 import type { GroupView, InstanceView, NodeView, ResourceView } from "../core/scheduler/current.js";
 import { DEFAULT_DISPLAY } from "./display-options.js";

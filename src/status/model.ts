@@ -5,10 +5,10 @@
 
 import { EMPTY_CONFIGURATION } from "../core/cib/configuration.js";
 import { plainProperties } from "../core/cib/plain-values.js";
+import { factsOf } from "../core/client/table-facts.js";
 import { errorSummary } from "../core/model/invariant.js";
-import { checkedView } from "../core/node/context/resource-view.js";
-import { factsOf } from "../core/node/controller/scheduler-input.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
+import { checkedView } from "../core/scheduler/checked-view.js";
 import { type ClusterView, currentView } from "../core/scheduler/current.js";
 
 /** Enough to list nodes, resources, attributes and fail counts. `crm_simulate` has no daemon, and so no `state`. */

@@ -2,12 +2,12 @@
  * Leased addresses that a node which is gone may still have (core/lease): for how long, and who takes them then. That is asked of the
  * scheduler that will decide it.
  */
+
+import { factsOf } from "../core/client/table-facts.js";
 import { sortedNames } from "../core/model/names.js";
-import { factsOf } from "../core/node/controller/scheduler-input.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { instanceViews } from "../core/scheduler/current.js";
-import type { Placement } from "../core/scheduler/schedule.js";
-import { schedule } from "../core/scheduler/schedule.js";
+import { type Placement, schedule } from "../core/scheduler/schedule.js";
 import type { StatusModel } from "../status/model.js";
 import { item, type Line, naming, type Span } from "../status/text/lines.js";
 

@@ -4,7 +4,8 @@
  */
 import protobuf from "protobufjs/minimal.js";
 import { quorate } from "#messages";
-import type { Heartbeat, PeerMessage } from "../core/protocol/peer-messages.js";
+import type { Heartbeat } from "../core/membership/heartbeat.js";
+import type { PeerMessage } from "../core/protocol/peer-messages.js";
 import { type ClientFrame, clientFrame, type PeerFrame, peerFrame, type ServerFrame, serverFrame } from "./frames.js";
 import { type JoinFrame, type JoinToken, joinFrame, joinToken } from "./join-shapes.js";
 import { heartbeat, peerMessage } from "./peer-shapes.js";

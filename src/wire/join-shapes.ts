@@ -2,7 +2,7 @@
 import type { MembershipConfig } from "../core/cib/membership-config.js";
 import type { Guest } from "../core/joining/admission.js";
 import type { Millis } from "../core/model/duration.js";
-import type { RefusalCode } from "../core/protocol/client-api.js";
+import type { RefusalCode } from "../core/model/refusal.js";
 import type { ProtocolVersion } from "./frames.js";
 import { layout, refusalCode } from "./model-shapes.js";
 import { bytes, choice, count, list, name, number, record, text, union } from "./shape.js";

@@ -36,6 +36,7 @@ import type {
   TieBreaker,
   WitnessOptions,
 } from "../core/cib/membership-config.js";
+import type { OperationSpec } from "../core/cib/operation-spec.js";
 import type { Revision, RevisionVersion } from "../core/cib/revision.js";
 import type {
   Awaited,
@@ -48,10 +49,11 @@ import type {
   OperationRecord,
   QuorumStatus,
 } from "../core/cib/status.js";
-import type { Member, View, ViewId } from "../core/membership/view.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../core/fencing/agent-call.js";
+import type { Member, View } from "../core/membership/view.js";
+import type { RefusalCode } from "../core/model/refusal.js";
 import type { Role } from "../core/model/role.js";
-import type { RefusalCode } from "../core/protocol/client-api.js";
-import type { FenceAgentResult, FenceAgentSpec, OperationSpec } from "../core/protocol/host-io.js";
+import type { ViewId } from "../core/model/view-id.js";
 import { credentials } from "./credential-shapes.js";
 import {
   choice,

@@ -1,22 +1,12 @@
 /** What nodes say to each other, as it travels: proto/heartbeat.proto and the messages of proto/peer.proto. */
 
+import type { SentHere } from "../core/cib/migrations.js";
 import type { RevisionVersion } from "../core/cib/revision.js";
-import type { ViewId } from "../core/membership/view.js";
-import type { NodeFault } from "../core/node/peers/faults.js";
-import type {
-  DownLinks,
-  EndingReport,
-  Heartbeat,
-  HeartbeatAcks,
-  LastHeard,
-  MemberReport,
-  Overdue,
-  PeerInfo,
-  PeerMessage,
-  SentHere,
-  Stall,
-  StatusChange,
-} from "../core/protocol/peer-messages.js";
+import type { StatusChange } from "../core/cib/status-changes.js";
+import type { NodeFault } from "../core/membership/faults.js";
+import type { DownLinks, Heartbeat, HeartbeatAcks, Overdue, PeerInfo, Stall } from "../core/membership/heartbeat.js";
+import type { ViewId } from "../core/model/view-id.js";
+import type { EndingReport, LastHeard, MemberReport, PeerMessage } from "../core/protocol/peer-messages.js";
 import { journalEntry, journalNote, journalSpan } from "./journal-shapes.js";
 import {
   clusterStatus,

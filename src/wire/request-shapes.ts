@@ -1,18 +1,19 @@
 /** What commands ask and what they are answered, as it travels: the second half of proto/cluster.proto. */
-import type { FaultReport } from "../core/node/peers/faults.js";
+
+import type { Edit } from "../core/cib/edits.js";
+import type { LinkStatus } from "../core/links/links.js";
+import type { FaultReport } from "../core/membership/faults.js";
 import type {
   Attempt,
   ClusterState,
-  Edit,
-  LinkStatus,
   MachineReport,
-  MembershipEdit,
   Request,
   RequestBody,
   Response,
   StallReport,
   WitnessStatus,
 } from "../core/protocol/client-api.js";
+import type { MembershipEdit } from "../core/quorum/membership-edits.js";
 import { credentialChange, joinTokenInfo } from "./credential-shapes.js";
 import { journalEntry } from "./journal-shapes.js";
 import {

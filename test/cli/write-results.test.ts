@@ -1,7 +1,7 @@
 /** Exit codes of commands whose requests the cluster refuses or leaves unanswered. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { RefusalCode } from "../../src/core/protocol/client-api.js";
+import type { RefusalCode } from "../../src/core/model/refusal.js";
 import { cannedDaemon, done } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
 import { STATE } from "./support/web-cluster.js";

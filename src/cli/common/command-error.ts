@@ -1,6 +1,6 @@
 /** A command that could not be done: what is said on standard error, and what the process exits with. */
 
-import type { RefusalCode } from "../../core/protocol/client-api.js";
+import type { RefusalCode } from "../../core/model/refusal.js";
 import { UnsupportedConfigurationError } from "../../core/scheduler/resolve/unsupported.js";
 import { ExitCode, refusalExitCode } from "./exit-codes.js";
 

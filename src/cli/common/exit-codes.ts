@@ -58,7 +58,7 @@ export function exitCodeName(code: number): string {
 /**
  * What the commands exit with: the field's codes (`crm_error -X -l`), and the one for each refusal of a daemon.
  */
-import type { RefusalCode } from "../../core/protocol/client-api.js";
+import type { RefusalCode } from "../../core/model/refusal.js";
 
 export const ExitCode = {
   ok: 0,

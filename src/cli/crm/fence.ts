@@ -1,7 +1,8 @@
 /** `crm fence`: whether fencing would work, and proof that it does. */
+
+import { countsOnWatchdogs } from "../../core/cib/option-tables.js";
 import type { FencingRecord } from "../../core/cib/status.js";
 import { fencingPlan, lastProof } from "../../core/fencing/facts.js";
-import { countsOnWatchdogs } from "../../core/fencing/watchdog.js";
 import { formatDuration, parseDuration } from "../../core/model/duration.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";

@@ -1,8 +1,9 @@
 /** Words of commands as changes of the layout: nodes, their addresses and votes, quorum options. */
 import type { Values } from "../../core/cib/configuration.js";
+import { QUORUM_OPTION_NAMES, QUORUM_OPTIONS, UNSUPPORTED_OPTIONS } from "../../core/cib/quorum-options.js";
 import { nearestName } from "../../core/model/nearest-name.js";
-import type { MembershipEdit, Request } from "../../core/protocol/client-api.js";
-import { QUORUM_OPTION_NAMES, QUORUM_OPTIONS, UNSUPPORTED_OPTIONS } from "../../core/quorum/options.js";
+import type { Request } from "../../core/protocol/client-api.js";
+import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
 import { notSupported, usageError } from "../common/command-error.js";
 
 export function membershipChangeRequest(edit: MembershipEdit, comment: string, force = false): Request {

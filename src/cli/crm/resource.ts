@@ -1,9 +1,10 @@
 /** `crm resource`: what runs, and where. */
 
 import { allResources, type Resource } from "../../core/cib/configuration.js";
+import type { Edit } from "../../core/cib/edits.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { INFINITY } from "../../core/model/score.js";
-import type { ClusterState, Edit, Request } from "../../core/protocol/client-api.js";
+import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import { DEFAULT_DISPLAY } from "../../status/display-options.js";
 import { takePicture } from "../../status/model.js";
 import { colouredText, plainText } from "../../status/text/lines.js";

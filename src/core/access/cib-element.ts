@@ -1,11 +1,5 @@
 /** The configuration as Pacemaker's CIB has it, element by element: access control lists speak of these. */
-import type { Values } from "../cib/configuration.js";
-
-export interface CibElement {
-  readonly tag: string;
-  readonly attributes: Values;
-  readonly children: readonly CibElement[];
-}
+import type { CibElement } from "../cib/xpath.js";
 
 /** Named by ids of our model, which stay with them when others come and go; all else is counted. */
 const NAMED: ReadonlySet<string> = new Set([

@@ -1,10 +1,11 @@
 /** What of the CIB a request writes: that is what its author must be allowed to write. */
 
+import { subjectOf } from "../cib/acl-permission.js";
+import type { Edit } from "../cib/edits.js";
+import type { CibElement } from "../cib/xpath.js";
 import { mapValues } from "../model/records.js";
 import { INFINITY } from "../model/score.js";
-import type { Edit, Request } from "../protocol/client-api.js";
-import type { CibElement } from "./cib-element.js";
-import { subjectOf } from "./permission.js";
+import type { Request } from "../protocol/client-api.js";
 import { PRIVILEGED_ATTRIBUTES } from "./privileged.js";
 import { isCoveredById } from "./rules.js";
 

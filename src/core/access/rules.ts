@@ -5,12 +5,13 @@
  * `deny` before `write` before `read`; where there is none nothing is allowed, also to who is in the group haclient. root and hacluster may
  * do everything.
  */
+
+import { type Permission, type PermissionKind, readPermission } from "../cib/acl-permission.js";
 import type { Configuration } from "../cib/configuration.js";
 import { clusterProperty } from "../cib/option-tables.js";
+import { type CibElement, selects, type XPath } from "../cib/xpath.js";
 import { sameData } from "../model/deep-equal.js";
-import { type CibElement, keyedChildren } from "./cib-element.js";
-import { type Permission, type PermissionKind, readPermission } from "./permission.js";
-import { selects, type XPath } from "./xpath.js";
+import { keyedChildren } from "./cib-element.js";
 
 const UNRESTRICTED = ["root", "hacluster"];
 

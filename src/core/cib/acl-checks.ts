@@ -1,5 +1,5 @@
 /** Do access control lists make sense? That a user is there is for each node to know. */
-import { readPermission } from "../access/permission.js";
+import { readPermission } from "./acl-permission.js";
 import type { Configuration } from "./configuration.js";
 import { type Issues, shown, unknownName } from "./issue.js";
 import { checkId, checkText } from "./option-checks.js";

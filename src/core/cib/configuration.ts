@@ -136,7 +136,7 @@ export interface Tag {
 
 export interface AclRole {
   readonly id: string;
-  /** As in `write meta:vip:target-role` (core/access/permission.ts). */
+  /** As in `write meta:vip:target-role` (core/cib/acl-permission.ts). */
   readonly permissions: readonly string[];
 }
 

@@ -3,7 +3,6 @@
  * the configuration is. A rollback restores only the configuration, and clients never receive credentials.
  */
 import type { NodeName } from "../model/names.js";
-import type { Revision } from "./revision.js";
 
 /** 64 lower-case hexadecimal digits. */
 export type ClusterKey = string;
@@ -54,11 +53,7 @@ export interface Keyring {
 /** Stands for the witness in a list of node names. It is not a valid node name. */
 export const WITNESS = "the witness";
 
-const NO_CREDENTIALS: Credentials = { tokens: [], rotationRequested: false, excluded: [] };
-
-export function credentialsOf(revision: Revision): Credentials {
-  return revision.credentials ?? NO_CREDENTIALS;
-}
+export const NO_CREDENTIALS: Credentials = { tokens: [], rotationRequested: false, excluded: [] };
 
 /** Also revokes all join tokens: anyone who had the old key may know them, and could use one to get the new key. */
 export function withRotationRequested(credentials: Credentials): Credentials {
@@ -84,15 +79,4 @@ export function resolveKeyring(keys: ClusterKeys | undefined, own: ClusterKey): 
   if (own === keys.next) return { current: own, alternate: keys.current };
   const alternate = keys.next ?? keys.previous;
   return { current: keys.current, ...(alternate && { alternate }) };
-}
-
-/** Callers detect changes by object identity, so each revision is copied only once. */
-const redacted = new WeakMap<Revision, Revision>();
-
-export function withoutCredentials(revision: Revision): Revision {
-  if (!revision.credentials) return revision;
-  const { credentials: _, ...rest } = revision;
-  const copy = redacted.get(revision) ?? rest;
-  redacted.set(revision, copy);
-  return copy;
 }

@@ -8,7 +8,7 @@
 import { assertNever } from "../model/invariant.js";
 import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
 import { nearestName } from "../model/nearest-name.js";
-import type { Edit, RefusalCode } from "../protocol/client-api.js";
+import type { RefusalCode } from "../model/refusal.js";
 import { areAgents, isAgentsSet, withAgentValues } from "./agent-values.js";
 import {
   allResources,
@@ -17,6 +17,7 @@ import {
   type LocationConstraint,
   type NodeConfig,
   type Primitive,
+  type Values,
 } from "./configuration.js";
 import { type ResourceChange, withEachResource } from "./each-resource.js";
 import { changedSets, changedValues, type ValueChanges } from "./option-changes.js";
@@ -227,3 +228,61 @@ function clearPins(configuration: Configuration, edit: Extract<Edit, { kind: "cl
   const message = `Removed migration constraints for ${resource} (${pins.length}: ${names})`;
   return changed({ ...configuration, constraints }, message);
 }
+
+export type Edit =
+  | {
+      readonly kind: "property";
+      readonly set: Values;
+      readonly remove: readonly string[];
+      /** Values that an agent keeps: in this property set of its own (core/cib/agent-values.ts). */
+      readonly agentsSet?: string;
+    }
+  | {
+      readonly kind: "node-attribute";
+      readonly node: NodeName;
+      readonly set: Values;
+      readonly remove: readonly string[];
+    }
+  | {
+      readonly kind: "resource-meta";
+      readonly resource: ResourceId;
+      readonly set: Values;
+      readonly remove: readonly string[];
+    }
+  | {
+      readonly kind: "resource-params";
+      readonly resource: ResourceId;
+      readonly set: Values;
+      readonly remove: readonly string[];
+    }
+  /** What a primitive needs of its node's capacities. */
+  | {
+      readonly kind: "resource-utilization";
+      readonly resource: ResourceId;
+      readonly set: Values;
+      readonly remove: readonly string[];
+    }
+  /** What a node has to give. */
+  | {
+      readonly kind: "node-utilization";
+      readonly node: NodeName;
+      readonly set: Values;
+      readonly remove: readonly string[];
+    }
+  /** `score` INFINITY pins it there (`cli-prefer-RSC`), -INFINITY keeps it away (`cli-ban-RSC-on-NODE`). */
+  | {
+      readonly kind: "pin";
+      readonly resource: ResourceId;
+      readonly node: NodeName;
+      readonly score: number;
+      readonly until?: string;
+      /** Only as promoted: of a promotable clone. */
+      readonly role?: "Promoted";
+    }
+  /** Drops all pins and bans of the resource; perhaps only those of a node, or those that had ended by then (wall clock). */
+  | {
+      readonly kind: "clear-pins";
+      readonly resource: ResourceId;
+      readonly node?: NodeName;
+      readonly endedBy?: number;
+    };

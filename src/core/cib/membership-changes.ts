@@ -1,8 +1,8 @@
 /** What is different between two layouts, one phrase each, for a person. */
 
 import { type NodeName, sortedKeys, sortedNames } from "../model/names.js";
-import { quorumValues } from "../quorum/options.js";
 import type { MembershipConfig, MembershipNode } from "./membership-config.js";
+import { quorumValues } from "./quorum-options.js";
 
 /** As in `node lb4 is new`, `votes of lb1: 1 -> 3`, `two_node: true -> false`. What the DC adapts by itself is left out. */
 export function describeMembershipChanges(before: MembershipConfig, after: MembershipConfig): readonly string[] {

@@ -4,7 +4,7 @@
  * Its attributes, constraints and topology levels are dropped with it, and so are fence devices that fence no other node.
  * Other fence devices lose its entry in their host lists and maps.
  */
-import { parseHostMap, parseHosts } from "../fencing/host-map.js";
+
 import {
   allResources,
   type Configuration,
@@ -14,6 +14,7 @@ import {
   type Values,
 } from "./configuration.js";
 import { withEachResource } from "./each-resource.js";
+import { parseHostMap, parseHosts } from "./host-map.js";
 import { withoutObjects } from "./removal.js";
 
 type Device = Primitive | Template;

@@ -308,3 +308,7 @@ export type PropertyName = (typeof CLUSTER_PROPERTIES)[number]["name"];
 export function clusterProperty<Name extends PropertyName>(configuration: Configuration, name: Name) {
   return readOption(CLUSTER_PROPERTIES, plainProperties(configuration), name);
 }
+
+export function countsOnWatchdogs(configuration: Configuration): boolean {
+  return clusterProperty(configuration, "stonith-watchdog-timeout") !== 0;
+}

@@ -5,8 +5,9 @@
  * nothing back for what is gone. What names nothing any more is gone, too; a level of fencing without one of its devices is
  * none, for all of them are needed.
  */
-import { withNewIds } from "../access/permission.js";
+
 import { assertNever } from "../model/invariant.js";
+import { withNewIds } from "./acl-permission.js";
 import type { AclRole, AclTarget, Configuration, Constraint, FencingLevel, ResourceSet, Tag } from "./configuration.js";
 
 /** What an object is called from now on; undefined: it is gone. */

@@ -4,10 +4,12 @@
  * Its version says which of two is newer: first the epoch of the view in which it was written, then its number. Of two
  * sides of a split the one that could still agree on a view after the other wins, whatever the clocks say.
  */
-import type { Configuration } from "./configuration.js";
-import type { Credentials } from "./credentials.js";
+
+import type { ResourceId } from "../model/names.js";
+import type { Configuration, Values } from "./configuration.js";
+import { type Credentials, NO_CREDENTIALS } from "./credentials.js";
+import { isSameVersion } from "./history.js";
 import type { MembershipConfig } from "./membership-config.js";
-import type { SecretValues } from "./secret-values.js";
 
 export interface RevisionVersion {
   /** The epoch of the view that acknowledged it; 0 for the empty configuration of a new node. */
@@ -49,4 +51,26 @@ export function compareVersions(a: RevisionVersion, b: RevisionVersion): number 
 
 export function formatVersion(version: RevisionVersion): string {
   return `${version.epoch}.${version.number}`;
+}
+
+/** By the owner of the parameters: a resource, a template, an alert. */
+export type SecretValues = Readonly<Record<ResourceId, Values>>;
+
+export function credentialsOf(revision: Revision): Credentials {
+  return revision.credentials ?? NO_CREDENTIALS;
+}
+
+/** Callers detect changes by object identity, so each revision is copied only once. */
+const redacted = new WeakMap<Revision, Revision>();
+
+export function withoutCredentials(revision: Revision): Revision {
+  if (!revision.credentials) return revision;
+  const { credentials: _, ...rest } = revision;
+  const copy = redacted.get(revision) ?? rest;
+  redacted.set(revision, copy);
+  return copy;
+}
+
+export function includesVersion(versions: readonly RevisionVersion[], version: RevisionVersion): boolean {
+  return versions.some((other) => isSameVersion(other, version));
 }

@@ -11,13 +11,10 @@ import type { ResourceId } from "../model/names.js";
 import { allResources, type Configuration, type Values } from "./configuration.js";
 import { applyEdit } from "./edits.js";
 import { LIMITS, utf8Length } from "./limits.js";
-import type { Revision } from "./revision.js";
+import type { Revision, SecretValues } from "./revision.js";
 import { withParams } from "./secrets.js";
 
 export const SECRET_MARK = "lrm://";
-
-/** By the owner of the parameters: a resource, a template, an alert. */
-export type SecretValues = Readonly<Record<ResourceId, Values>>;
 
 /** `set` a value; `stash` the one that is there; `unstash`: back into the configuration; `delete` the parameter. */
 export const SECRET_CHANGES = ["set", "stash", "unstash", "delete"] as const;

@@ -5,11 +5,22 @@
  * call, which a change of the view held up, hides that the same operation has been ordered anew.
  */
 
+import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
-import type { StatusChange } from "../protocol/peer-messages.js";
+import type { Values } from "./configuration.js";
 import { isReload, withReloaded } from "./reloaded.js";
-import { type ClusterStatus, type FencingRecord, NEW_NODE_STATUS, type NodeStatus, operationKey } from "./status.js";
+import {
+  type ClusterStatus,
+  type FencingRecord,
+  type LeaseWord,
+  NEW_NODE_STATUS,
+  type NodeStatus,
+  type OneShotRequest,
+  type OperationRecord,
+  operationKey,
+  type QuorumStatus,
+} from "./status.js";
 
 /** So many records are kept. */
 export const FENCING_HISTORY = 100;
@@ -98,4 +109,31 @@ function withFencing(before: readonly FencingRecord[], record: FencingRecord): r
   const later = others.findIndex((other) => other.time > record.time);
   const at = later < 0 ? others.length : later;
   return [...others.slice(0, at), record, ...others.slice(at)].slice(-FENCING_HISTORY);
+}
+
+/** One change to the table. Changes are facts, not edits: applying one twice gives the same table. */
+export type StatusChange =
+  | { readonly kind: "operation"; readonly node: NodeName; readonly key: string; readonly record: OperationRecord }
+  | { readonly kind: "forget-operations"; readonly node: NodeName; readonly keys: readonly string[] }
+  | { readonly kind: "attributes"; readonly node: NodeName; readonly set: Values; readonly remove: readonly string[] }
+  | { readonly kind: "node"; readonly node: NodeName; readonly status: NodeStatus }
+  | { readonly kind: "fencing"; readonly record: FencingRecord }
+  | { readonly kind: "request-applied"; readonly id: string; readonly node?: NodeName }
+  | { readonly kind: "wishes"; readonly wishes: readonly OneShotRequest[] }
+  | { readonly kind: "quorum"; readonly word: QuorumStatus }
+  | { readonly kind: "scheduler"; readonly error?: string }
+  | { readonly kind: "leases"; readonly word?: LeaseWord }
+  | { readonly kind: "watchdog"; readonly node: NodeName; readonly watchdogMs: Millis };
+
+export function forgettingChanges(node: NodeName, { attributes, operations }: Forgotten): readonly StatusChange[] {
+  return [
+    ...(attributes.length > 0 ? [{ kind: "attributes" as const, node, set: {}, remove: attributes }] : []),
+    ...(operations.length > 0 ? [{ kind: "forget-operations" as const, node, keys: operations }] : []),
+  ];
+}
+
+/** Names of attributes, and keys of operations. */
+export interface Forgotten {
+  readonly attributes: readonly string[];
+  readonly operations: readonly string[];
 }

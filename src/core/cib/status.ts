@@ -6,10 +6,10 @@
  * before the node that shall do it is told. So whoever becomes DC next knows everything that could be active anywhere.
  */
 
-import type { ViewId } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
+import type { ViewId } from "../model/view-id.js";
 import type { AgentName, Values } from "./configuration.js";
 
 export interface ClusterStatus {

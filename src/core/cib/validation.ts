@@ -6,14 +6,13 @@
  * No change may introduce an error, but a configuration stored by an older version can have some. What an
  * agent's parameters are is for src/agents, which can ask the agent.
  */
-import { countsOnWatchdogs } from "../fencing/watchdog.js";
+
 import type { NodeName } from "../model/names.js";
 import { checkAccess } from "./acl-checks.js";
 import { isAgentsSet } from "./agent-values.js";
 import { checkAlert } from "./alert-checks.js";
 import { checkCircles } from "./circle-checks.js";
-import type { Configuration } from "./configuration.js";
-import { allResources } from "./configuration.js";
+import { allResources, type Configuration } from "./configuration.js";
 import { checkConstraint, checkTags, checkTopology, knownNames } from "./constraint-checks.js";
 import { type Issue, Issues, unknownName } from "./issue.js";
 import { limitIssues } from "./limits.js";
@@ -21,6 +20,7 @@ import { findOption, readOption } from "./option.js";
 import { checkFreeValues, checkId, checkOption, checkOptions, checkOptionValue, checkText } from "./option-checks.js";
 import {
   CLUSTER_PROPERTIES,
+  countsOnWatchdogs,
   IDLE_PROPERTIES,
   INFORMATIONAL_PROPERTIES,
   NODE_ATTRIBUTES,

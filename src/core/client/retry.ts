@@ -6,7 +6,8 @@
  */
 import type { RevisionVersion } from "../cib/revision.js";
 import type { Millis } from "../model/duration.js";
-import { REQUEST_CLASSES, type RefusalCode, type Request, type Response } from "../protocol/client-api.js";
+import type { RefusalCode } from "../model/refusal.js";
+import { REQUEST_CLASSES, type Request, type Response } from "../protocol/client-api.js";
 
 /** How long after the first attempt a retry may begin: enough for a DC election. */
 export const RETRY_WINDOW_MS: Millis = 10_000;

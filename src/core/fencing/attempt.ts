@@ -12,7 +12,7 @@ import { formatDuration } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { nextChance } from "../model/prng.js";
 import type { Now } from "../model/step.js";
-import type { FenceAgentResult } from "../protocol/host-io.js";
+import type { FenceAgentResult } from "./agent-call.js";
 import { deviceDelay } from "./delay.js";
 import { deviceTries, type FenceDevice, fenceDevices } from "./device.js";
 import { command, executors, isBusy, withProgress } from "./device-command.js";

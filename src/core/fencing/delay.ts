@@ -5,11 +5,11 @@
  * stays below that (pacemaker-fenced(7)); a base that is no shorter than it counts as it is.
  */
 import type { Values } from "../cib/configuration.js";
+import { parseHostMap } from "../cib/host-map.js";
 import { readOption } from "../cib/option.js";
 import { FENCE_DEVICE_PARAMS } from "../cib/option-tables.js";
 import { type Millis, parseDuration } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
-import { parseHostMap } from "./host-map.js";
 
 /** `chance`: from 0 up to, not including, 1. Whole milliseconds. */
 export function deviceDelay(params: Values, target: NodeName, chance: number): Millis {

@@ -4,12 +4,13 @@
  * Rules: pacemaker-fenced(7), `pcmk_ACTION_action`, `_timeout`, `_retries`, `pcmk_action_limit`, `pcmk_host_argument`.
  */
 import { allResources, type Configuration, type Values } from "../cib/configuration.js";
+import type { OperationSpec } from "../cib/operation-spec.js";
 import { readOption } from "../cib/option.js";
 import { clusterProperty, FENCE_DEVICE_PARAMS, RESOURCE_META } from "../cib/option-tables.js";
 import { plainOptions } from "../cib/plain-values.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
-import type { FenceAgentSpec, OperationSpec } from "../protocol/host-io.js";
+import type { FenceAgentSpec } from "./agent-call.js";
 
 export interface FenceDevice {
   readonly id: ResourceId;

@@ -5,7 +5,7 @@ import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Step } from "../model/step.js";
 import type { TraceEvent } from "../model/trace.js";
-import type { FenceAgentResult, FenceAgentSpec } from "../protocol/host-io.js";
+import type { FenceAgentResult, FenceAgentSpec } from "./agent-call.js";
 import type { Delay } from "./race.js";
 import type { DeviceAnswers } from "./targets.js";
 import type { Level, Shot } from "./topology.js";

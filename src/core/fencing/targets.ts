@@ -7,12 +7,12 @@
  * Rules: pacemaker-fenced(7), `pcmk_host_list`, `pcmk_host_map`, `pcmk_host_check`.
  */
 
+import { parseHostMap, parseHosts } from "../cib/host-map.js";
 import { readOption } from "../cib/option.js";
 import { FENCE_DEVICE_PARAMS } from "../cib/option-tables.js";
 import type { NodeName } from "../model/names.js";
-import type { FenceAgentResult } from "../protocol/host-io.js";
+import type { FenceAgentResult } from "./agent-call.js";
 import type { FenceDevice } from "./device.js";
-import { parseHostMap, parseHosts } from "./host-map.js";
 
 /** What one device has said of itself. */
 export interface DeviceAnswers {

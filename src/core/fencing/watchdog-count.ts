@@ -6,6 +6,8 @@
  * and from then on it counts as any other. The wait begins when a view without the target is quorate, and anew with every other view:
  * between two of them the target may have been in a quorate one of which this DC does not know.
  */
+
+import { countsOnWatchdogs } from "../cib/option-tables.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import type { Now } from "../model/step.js";
@@ -19,7 +21,7 @@ import {
   withAttempt,
 } from "./fencer-state.js";
 import { fail, pendingRecord, succeed } from "./outcome.js";
-import { countsOnWatchdogs, watchdogTimeout, whyNotRelied } from "./watchdog.js";
+import { watchdogTimeout, whyNotRelied } from "./watchdog.js";
 
 /** Undefined where nobody can count on a watchdog of that node. */
 export function beginCount(state: FencerState, attempt: Attempt, world: FencerWorld, now: Now): FencerStep | undefined {

@@ -49,10 +49,6 @@ export function watchdogTimeout(configuration: Configuration, deviceMs: Millis, 
   return timeout === DERIVED ? neededTimeout(deviceMs, tokenMs) : timeout;
 }
 
-export function countsOnWatchdogs(configuration: Configuration): boolean {
-  return clusterProperty(configuration, "stonith-watchdog-timeout") !== 0;
-}
-
 export function leaseMs(tokenMs: Millis): Millis {
   return LEASE * tokenMs;
 }

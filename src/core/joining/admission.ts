@@ -6,7 +6,8 @@
 import type { Values } from "../cib/configuration.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
 import type { NodeName } from "../model/names.js";
-import type { MembershipEdit, RefusalCode } from "../protocol/client-api.js";
+import type { RefusalCode } from "../model/refusal.js";
+import type { MembershipEdit } from "../quorum/membership-edits.js";
 
 export interface Guest {
   readonly node: NodeName;

@@ -4,8 +4,9 @@
  * Only the DC of a view writes entries in it, so the id is the view's and a number that counts up. An entry is never
  * changed. Views are ordered by their epochs; so all nodes have the same order, whatever their clocks say.
  */
-import { compareViewIds, formatViewId, type ViewId, viewKey } from "../membership/view.js";
+
 import type { NodeName } from "../model/names.js";
+import { compareViewIds, formatViewId, type ViewId, viewKey } from "../model/view-id.js";
 import type { JournalEvent } from "./event.js";
 
 export interface EntryId {

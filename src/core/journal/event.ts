@@ -10,7 +10,7 @@ import type { FencingRecord, OperationOutcome } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
-import type { RefusalCode } from "../protocol/client-api.js";
+import type { RefusalCode } from "../model/refusal.js";
 import type { SummaryLine } from "../scheduler/graph.js";
 
 export type JournalEvent =

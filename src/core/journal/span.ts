@@ -3,7 +3,7 @@
  *
  * A view's entries reach a member in order, so there is one span a view, more only after losses.
  */
-import { compareViewIds, sameViewId, type ViewId } from "../membership/view.js";
+import { compareViewIds, sameViewId, type ViewId } from "../model/view-id.js";
 import { compareEntryIds, type EntryId, type JournalEntry } from "./entry.js";
 
 /** Entries `first` to `last` of a view. */

@@ -1,6 +1,7 @@
 /** What a node has of the journal, and how far the exchange of its present view has come. Plain data. */
 import type { Member } from "../membership/view.js";
 import type { NodeName } from "../model/names.js";
+import { KEPT_ENTRIES } from "./entries.js";
 import type { EntryId, JournalEntry, JournalNote } from "./entry.js";
 import type { JournalSpan } from "./span.js";
 
@@ -69,4 +70,12 @@ export function newJournal(entries: readonly JournalEntry[], notes: readonly Jou
     written: true,
     exchange: NEW_EXCHANGE,
   };
+}
+
+/** For `get-journal`. */
+export function newestEntries(
+  { entries }: Pick<JournalState, "entries">,
+  { since = 0, limit = KEPT_ENTRIES }: { readonly since?: number; readonly limit?: number },
+): readonly JournalEntry[] {
+  return limit <= 0 ? [] : entries.filter((entry) => entry.time >= since).slice(-limit);
 }

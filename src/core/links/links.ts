@@ -16,14 +16,13 @@
  * With one link there is nothing to choose, and heartbeats cost nothing here: it is up while membership hears the peer.
  */
 import { linkCount, type MembershipConfig } from "../cib/membership-config.js";
+import type { DownLinks, Heartbeat } from "../membership/heartbeat.js";
 import { BEATS } from "../membership/state.js";
 import type { Member } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { Now } from "../model/step.js";
 import type { TraceEvent } from "../model/trace.js";
-import type { LinkStatus } from "../protocol/client-api.js";
-import type { DownLinks, Heartbeat } from "../protocol/peer-messages.js";
 
 /** Rounds without a heartbeat after which a link is silent, if the peer is heard on another one: 0.4 to 0.6 of a token. */
 const SILENT = 3;
@@ -325,4 +324,16 @@ function statusOf({ name, addresses, up, since }: PeerLinks): readonly LinkStatu
   return up.map((works, link) => {
     return { peer: name, link, address: addresses[link] ?? "", up: works, since: since[link] ?? 0 };
   });
+}
+
+export interface LinkStatus {
+  readonly peer: NodeName;
+  /** 0 to 7. */
+  readonly link: number;
+  /** The peer's address on it. */
+  readonly address: string;
+  /** Both hear each other on it. */
+  readonly up: boolean;
+  /** Milliseconds since 1970, by this node's clock; of a link that was never up, when the daemon began. */
+  readonly since: number;
 }

@@ -9,10 +9,11 @@
  * elsewhere, knowing less, does not take over from those who carried on.
  */
 import { compareNames, type NodeName } from "../model/names.js";
+import { compareViewIds, sameViewId, type ViewId } from "../model/view-id.js";
 import { type Preference, partitionIntoCliques } from "./clique.js";
 import { countBeyond, emptySet, has, include, intersection, type NodeSet, setOf } from "./node-set.js";
 import { type MembershipState, sameMember } from "./state.js";
-import { compareViewIds, type Member, sameViewId, type View, type ViewId } from "./view.js";
+import type { Member, View } from "./view.js";
 
 const NOBODY: readonly never[] = [];
 

@@ -14,6 +14,7 @@ import type { NodeName } from "../model/names.js";
 import {
   beatInterval,
   changed,
+  type Falls,
   type MembershipEffect,
   type MembershipState,
   NEVER,
@@ -21,15 +22,6 @@ import {
   trace,
 } from "./state.js";
 import { type Member, memberNames, type View } from "./view.js";
-
-/** How often a node fell out of the view, and what has been seen of it since. */
-export interface Falls {
-  readonly count: number;
-  /** In the view again since then. */
-  readonly backSince: number;
-  /** Out of the view, but in the block since then. */
-  readonly steadySince: number;
-}
 
 /** Falls that cost nothing. */
 const FREE = 2;

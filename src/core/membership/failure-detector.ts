@@ -11,8 +11,9 @@
  * A heartbeat that brings no news costs one number.
  */
 import type { NodeName } from "../model/names.js";
-import type { Heartbeat, Overdue } from "../protocol/peer-messages.js";
+import { sameViewId } from "../model/view-id.js";
 import { coordinator, myBlock } from "./candidate-view.js";
+import type { Heartbeat, Overdue } from "./heartbeat.js";
 import { has, type NodeSet, placed, setOf } from "./node-set.js";
 import {
   BEATS,
@@ -29,7 +30,7 @@ import {
   silenceOf,
   trace,
 } from "./state.js";
-import { type Member, memberNames, sameViewId } from "./view.js";
+import { type Member, memberNames } from "./view.js";
 
 /** Tokens of silence after which also a peer that others hear counts as silent. */
 const PATIENCE = 1.5;

@@ -15,9 +15,9 @@
 
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
-import type { Heartbeat } from "../protocol/peer-messages.js";
 import { admissionTime, countStrays, watchSteadiness } from "./damper.js";
 import { followRoster, hear, listen, overdueNow } from "./failure-detector.js";
+import type { Heartbeat } from "./heartbeat.js";
 import { incarnationPersisted, isOutdated, mindIncarnation } from "./own-incarnation.js";
 import {
   beatInterval,
@@ -148,6 +148,8 @@ export function stepMembership(state: MembershipState, input: MembershipInput, n
       return stalled(state, input.forMs, now);
     case "evict":
       return evict(state, input.member, now);
+    case "all-seen":
+      return { state: changed(state, { allSeen: true }), effects: [] };
     case "leave":
       return leave(state);
     default:

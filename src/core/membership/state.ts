@@ -2,10 +2,11 @@
 import { compareNames, type NodeName, sortedKeys } from "../model/names.js";
 import type { Step } from "../model/step.js";
 import type { TraceEvent } from "../model/trace.js";
-import type { Heartbeat, Overdue, PeerMessage } from "../protocol/peer-messages.js";
-import type { Falls } from "./damper.js";
+import type { ViewId } from "../model/view-id.js";
+import type { Heartbeat, Overdue } from "./heartbeat.js";
+import type { MembershipMessage } from "./messages.js";
 import type { NodeSet } from "./node-set.js";
-import type { Member, View, ViewId } from "./view.js";
+import type { Member, View } from "./view.js";
 
 export interface MembershipSettings {
   readonly self: NodeName;
@@ -180,8 +181,6 @@ export function changed(state: MembershipState, changes: Partial<MembershipState
   return Object.assign(copy, changes);
 }
 
-export type MembershipMessage = Extract<PeerMessage, { kind: "propose" | "promise" | "refuse" | "install" | "leave" }>;
-
 export type MembershipInput =
   | { readonly kind: "time" }
   | { readonly kind: "heartbeat"; readonly from: NodeName; readonly heartbeat: Heartbeat }
@@ -200,6 +199,8 @@ export type MembershipInput =
   | { readonly kind: "stalled"; readonly forMs: number }
   /** That daemon is known to have ended (it was fenced): do not wait for its silence. */
   | { readonly kind: "evict"; readonly member: Member }
+  /** wait_for_all no longer applies: the node has been in a quorate view, or an administrator cancelled the wait. */
+  | { readonly kind: "all-seen" }
   | { readonly kind: "leave" };
 
 export type MembershipEffect =
@@ -283,4 +284,13 @@ export function then(result: Result, more: (state: MembershipState) => Result): 
   const next = more(result.state);
   if (result.effects.length === 0) return next;
   return { state: next.state, effects: [...result.effects, ...next.effects] };
+}
+
+/** How often a node fell out of the view, and what has been seen of it since. */
+export interface Falls {
+  readonly count: number;
+  /** In the view again since then. */
+  readonly backSince: number;
+  /** Out of the view, but in the block since then. */
+  readonly steadySince: number;
 }

@@ -7,16 +7,17 @@
  */
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
+import { formatViewId, sameViewId, type ViewId } from "../model/view-id.js";
 import { myBlock, viewThatHolds } from "./candidate-view.js";
 import { countFailedJoins, countFalls, describeFalls } from "./damper.js";
 import { heardWithin } from "./failure-detector.js";
+import type { MembershipMessage } from "./messages.js";
 import {
   type Attempt,
   BEATS,
   beatInterval,
   changed,
   isExcluded,
-  type MembershipMessage,
   type MembershipSettings,
   type MembershipState,
   memberList,
@@ -29,7 +30,7 @@ import {
   then,
   trace,
 } from "./state.js";
-import { formatViewId, type Member, memberNames, sameViewId, type View, type ViewId } from "./view.js";
+import { type Member, memberNames, type View } from "./view.js";
 
 /** Tokens for which a peer that did not answer is left out. */
 const SHUN = 5;

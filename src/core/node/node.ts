@@ -7,13 +7,14 @@
  */
 
 import { maskExitReason } from "../access/secret-text.js";
-import { withoutCredentials } from "../cib/credentials.js";
 import { nodeIdsByName } from "../cib/membership-config.js";
+import { withoutCredentials } from "../cib/revision.js";
 import { schedulerText } from "../cib/status.js";
 import { retire } from "../fencing/fencer.js";
 import { newFencer } from "../fencing/fencer-state.js";
-import { newJournal } from "../journal/state.js";
+import { newestEntries, newJournal } from "../journal/state.js";
 import { createLinks } from "../links/links.js";
+import { withoutExpiredLeases } from "../membership/faults.js";
 import {
   actingView,
   createMembership,
@@ -31,8 +32,13 @@ import { seedOf } from "../model/prng.js";
 import type { Now, Step } from "../model/step.js";
 import type { SchedulerResult } from "../planner/scheduler-job.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../protocol/host-io.js";
-import { WRITE_IN_DOUBT } from "../protocol/host-io.js";
+import {
+  type DiskState,
+  type NodeEffect,
+  type NodeInput,
+  type NodeSettings,
+  WRITE_IN_DOUBT,
+} from "../protocol/host-io.js";
 import type { PeerMessage } from "../protocol/peer-messages.js";
 import { describeWalk } from "../transition/transition.js";
 import { NOT_ASKING } from "../witness/asking.js";
@@ -102,7 +108,6 @@ import {
   flushJournal,
   followQuorum,
   journalWritten,
-  newestEntries,
   note,
   openJournal,
   sendJournalIfDue,
@@ -112,7 +117,6 @@ import {
 } from "./journal/replication.js";
 import { checkRequiredLevel, rejectRequest, rejectRevision } from "./peers/compatibility.js";
 import { coverEpoch, epochsWritten, reserveMore } from "./peers/epoch-reservation.js";
-import { withoutExpiredLeases } from "./peers/faults.js";
 import { followLinks, hearOnLink, noteCarrier } from "./peers/links.js";
 import { hearStall, journalStall, measureStall, NO_STALLS, stallReports } from "./peers/pause-detection.js";
 import { hearMachine, machineReports } from "./peers/peer-info.js";

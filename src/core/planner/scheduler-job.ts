@@ -7,8 +7,8 @@
 import type { OneShotRequest } from "../cib/status.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName, ResourceId } from "../model/names.js";
-import type { Refusal } from "../node/context/reply.js";
-import { assertWithinLimits } from "../node/context/resource-view.js";
+import type { Refusal } from "../model/refusal.js";
+import { assertWithinLimits } from "../scheduler/checked-view.js";
 import { inputView, placesOf } from "../scheduler/current.js";
 import { placementReasons } from "../scheduler/explain/explain.js";
 import type { ScheduleInput } from "../scheduler/input.js";

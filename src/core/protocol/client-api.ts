@@ -5,17 +5,21 @@
 
 import type { Configuration, Values } from "../cib/configuration.js";
 import type { JoinTokenInfo } from "../cib/credentials.js";
+import type { Edit } from "../cib/edits.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
 import type { SecretChange } from "../cib/secret-values.js";
 import type { ClusterStatus, FencingAction } from "../cib/status.js";
 import type { JournalEntry } from "../journal/entry.js";
+import type { LinkStatus } from "../links/links.js";
+import type { FaultReport } from "../membership/faults.js";
+import type { Stall } from "../membership/heartbeat.js";
 import type { View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
-import type { FaultReport } from "../node/peers/faults.js";
-import type { Stall } from "./peer-messages.js";
+import type { RefusalCode } from "../model/refusal.js";
+import type { MembershipEdit } from "../quorum/membership-edits.js";
 
 export type Request = RequestBody & { readonly attempt?: Attempt };
 
@@ -172,79 +176,6 @@ export type CredentialChange =
   /** Answered when the request is stored. `ClusterState.keyRotation` shows the progress. */
   | { readonly kind: "rotate-key"; readonly excludeOffline: boolean };
 
-export type MembershipEdit =
-  /** By default the next free id, and one vote. */
-  | {
-      readonly kind: "add-node";
-      readonly node: NodeName;
-      readonly id?: number;
-      readonly addresses: readonly string[];
-      readonly votes?: number;
-    }
-  | { readonly kind: "remove-node"; readonly node: NodeName }
-  | { readonly kind: "node-addresses"; readonly node: NodeName; readonly addresses: readonly string[] }
-  | { readonly kind: "node-votes"; readonly node: NodeName; readonly votes: number }
-  /** Options by their names in core/quorum/options.ts; those in `remove` go back to their defaults. */
-  | { readonly kind: "quorum"; readonly set: Values; readonly remove: readonly string[] };
-
-export type Edit =
-  | {
-      readonly kind: "property";
-      readonly set: Values;
-      readonly remove: readonly string[];
-      /** Values that an agent keeps: in this property set of its own (core/cib/agent-values.ts). */
-      readonly agentsSet?: string;
-    }
-  | {
-      readonly kind: "node-attribute";
-      readonly node: NodeName;
-      readonly set: Values;
-      readonly remove: readonly string[];
-    }
-  | {
-      readonly kind: "resource-meta";
-      readonly resource: ResourceId;
-      readonly set: Values;
-      readonly remove: readonly string[];
-    }
-  | {
-      readonly kind: "resource-params";
-      readonly resource: ResourceId;
-      readonly set: Values;
-      readonly remove: readonly string[];
-    }
-  /** What a primitive needs of its node's capacities. */
-  | {
-      readonly kind: "resource-utilization";
-      readonly resource: ResourceId;
-      readonly set: Values;
-      readonly remove: readonly string[];
-    }
-  /** What a node has to give. */
-  | {
-      readonly kind: "node-utilization";
-      readonly node: NodeName;
-      readonly set: Values;
-      readonly remove: readonly string[];
-    }
-  /** `score` INFINITY pins it there (`cli-prefer-RSC`), -INFINITY keeps it away (`cli-ban-RSC-on-NODE`). */
-  | {
-      readonly kind: "pin";
-      readonly resource: ResourceId;
-      readonly node: NodeName;
-      readonly score: number;
-      readonly until?: string;
-      /** Only as promoted: of a promotable clone. */
-      readonly role?: "Promoted";
-    }
-  /** Drops all pins and bans of the resource; perhaps only those of a node, or those that had ended by then (wall clock). */
-  | {
-      readonly kind: "clear-pins";
-      readonly resource: ResourceId;
-      readonly node?: NodeName;
-      readonly endedBy?: number;
-    };
-
 export type Response =
   | { readonly kind: "done"; readonly message: string }
   | { readonly kind: "state"; readonly state: ClusterState }
@@ -252,21 +183,7 @@ export type Response =
   | { readonly kind: "journal"; readonly entries: readonly JournalEntry[] }
   | { readonly kind: "join-tokens"; readonly tokens: readonly JoinTokenInfo[] }
   | { readonly kind: "ran"; readonly timedOut: boolean; readonly rc: ExitCode; readonly reason: string }
-  | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
-
-/** Each has one exit code in the tools. All but `outcome-unknown` mean that this attempt was not and will not be applied. */
-export type RefusalCode =
-  | "outcome-unknown" // 112
-  | "no-such-object" // 105
-  | "no-quorum" // 106
-  | "unsafe" // 107
-  | "already-so" // 108
-  | "conflict" // 103
-  | "invalid" // 78
-  | "not-connected" // 102
-  | "try-again" // 75
-  | "not-permitted" // 4
-  | "failed"; // 1
+  | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string }; // 1
 
 /** One node's picture of its cluster. */
 export interface ClusterState {
@@ -329,14 +246,14 @@ export interface WitnessStatus {
   readonly leaseLeftMs: Millis;
 }
 
-export interface LinkStatus {
-  readonly peer: NodeName;
-  /** 0 to 7. */
-  readonly link: number;
-  /** The peer's address on it. */
-  readonly address: string;
-  /** Both hear each other on it. */
-  readonly up: boolean;
-  /** Milliseconds since 1970, by this node's clock; of a link that was never up, when the daemon began. */
-  readonly since: number;
+export interface Client {
+  readonly node: NodeName;
+  readonly id: number;
+}
+
+export interface QueuedRequest {
+  readonly from: NodeName;
+  readonly id: number;
+  readonly author: string;
+  readonly request: Request;
 }

@@ -8,13 +8,15 @@
  */
 
 import type { AlertRun } from "../alerts/alert-runs.js";
-import type { AgentName, Values } from "../cib/configuration.js";
 import type { ClusterKey, Keyring } from "../cib/credentials.js";
 import type { Feature } from "../cib/feature-level.js";
 import type { MembershipConfig, WitnessOptions } from "../cib/membership-config.js";
+import type { OperationSpec } from "../cib/operation-spec.js";
 import type { Revision } from "../cib/revision.js";
 import type { Trace } from "../cib/tracing.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../fencing/agent-call.js";
 import type { JournalEntry } from "../journal/entry.js";
+import type { Heartbeat } from "../membership/heartbeat.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
@@ -22,7 +24,7 @@ import type { TraceEvent } from "../model/trace.js";
 import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js";
 import type { WitnessAnswer, WitnessQuestion } from "../witness/question.js";
 import type { Request, Response } from "./client-api.js";
-import type { Heartbeat, PeerMessage } from "./peer-messages.js";
+import type { PeerMessage, StorageHealth } from "./peer-messages.js";
 
 export type NodeInput =
   /** The deadline has come (or some of it: hosts may call early or late). */
@@ -153,15 +155,6 @@ export type DiskRecord =
   /** Appended to the journal. Nothing waits for it, and it must delay no other record. */
   | { readonly kind: "journal"; readonly entries: readonly JournalEntry[] };
 
-/**
- * What a disk is worth (replication/state-recovery.ts says what follows):
- * - `whole`: all that this node ever promised or acknowledged is there
- * - `blank`: it has never had anything, or all of it is gone; nobody can tell
- * - `damaged`: something that was there is gone
- * Anything but `whole` stays until a `recovered` is on disk.
- */
-export type StorageHealth = "whole" | "blank" | "damaged";
-
 /** What a host found on disk, to start a node with. */
 export interface DiskState {
   readonly epoch: number;
@@ -173,17 +166,6 @@ export interface DiskState {
   readonly revisions: readonly Revision[];
   /** The newest entries of the journal, in order. Absent: none. */
   readonly journal?: readonly JournalEntry[];
-}
-
-export interface OperationSpec {
-  /** The instance as the node knows it: OCF_RESOURCE_INSTANCE. */
-  readonly resource: ResourceId;
-  readonly agent: AgentName;
-  readonly operation: string;
-  readonly interval: Millis;
-  readonly timeoutMs: Millis;
-  /** OCF_RESKEY_ is put before each name. For class `stonith` the parameters of its fence agent. */
-  readonly params: Values;
 }
 
 export interface OperationRun extends OperationSpec {
@@ -208,26 +190,6 @@ export interface OperationResult {
    * which it runs with the parameters that it was given.
    */
   readonly restartNames?: readonly string[];
-}
-
-export interface FenceAgentSpec {
-  readonly device: ResourceId;
-  /** The fence agent's name: `fence_ipmilan`. */
-  readonly agent: string;
-  /** `reboot`, `off`, `on`, `list`, `status`, `monitor`. */
-  readonly action: string;
-  readonly timeoutMs: Millis;
-  /** Handed over on standard input, one `name=value` a line, `action` and `port`/`plug` included. */
-  readonly params: Values;
-}
-
-export interface FenceAgentResult {
-  readonly kind: "exited" | "timed-out" | "not-run";
-  readonly rc: ExitCode;
-  /** Standard output, for `list`; bounded. */
-  readonly output: string;
-  readonly exitReason: string;
-  readonly execMs: Millis;
 }
 
 /** What does not change while a node runs. */

@@ -6,112 +6,23 @@
  * view names it, and a member of another view refuses it by dropping it.
  */
 
-import type { Values } from "../cib/configuration.js";
+import type { SentHere } from "../cib/migrations.js";
+import type { OperationSpec } from "../cib/operation-spec.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
-import type {
-  ClusterStatus,
-  FencingRecord,
-  LeaseWord,
-  NodeStatus,
-  OneShotRequest,
-  OperationRecord,
-  QuorumStatus,
-} from "../cib/status.js";
+import type { ClusterStatus, NodeStatus, OperationRecord } from "../cib/status.js";
+import type { StatusChange } from "../cib/status-changes.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../fencing/agent-call.js";
 import type { JournalEntry, JournalNote } from "../journal/entry.js";
 import type { JournalSpan } from "../journal/span.js";
-import type { Member, ViewId } from "../membership/view.js";
+import type { MembershipMessage } from "../membership/messages.js";
+import type { Member } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
-import type { NodeFault } from "../node/peers/faults.js";
+import type { ViewId } from "../model/view-id.js";
 import type { Request, Response } from "./client-api.js";
-import type { FenceAgentResult, FenceAgentSpec, OperationSpec, StorageHealth } from "./host-io.js";
-
-export interface Heartbeat {
-  readonly incarnation: number;
-  /** Counts the heartbeats of that incarnation: the same on every link. One that comes after a higher one is old news. */
-  readonly number: number;
-  /** Whom the sender has heard within a token, in which incarnation. */
-  readonly heard: readonly Member[];
-  /** Of those, from whom nothing came for longer than it should, at the moment of sending. Empty in good weather. */
-  readonly overdue: readonly Overdue[];
-  /** Whom the sender knew once and does not hear now. A daemon that finds itself here as it never was has an old disk. */
-  readonly silent: readonly Member[];
-  /** The last view that the sender installed. */
-  readonly view?: ViewId;
-  /** Still in that view; false from the moment in which it proposes or promises another one, or counts itself out. */
-  readonly acting: boolean;
-  /** False if the sender cannot write epochs or has withdrawn (peers/progress.ts): the others form views without it. */
-  readonly fit: boolean;
-  /** The highest epoch that the sender has promised. */
-  readonly epoch: number;
-  /** The newest revision in force at the sender. */
-  readonly revision: RevisionVersion;
-  /** The links on which the sender does not hear a peer that it hears on others. Empty while all links work. */
-  readonly deafOn: readonly DownLinks[];
-  /** The worst one of the last minutes. */
-  readonly stall?: Stall;
-  /** Where nodes are guarded by watchdogs, or hold leases. */
-  readonly watch?: HeartbeatAcks;
-  readonly machine?: PeerInfo;
-  /** Absent while the sender has none. */
-  readonly faults?: readonly NodeFault[];
-}
-
-/** The version and clock of a peer (peers/peer-info.ts, peers/compatibility.ts). */
-export interface PeerInfo {
-  /** Of the program. */
-  readonly version: string;
-  /** The sender's clock: milliseconds since 1970. */
-  readonly clock: number;
-  /** The feature level of the sender's build. Absent means level 1. */
-  readonly featureLevel?: number;
-  /** The feature level that the sender's newest revision requires. Absent means level 1. */
-  readonly requiredLevel?: number;
-}
-
-/** What proves to a node that it is wanted (quorum/membership-lease.ts). */
-export interface HeartbeatAcks {
-  /** The sender is guarded: its machine is reset unless its peers go on saying this. */
-  readonly fed: boolean;
-  /** Its view is quorate, as far as it knows; the DC's word is what counts. */
-  readonly quorate: boolean;
-  /** In the order of `heard`: the highest number of a heartbeat that came from each, 0 for none. */
-  readonly numbers: readonly number[];
-  /** The quorum hangs on votes that a witness has lent, for so long from now on. Only said by a DC. */
-  readonly quorateMs?: Millis;
-}
-
-/** A node was not run for that long when it should have been. */
-export interface Stall {
-  readonly lateMs: Millis;
-  /** Milliseconds since 1970, by the clock of that node, when it ran again. */
-  readonly time: number;
-}
-
-export interface DownLinks {
-  readonly node: NodeName;
-  readonly links: readonly number[];
-}
-
-export interface Overdue {
-  readonly node: NodeName;
-  /** Since its last heartbeat; whole milliseconds. */
-  readonly silentMs: number;
-}
 
 export type PeerMessage =
-  // membership: a coordinator and the members it wants; `allSeen`: a view of all nodes was once installed (wait_for_all)
-  | { readonly kind: "propose"; readonly view: ViewId; readonly members: readonly Member[] }
-  | { readonly kind: "promise"; readonly view: ViewId; readonly allSeen: boolean }
-  | { readonly kind: "refuse"; readonly view: ViewId; readonly promised: number }
-  | {
-      readonly kind: "install";
-      readonly view: ViewId;
-      readonly members: readonly Member[];
-      readonly allSeen: boolean;
-    }
-  /** The sender ends: it runs nothing, and nobody need wait for its silence. */
-  | { readonly kind: "leave" }
+  | MembershipMessage
 
   /** To a node outside of the sender's view that follows an older layout: it may know too few nodes to come in. */
   | { readonly kind: "tell-revision"; readonly revision: Revision }
@@ -227,12 +138,6 @@ export interface MemberReport {
   readonly tableNumber: number;
 }
 
-/** A resource that this daemon was sending to the node, which has had nothing to do with it since. */
-export interface SentHere extends Member {
-  /** Keys of the operations of the node itself that are about it, from before. */
-  readonly operations: readonly string[];
-}
-
 export interface LastHeard {
   readonly node: NodeName;
   /** Whole milliseconds, when this was said. */
@@ -244,16 +149,11 @@ export interface EndingReport extends Member {
   readonly agoMs: Millis;
 }
 
-/** One change to the table. Changes are facts, not edits: applying one twice gives the same table. */
-export type StatusChange =
-  | { readonly kind: "operation"; readonly node: NodeName; readonly key: string; readonly record: OperationRecord }
-  | { readonly kind: "forget-operations"; readonly node: NodeName; readonly keys: readonly string[] }
-  | { readonly kind: "attributes"; readonly node: NodeName; readonly set: Values; readonly remove: readonly string[] }
-  | { readonly kind: "node"; readonly node: NodeName; readonly status: NodeStatus }
-  | { readonly kind: "fencing"; readonly record: FencingRecord }
-  | { readonly kind: "request-applied"; readonly id: string; readonly node?: NodeName }
-  | { readonly kind: "wishes"; readonly wishes: readonly OneShotRequest[] }
-  | { readonly kind: "quorum"; readonly word: QuorumStatus }
-  | { readonly kind: "scheduler"; readonly error?: string }
-  | { readonly kind: "leases"; readonly word?: LeaseWord }
-  | { readonly kind: "watchdog"; readonly node: NodeName; readonly watchdogMs: Millis };
+/**
+ * What a disk is worth (replication/state-recovery.ts says what follows):
+ * - `whole`: all that this node ever promised or acknowledged is there
+ * - `blank`: it has never had anything, or all of it is gone; nobody can tell
+ * - `damaged`: something that was there is gone
+ * Anything but `whole` stays until a `recovered` is on disk.
+ */
+export type StorageHealth = "whole" | "blank" | "damaged";

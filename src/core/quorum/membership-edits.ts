@@ -1,16 +1,18 @@
 /**
  * Changes of the layout that an administrator asks for: a layout and edits in, the new layout out, or why not.
  *
- * What options mean is decided by options.ts, which layouts are possible by membership-validation.ts. Here an edit takes along what
+ * What options mean is decided by cib/quorum-options.ts, which layouts are possible by membership-validation.ts. Here an edit takes along what
  * goes with it: two_node is for two nodes, so it ends when a third one is added (votequorum(5)); a node that is added counts
  * from when it joins; one that is removed is no tie-breaker any longer.
  */
+
+import type { Values } from "../cib/configuration.js";
 import type { MembershipConfig, MembershipNode, QuorumOptions, TieBreaker } from "../cib/membership-config.js";
+import { editedQuorumValues, readQuorumOptions } from "../cib/quorum-options.js";
 import { assertNever } from "../model/invariant.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
-import type { MembershipEdit, RefusalCode } from "../protocol/client-api.js";
+import type { RefusalCode } from "../model/refusal.js";
 import { validateMembership } from "./membership-validation.js";
-import { editedQuorumValues, readQuorumOptions } from "./options.js";
 import { votersOf } from "./quorum.js";
 
 export type MembershipEditResult =
@@ -171,3 +173,18 @@ function unknown(node: NodeName): MembershipEditResult {
 function refused(code: RefusalCode, message: string): MembershipEditResult {
   return { kind: "refused", code, message };
 }
+
+export type MembershipEdit =
+  /** By default the next free id, and one vote. */
+  | {
+      readonly kind: "add-node";
+      readonly node: NodeName;
+      readonly id?: number;
+      readonly addresses: readonly string[];
+      readonly votes?: number;
+    }
+  | { readonly kind: "remove-node"; readonly node: NodeName }
+  | { readonly kind: "node-addresses"; readonly node: NodeName; readonly addresses: readonly string[] }
+  | { readonly kind: "node-votes"; readonly node: NodeName; readonly votes: number }
+  /** Options by their names in core/cib/quorum-options.ts; those in `remove` go back to their defaults. */
+  | { readonly kind: "quorum"; readonly set: Values; readonly remove: readonly string[] };

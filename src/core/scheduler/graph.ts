@@ -101,3 +101,18 @@ export interface SummaryLine {
   /** Empty beyond `LINES_TOLD`. */
   readonly because: readonly Reason[];
 }
+
+export function describeAction(action: Action): string {
+  switch (action.kind) {
+    case "resource": {
+      const every = action.interval > 0 ? `=${action.interval}` : "";
+      return `${action.operation}${every} ${action.instance} on ${action.node}`;
+    }
+    case "pseudo":
+      return action.task;
+    case "forget":
+      return `forget ${action.what} of ${action.resource} on ${action.node}`;
+    case "fence":
+      return `fence ${action.node} (${action.action})`;
+  }
+}

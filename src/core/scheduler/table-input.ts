@@ -1,6 +1,7 @@
 /** Converts the daemon's status table (cib/status.ts) to the scheduler's input. */
 import { type Configuration, isSameAgent } from "../cib/configuration.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
+import { countsOnWatchdogs } from "../cib/option-tables.js";
 import {
   type ClusterStatus,
   type NodeState,
@@ -8,7 +9,6 @@ import {
   type OperationRecord,
   operationKey,
 } from "../cib/status.js";
-import { countsOnWatchdogs } from "../fencing/watchdog.js";
 import { parseBoolean } from "../model/boolean.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";

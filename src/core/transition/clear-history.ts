@@ -3,14 +3,9 @@
  */
 import { countsFailuresOf, resourceOfFailures } from "../cib/failure-attributes.js";
 import { lastFailureKey, type NodeStatus } from "../cib/status.js";
+import type { Forgotten } from "../cib/status-changes.js";
 import type { ResourceId } from "../model/names.js";
 import type { ForgetAction } from "../scheduler/graph.js";
-
-/** Names of attributes, and keys of operations. */
-export interface Forgotten {
-  readonly attributes: readonly string[];
-  readonly operations: readonly string[];
-}
 
 export function forgottenBy({ resource, what }: ForgetAction, { attributes, operations }: NodeStatus): Forgotten {
   const keys = Object.keys(operations).filter((key) => {

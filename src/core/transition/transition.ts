@@ -7,7 +7,7 @@
  * Why an abort only stops new actions: what is under way cannot be taken back. The next graph is computed from its
  * result, when the last of it has come in.
  */
-import type { Action, ResourceAction, TransitionGraph } from "../scheduler/graph.js";
+import { type Action, describeAction, type ResourceAction, type TransitionGraph } from "../scheduler/graph.js";
 import { Progress } from "./progress.js";
 
 export interface Transition {
@@ -96,19 +96,4 @@ export function describeWalk(walk: Transition): string {
   const [delayed] = under ? [] : readyActions(walk);
   const idle = delayed ? `waiting to retry ${describeAction(delayed)}` : "nothing under way";
   return `transition ${walk.id}: ${under || idle}${aborted}`;
-}
-
-export function describeAction(action: Action): string {
-  switch (action.kind) {
-    case "resource": {
-      const every = action.interval > 0 ? `=${action.interval}` : "";
-      return `${action.operation}${every} ${action.instance} on ${action.node}`;
-    }
-    case "pseudo":
-      return action.task;
-    case "forget":
-      return `forget ${action.what} of ${action.resource} on ${action.node}`;
-    case "fence":
-      return `fence ${action.node} (${action.action})`;
-  }
 }

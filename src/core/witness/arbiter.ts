@@ -24,11 +24,12 @@
  * that lease has not run out in the books of the former one, and nobody else was given the votes.
  */
 import { compareVersions, formatVersion, type RevisionVersion } from "../cib/revision.js";
-import { formatViewId, memberNames, sameViewId, type View } from "../membership/view.js";
+import { memberNames, type View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { Step } from "../model/step.js";
+import { formatViewId, sameViewId } from "../model/view-id.js";
 import { isBetter, isEligible, type Yardstick } from "./partition-choice.js";
 import { held, type WitnessAnswer, type WitnessQuestion } from "./question.js";
 

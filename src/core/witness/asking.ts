@@ -10,12 +10,13 @@
  */
 import type { WitnessOptions } from "../cib/membership-config.js";
 import { compareVersions, type RevisionVersion } from "../cib/revision.js";
-import { sameViewId, type View, type ViewId } from "../membership/view.js";
+import type { View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import type { Step } from "../model/step.js";
 import type { TraceEvent } from "../model/trace.js";
+import { sameViewId, type ViewId } from "../model/view-id.js";
 import type { WitnessAnswer, WitnessQuestion } from "./question.js";
 
 export interface AskingState {

@@ -4,10 +4,12 @@
  * If the worker dies, its launcher terminates the agents that were running, and the replacement waits for that.
  * Interrupted monitors and stops are repeated once; other operations fail. The next monitors restore the watches.
  */
+
+import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import type { FenceAgentResult, FenceAgentSpec, OperationResult, OperationRun } from "../../core/protocol/host-io.js";
+import type { OperationResult, OperationRun } from "../../core/protocol/host-io.js";
 import type { Logger } from "../log.js";
 import { RestartingWorker } from "../workers/restarting-worker.js";
 import type { WorkerProcess } from "../workers/worker-process.js";

@@ -21,17 +21,13 @@ import { join } from "node:path";
 import { isInstalled, ocfAgentPath } from "../../agents/agent-files.js";
 import { RestartParameters } from "../../agents/restart-parameters.js";
 import type { AgentName } from "../../core/cib/configuration.js";
+import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
 import { monitorRun } from "../../core/fencing/device.js";
 import { assertNever, errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import type {
-  FenceAgentResult,
-  FenceAgentSpec,
-  OperationResult,
-  OperationRun,
-  OperationSpec,
-} from "../../core/protocol/host-io.js";
+import type { OperationResult, OperationRun } from "../../core/protocol/host-io.js";
 import { AddressWatch, type WatchedAddress } from "./address-watch.js";
 import { followEarlierAgents } from "./agent-launcher.js";
 import { type AgentEnd, terminateRunningAgents } from "./agent-process.js";

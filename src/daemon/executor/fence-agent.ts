@@ -5,7 +5,7 @@
 
 import { fenceAgentPath, SEARCH_PATH } from "../../agents/agent-files.js";
 import type { Values } from "../../core/cib/configuration.js";
-import type { FenceAgentResult, FenceAgentSpec } from "../../core/protocol/host-io.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
 import { type AgentEnd, runAgent } from "./agent-process.js";
 import { exitReason } from "./exit-reason.js";
 import { outcome } from "./outcome.js";

@@ -6,8 +6,8 @@
  * parameters, can be neither promoted nor migrated, and knows nothing of the cluster.
  */
 import { initScriptPath, SEARCH_PATH } from "../../agents/agent-files.js";
+import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import type { OperationSpec } from "../../core/protocol/host-io.js";
 import type { AgentEnd, AgentRun } from "./agent-process.js";
 
 const ENVIRONMENT = { PATH: SEARCH_PATH, LC_ALL: "C" };

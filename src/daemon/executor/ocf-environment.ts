@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { agentEnvironment } from "../../agents/agent-environment.js";
-import type { OperationSpec } from "../../core/protocol/host-io.js";
+import type { OperationSpec } from "../../core/cib/operation-spec.js";
 
 export interface AgentDirectories {
   /** HA_RSCTMP: agents' own files, gone after a restart of the machine. */

@@ -7,28 +7,28 @@
  */
 
 import { asWritten } from "../../core/access/as-written.js";
-import type { CibElement } from "../../core/access/cib-element.js";
 import { alsoNeededFor, type Needed, neededFor, subjectFor, withOtherValues } from "../../core/access/needed.js";
-import type { Permission } from "../../core/access/permission.js";
 import { privilegedChange } from "../../core/access/privileged.js";
 import { type Projection, PUBLIC, project } from "../../core/access/projection.js";
 import { accessAt, deniedChange, isControlled, permissionsOf, readable } from "../../core/access/rules.js";
 import { credentialMask, withoutStashedValues } from "../../core/access/secret-text.js";
 import { unjudgedValues } from "../../core/access/unjudged.js";
 import { visibleStatus } from "../../core/access/visible-status.js";
+import type { Permission } from "../../core/cib/acl-permission.js";
 import { allResources, type Configuration, EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
-import { applyEdit } from "../../core/cib/edits.js";
+import { applyEdit, type Edit } from "../../core/cib/edits.js";
 import { formatPath } from "../../core/cib/path.js";
 import { withoutErrors } from "../../core/cib/prune-invalid.js";
 import { compareVersions } from "../../core/cib/revision.js";
 import { SECRET_MARK, secretOf, secretsFor } from "../../core/cib/secret-values.js";
 import { OBSCURED, withParams } from "../../core/cib/secrets.js";
 import { reconcile } from "../../core/cib/three-way-merge.js";
+import type { CibElement } from "../../core/cib/xpath.js";
 import { PERMITTED_LIMITS, truncate } from "../../core/journal/truncation.js";
 import { sameData } from "../../core/model/deep-equal.js";
 import { memoize } from "../../core/model/records.js";
-import type { ClusterState, Edit, RefusalCode, Request, Response } from "../../core/protocol/client-api.js";
-import { confirmation } from "../../core/protocol/client-api.js";
+import type { RefusalCode } from "../../core/model/refusal.js";
+import { type ClusterState, confirmation, type Request, type Response } from "../../core/protocol/client-api.js";
 import { configurationElement } from "../../formats/cib-xml/cib-printer.js";
 import { configurationOf } from "../../formats/cib-xml/cib-reader.js";
 import { childOf, element, type XmlElement } from "../../formats/cib-xml/xml-element.js";

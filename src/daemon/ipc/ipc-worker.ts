@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import type { Revision } from "../../core/cib/revision.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
-import { newestEntries } from "../../core/node/journal/replication.js";
+import { newestEntries } from "../../core/journal/state.js";
 import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
 import { claimDirectory } from "../own-directory.js";
 import { type Delta, DeltaDecoder } from "../workers/delta.js";

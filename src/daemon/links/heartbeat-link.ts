@@ -9,8 +9,8 @@
  */
 import { createSocket, type Socket } from "node:dgram";
 import { isIPv6 } from "node:net";
+import type { Heartbeat } from "../../core/membership/heartbeat.js";
 import type { NodeName } from "../../core/model/names.js";
-import type { Heartbeat } from "../../core/protocol/peer-messages.js";
 import type { LinkKeys } from "../cluster-key.js";
 import { FailureBudget } from "../failure-budget.js";
 import { type Logger, RateLimitedLog } from "../log.js";

@@ -1,7 +1,7 @@
 /** Heartbeats on all links of this node: each goes out over every one, and what comes in is told with its link. */
 import type { Socket } from "node:dgram";
+import type { Heartbeat } from "../../core/membership/heartbeat.js";
 import type { NodeName } from "../../core/model/names.js";
-import type { Heartbeat } from "../../core/protocol/peer-messages.js";
 import { heartbeatCodec } from "../../wire/codec.js";
 import type { LinkKeys } from "../cluster-key.js";
 import type { Logger } from "../log.js";

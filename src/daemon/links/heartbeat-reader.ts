@@ -2,8 +2,9 @@
  * Reads heartbeats. The same one comes over every link: its copies are recognised by their bytes and read once, and are
  * the same object to whoever compares.
  */
+
+import type { Heartbeat } from "../../core/membership/heartbeat.js";
 import type { NodeName } from "../../core/model/names.js";
-import type { Heartbeat } from "../../core/protocol/peer-messages.js";
 import { type Decoded, heartbeatCodec } from "../../wire/codec.js";
 
 export class HeartbeatReader {

@@ -3,7 +3,7 @@
  *
  * Lists of groups, and of schemas before pacemaker-2.0, are passed over with a warning: they give nobody any right here.
  */
-import { subjectOf, xpathOf } from "../../core/access/permission.js";
+import { subjectOf, xpathOf } from "../../core/cib/acl-permission.js";
 import type { AclRole, AclTarget, Configuration } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
 import type { AttributeReader } from "./attribute-values.js";

@@ -5,9 +5,9 @@
  * It is a view of what Quorate has and no file: what corosync knows beyond that (its timeouts, its logging) is not here.
  */
 import { type MembershipConfig, nodesById } from "../../core/cib/membership-config.js";
+import { QUORUM_OPTIONS, quorumValues } from "../../core/cib/quorum-options.js";
 import type { NodeName } from "../../core/model/names.js";
-import type { MembershipEdit } from "../../core/protocol/client-api.js";
-import { QUORUM_OPTIONS, quorumValues } from "../../core/quorum/options.js";
+import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
 import { mostWitnessVotes } from "../../core/quorum/quorum.js";
 
 /** What corosync calls the options of a witness. */

@@ -4,8 +4,8 @@
  */
 import { Document, isMap, isSeq, parseDocument } from "yaml";
 import { DEFAULT_QUORUM, type MembershipConfig, nodesById } from "../../core/cib/membership-config.js";
+import { quorumValues } from "../../core/cib/quorum-options.js";
 import { formatDuration } from "../../core/model/duration.js";
-import { quorumValues } from "../../core/quorum/options.js";
 import { type QuorateConfig, STANDARD_PORT, STANDARD_TOKEN_MS } from "./quorate-config.js";
 
 export type PrintedConfig = Pick<QuorateConfig, "cluster" | "tokenMs" | "port" | "linkMode" | "layout" | "watchdog">;

@@ -18,6 +18,12 @@
  * votequorum(5). Nodes and quorum are what a cluster begins with: later changes are in its own history, on every disk.
  */
 import type { MembershipConfig, MembershipNode, QuorumOptions } from "../../core/cib/membership-config.js";
+import {
+  QUORUM_OPTION_NAMES,
+  QUORUM_OPTIONS,
+  readQuorumOptions,
+  UNSUPPORTED_OPTIONS,
+} from "../../core/cib/quorum-options.js";
 import { formatDuration, type Millis, parseDuration } from "../../core/model/duration.js";
 import { isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
 import { nearestName } from "../../core/model/nearest-name.js";
@@ -28,12 +34,6 @@ import {
   MOST_NODE_VOTES,
   validateMembership,
 } from "../../core/quorum/membership-validation.js";
-import {
-  QUORUM_OPTION_NAMES,
-  QUORUM_OPTIONS,
-  readQuorumOptions,
-  UNSUPPORTED_OPTIONS,
-} from "../../core/quorum/options.js";
 import {
   type Position,
   type Problem,

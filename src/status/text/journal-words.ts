@@ -2,13 +2,12 @@
  * Entries of the journal as sentences. The only place that makes them: the journal itself has none.
  */
 import { formatVersion } from "../../core/cib/revision.js";
-import type { FencingRecord } from "../../core/cib/status.js";
-import { schedulerText } from "../../core/cib/status.js";
+import { type FencingRecord, schedulerText } from "../../core/cib/status.js";
 import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
 import type { AskedCommand, JournalEvent, OrderedAction } from "../../core/journal/event.js";
-import { formatViewId } from "../../core/membership/view.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { ocfWord } from "../../core/model/ocf.js";
+import { formatViewId } from "../../core/model/view-id.js";
 import type { SummaryLine } from "../../core/scheduler/graph.js";
 import { fencedAction } from "./fencing-lines.js";
 import type { Style } from "./lines.js";

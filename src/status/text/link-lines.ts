@@ -5,7 +5,8 @@
  * they have. Their resources are none the worse for it, until the next link fails.
  */
 import { linkCount, nodesById } from "../../core/cib/membership-config.js";
-import type { ClusterState, LinkStatus } from "../../core/protocol/client-api.js";
+import type { LinkStatus } from "../../core/links/links.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
 import type { DisplayOptions } from "../display-options.js";
 import { showsNode } from "../focus.js";
 import type { StatusModel } from "../model.js";

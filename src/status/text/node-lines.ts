@@ -2,8 +2,9 @@
  * The list of nodes. Nodes of which there is nothing to say share a line; a node that waits for fencing is told with why, what
  * was tried and what comes next, for "UNCLEAN" alone has cost operators nights.
  */
+
+import { countsOnWatchdogs } from "../../core/cib/option-tables.js";
 import type { Awaited, FencingRecord } from "../../core/cib/status.js";
-import { countsOnWatchdogs } from "../../core/fencing/watchdog.js";
 import { compareNames, type NodeName } from "../../core/model/names.js";
 import type { NodeView } from "../../core/scheduler/current.js";
 import type { DisplayOptions } from "../display-options.js";

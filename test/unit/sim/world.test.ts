@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
+import type { OperationSpec } from "../../../src/core/cib/operation-spec.js";
 import type { Revision } from "../../../src/core/cib/revision.js";
 import type { Now } from "../../../src/core/model/step.js";
-import type { NodeEffect, NodeInput, OperationSpec } from "../../../src/core/protocol/host-io.js";
+import type { NodeEffect, NodeInput } from "../../../src/core/protocol/host-io.js";
 import type { PeerMessage } from "../../../src/core/protocol/peer-messages.js";
 import type { Disk } from "../../../src/sim/disk.js";
 import { Violation } from "../../../src/sim/violation.js";

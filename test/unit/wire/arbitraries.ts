@@ -12,7 +12,9 @@ import type {
   Template,
 } from "../../../src/core/cib/configuration.js";
 import type { Credentials } from "../../../src/core/cib/credentials.js";
+import type { Edit } from "../../../src/core/cib/edits.js";
 import type { MembershipConfig, TieBreaker } from "../../../src/core/cib/membership-config.js";
+import type { OperationSpec } from "../../../src/core/cib/operation-spec.js";
 import type { Revision } from "../../../src/core/cib/revision.js";
 import type {
   ClusterStatus,
@@ -23,18 +25,13 @@ import type {
   OperationRecord,
   QuorumStatus,
 } from "../../../src/core/cib/status.js";
+import type { StatusChange } from "../../../src/core/cib/status-changes.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../../../src/core/fencing/agent-call.js";
 import type { JournalEntry, JournalNote } from "../../../src/core/journal/entry.js";
 import type { JournalEvent } from "../../../src/core/journal/event.js";
-import type {
-  ClusterState,
-  CredentialChange,
-  Edit,
-  MembershipEdit,
-  Request,
-  Response,
-} from "../../../src/core/protocol/client-api.js";
-import type { FenceAgentResult, FenceAgentSpec, OperationSpec } from "../../../src/core/protocol/host-io.js";
-import type { Heartbeat, StatusChange } from "../../../src/core/protocol/peer-messages.js";
+import type { Heartbeat } from "../../../src/core/membership/heartbeat.js";
+import type { ClusterState, CredentialChange, Request, Response } from "../../../src/core/protocol/client-api.js";
+import type { MembershipEdit } from "../../../src/core/quorum/membership-edits.js";
 import type { ClientFrame, PeerFrame, ServerFrame } from "../../../src/wire/frames.js";
 import type { JoinFrame } from "../../../src/wire/join-shapes.js";
 import type { SentMessage } from "../../../src/wire/peer-shapes.js";

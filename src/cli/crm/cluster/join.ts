@@ -15,7 +15,7 @@ import {
 import { type Guest, quorumForSize } from "../../../core/joining/admission.js";
 import { NEW_TOKEN_HINT } from "../../../core/joining/tokens.js";
 import type { Millis } from "../../../core/model/duration.js";
-import type { RefusalCode } from "../../../core/protocol/client-api.js";
+import type { RefusalCode } from "../../../core/model/refusal.js";
 import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";
 import { CommandError, notSupported, RequestError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";

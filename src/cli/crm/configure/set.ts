@@ -11,12 +11,12 @@ import {
   type Resource,
 } from "../../../core/cib/configuration.js";
 import { withPrimitive } from "../../../core/cib/each-resource.js";
-import { applyEdit } from "../../../core/cib/edits.js";
+import { applyEdit, type Edit } from "../../../core/cib/edits.js";
 import { findOption } from "../../../core/cib/option.js";
 import { RESOURCE_META } from "../../../core/cib/option-tables.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
-import type { ClusterState, Edit } from "../../../core/protocol/client-api.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { unknownObject } from "../../operations/object-names.js";
 import type { Call } from "../command.js";

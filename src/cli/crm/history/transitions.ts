@@ -1,6 +1,6 @@
 /** `transitions`, `transition`, `latest`, `peinputs`: what the cluster decided, why, and what became of it. */
 import { type EntryId, entryKey, type JournalEntry } from "../../../core/journal/entry.js";
-import { formatViewId } from "../../../core/membership/view.js";
+import { formatViewId } from "../../../core/model/view-id.js";
 import { spanText, summaryText, transitionName } from "../../../status/text/journal-words.js";
 import { type Line, line } from "../../../status/text/lines.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";

@@ -4,14 +4,14 @@
  * Each change is a revision. A token's use is recorded in the same revision that adds the node, so neither concurrent
  * joins nor a change of DC can exceed its limit.
  */
-import { type Credentials, credentialsOf, type JoinTokenInfo, withRotationRequested } from "../../cib/credentials.js";
+import { type Credentials, type JoinTokenInfo, withRotationRequested } from "../../cib/credentials.js";
+import { credentialsOf } from "../../cib/revision.js";
 import { admit } from "../../joining/admission.js";
 import { MAX_TOKEN_TTL_MS, MAX_TOKEN_USES, MAX_TOKENS, NEW_TOKEN_HINT, unexpiredTokens } from "../../joining/tokens.js";
 import { memberNames } from "../../membership/view.js";
 import { formatDuration } from "../../model/duration.js";
-import type { CredentialChange, Request } from "../../protocol/client-api.js";
-import type { Refusal } from "../context/reply.js";
-import type { QueuedRequest } from "../context/state.js";
+import type { Refusal } from "../../model/refusal.js";
+import type { CredentialChange, QueuedRequest, Request } from "../../protocol/client-api.js";
 import { layoutInForce, newestRevision, type StepContext } from "../context/step-context.js";
 import { type Draft, propose, writeObstacle } from "./commit.js";
 import { advanceRotation, type CredentialUpdate, offlineParticipants } from "./key-rotation.js";

@@ -15,13 +15,13 @@ import {
   type ClusterKey,
   type ClusterKeys,
   type Credentials,
-  credentialsOf,
   isRotating,
   type Keyring,
   knownKeys,
   resolveKeyring,
   WITNESS,
 } from "../../cib/credentials.js";
+import { credentialsOf } from "../../cib/revision.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
 import { sameData } from "../../model/deep-equal.js";

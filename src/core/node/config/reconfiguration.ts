@@ -23,22 +23,23 @@
  * not hear each other. A DC that hears it from outside of its view tells it its newest revision.
  */
 import type { Configuration } from "../../cib/configuration.js";
-import { type Credentials, credentialsOf, withRotationRequested } from "../../cib/credentials.js";
+import { type Credentials, withRotationRequested } from "../../cib/credentials.js";
 import type { MembershipConfig } from "../../cib/membership-config.js";
 import { devicesNaming, mentionsOf, withoutNode } from "../../cib/node-mentions.js";
-import { compareVersions, type Revision } from "../../cib/revision.js";
+import { compareVersions, credentialsOf, type Revision } from "../../cib/revision.js";
 import { type ClusterStatus, NEW_NODE_STATUS, type OneShotRequest } from "../../cib/status.js";
+import type { Heartbeat } from "../../membership/heartbeat.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
 import { sameData } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
-import type { MembershipEdit, Request } from "../../protocol/client-api.js";
-import type { Heartbeat } from "../../protocol/peer-messages.js";
+import type { Refusal } from "../../model/refusal.js";
+import type { Client, QueuedRequest, Request } from "../../protocol/client-api.js";
 import { adaptMembership } from "../../quorum/adaptation.js";
-import { applyMembershipEdits } from "../../quorum/membership-edits.js";
+import { applyMembershipEdits, type MembershipEdit } from "../../quorum/membership-edits.js";
 import { judgeAlike } from "../../quorum/quorum.js";
-import { answer, type Refusal } from "../context/reply.js";
-import type { Client, DcState, QueuedRequest } from "../context/state.js";
+import { answer } from "../context/reply.js";
+import type { DcState } from "../context/state.js";
 import { layoutInForce, newestRevision, nodesToRemove, type StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
 import { markFenced } from "../fencer/dispatch.js";

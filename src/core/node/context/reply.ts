@@ -1,12 +1,6 @@
 /** How the DC answers the command of a member's client. */
-import type { RefusalCode, Response } from "../../protocol/client-api.js";
-import type { Client } from "./state.js";
+import type { Client, Response } from "../../protocol/client-api.js";
 import type { StepContext } from "./step-context.js";
-
-export interface Refusal {
-  readonly code: RefusalCode;
-  readonly message: string;
-}
 
 /** `client` is absent when the DC did it by itself: then nobody waits. */
 export function answer(turn: StepContext, client: Client | undefined, response: Response): void {

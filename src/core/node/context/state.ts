@@ -6,24 +6,21 @@
  */
 
 import type { MembershipConfig } from "../../cib/membership-config.js";
+import type { OperationSpec } from "../../cib/operation-spec.js";
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
 import type { ClusterStatus, OperationRecord } from "../../cib/status.js";
+import type { FenceAgentResult, FenceAgentSpec } from "../../fencing/agent-call.js";
 import type { FencerState } from "../../fencing/fencer-state.js";
 import type { JournalState, JournalWriter } from "../../journal/state.js";
 import type { LinksState } from "../../links/links.js";
 import type { MembershipState } from "../../membership/membership.js";
-import type { Member, View, ViewId } from "../../membership/view.js";
+import type { Member, View } from "../../membership/view.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
+import type { ViewId } from "../../model/view-id.js";
 import type { Move } from "../../planner/scheduler-job.js";
-import type { Request } from "../../protocol/client-api.js";
-import type {
-  FenceAgentResult,
-  FenceAgentSpec,
-  NodeSettings,
-  OperationSpec,
-  StorageHealth,
-} from "../../protocol/host-io.js";
-import type { MemberReport } from "../../protocol/peer-messages.js";
+import type { Client, QueuedRequest } from "../../protocol/client-api.js";
+import type { NodeSettings } from "../../protocol/host-io.js";
+import type { MemberReport, StorageHealth } from "../../protocol/peer-messages.js";
 import type { TableFacts } from "../../scheduler/table-input.js";
 import type { Transition } from "../../transition/transition.js";
 import type { AskingState } from "../../witness/asking.js";
@@ -377,13 +374,6 @@ export interface JudgedOn {
   readonly uncounted: string;
 }
 
-export interface QueuedRequest {
-  readonly from: NodeName;
-  readonly id: number;
-  readonly author: string;
-  readonly request: Request;
-}
-
 export interface PendingBroadcast {
   readonly members: readonly NodeName[];
   readonly error: string;
@@ -416,8 +406,3 @@ export type Continuation =
   | { readonly kind: "taken-back"; readonly to?: Client; readonly revision: Revision; readonly error: string }
   | { readonly kind: "released"; readonly node: NodeName }
   | { readonly kind: "grant-shutdown"; readonly node: NodeName };
-
-export interface Client {
-  readonly node: NodeName;
-  readonly id: number;
-}

@@ -1,9 +1,11 @@
 /** The DC takes what came of operations: into the status of their nodes, their fail counts, the journal, and the transition that waits for them. */
+
+import { arrivedDuringStop, arrivesNow } from "../../cib/migrations.js";
 import { isFailedOperation, isProbe, leavesRecord } from "../../cib/operation-result.js";
 import { type OperationRecord, operationKey } from "../../cib/status.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
-import { tryView } from "../context/resource-view.js";
+import { tryView } from "../../scheduler/checked-view.js";
 import type { StepContext } from "../context/step-context.js";
 import { journalResult } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
@@ -11,7 +13,7 @@ import { abortTransition, callKey, endAction } from "./abort.js";
 import { countFailure } from "./backoff.js";
 import { failureChanges } from "./fail-counts.js";
 import { endLeftBehind } from "./in-flight-actions.js";
-import { arrivedDuringStop, arrivesNow, lookAgainAt } from "./interrupted-migrations.js";
+import { lookAgainAt } from "./interrupted-migrations.js";
 import { scheduleInput } from "./scheduler-input.js";
 
 export function takeResult(turn: StepContext, node: NodeName, record: OperationRecord): void {

@@ -2,9 +2,9 @@
 import type { Configuration } from "../../cib/configuration.js";
 import { isFailedOperation, isProbe } from "../../cib/operation-result.js";
 import { lastFailureKey, type NodeStatus, type OperationRecord } from "../../cib/status.js";
+import type { StatusChange } from "../../cib/status-changes.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
-import type { StatusChange } from "../../protocol/peer-messages.js";
 import { countFailure } from "../../transition/fail-counts.js";
 
 export function failureChanges(

@@ -1,11 +1,9 @@
 /** What the scheduler is asked: at a DC as it is now, and about a cluster as one of its nodes shows it. */
 
-import { nodeIdsByName } from "../../cib/membership-config.js";
 import { isProbe } from "../../cib/operation-result.js";
 import { withSecretValues } from "../../cib/secret-values.js";
 import type { ClusterStatus, NodeStatus } from "../../cib/status.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
-import type { ClusterState } from "../../protocol/client-api.js";
 import { leasesSeen, type TableFacts } from "../../scheduler/table-input.js";
 import type { StepContext } from "../context/step-context.js";
 import { isQuorate } from "../quorum/quorum-status.js";
@@ -43,10 +41,4 @@ function withoutForgettable(turn: StepContext): ClusterStatus {
 /** Nothing was found there, and nothing begun. */
 function runsNothing({ operations }: NodeStatus): boolean {
   return Object.values(operations).every((record) => isProbe(record) && ABSENT.includes(record.rc));
-}
-
-/** Without the values of secrets. `now`: wall clock. */
-export function factsOf({ revision, status, layout, quorate }: ClusterState, now: number): TableFacts {
-  const { configuration } = revision;
-  return { configuration, status, nodeIds: nodeIdsByName(layout), quorate, ...leasesSeen(status, layout), now };
 }

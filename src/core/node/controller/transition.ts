@@ -7,6 +7,7 @@
  * Never: an action that could make something active, or a shot, is ordered before every member has its intent.
  */
 
+import { arrivalsAt, arrivalsFrom, lookAgain, underWayTo } from "../../cib/migrations.js";
 import { leavesRecord, migrationEnds } from "../../cib/operation-result.js";
 import { clusterProperty } from "../../cib/option-tables.js";
 import {
@@ -16,6 +17,7 @@ import {
   operationKey,
   schedulerText,
 } from "../../cib/status.js";
+import { forgettingChanges, type StatusChange } from "../../cib/status-changes.js";
 import { fencerDeadline, nextFencingTry } from "../../fencing/fencer.js";
 import type { FencerState } from "../../fencing/fencer-state.js";
 import { memberNames } from "../../membership/view.js";
@@ -23,9 +25,15 @@ import type { Millis } from "../../model/duration.js";
 import { invariant } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
 import type { Decision } from "../../planner/scheduler-job.js";
-import type { StatusChange } from "../../protocol/peer-messages.js";
+import { tryView } from "../../scheduler/checked-view.js";
 import { instanceViews } from "../../scheduler/current.js";
-import type { Change, ForgetAction, ResourceAction, SummaryLine } from "../../scheduler/graph.js";
+import {
+  type Change,
+  describeAction,
+  type ForgetAction,
+  type ResourceAction,
+  type SummaryLine,
+} from "../../scheduler/graph.js";
 import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
 import type { TableFacts } from "../../scheduler/table-input.js";
 import { forgottenBy } from "../../transition/clear-history.js";
@@ -33,14 +41,12 @@ import {
   actionStarted,
   anyReady,
   beginWalk,
-  describeAction,
   isComplete,
   isOver,
   readyActions,
   runningActions,
   type Transition,
 } from "../../transition/transition.js";
-import { tryView } from "../context/resource-view.js";
 import type { DcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { driveFencer, fence } from "../fencer/dispatch.js";
@@ -51,9 +57,8 @@ import { passOver } from "../quorum/uncommitted-members.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { abortTransition, callKey, endAction } from "./abort.js";
 import { backoffDeadline, endIfOnlyDelayed, isDelayed, retryDelay } from "./backoff.js";
-import { forgettingChanges } from "./clear-history.js";
 import { goOnWith, isWaitedFor, leaveBehind, overtake, patienceDeadline } from "./in-flight-actions.js";
-import { arrivalsAt, arrivalsFrom, lookAgain, lookAgainAt, underWayTo } from "./interrupted-migrations.js";
+import { lookAgainAt } from "./interrupted-migrations.js";
 import { askAgain, endSecondThought, takeSecondThought } from "./revalidation.js";
 import { scheduleInput } from "./scheduler-input.js";
 

@@ -11,7 +11,7 @@ import type { NodeStatus } from "../../cib/status.js";
 import { leaseMs, lifetimeUntil } from "../../lease/lease.js";
 import { actingView } from "../../membership/membership.js";
 import type { ResourceId } from "../../model/names.js";
-import { tryView } from "../context/resource-view.js";
+import { tryView } from "../../scheduler/checked-view.js";
 import type { NodeState } from "../context/state.js";
 import { newestRevision, type StepContext } from "../context/step-context.js";
 import { quorateUntil, vouchedSince } from "../quorum/membership-lease.js";

@@ -5,11 +5,12 @@
  * Nothing follows from the result: what it started or stopped the cluster learns from its next monitor, or when it is told to look.
  */
 import { allResources, type Configuration, type Primitive } from "../../cib/configuration.js";
+import type { OperationSpec } from "../../cib/operation-spec.js";
 import { readOption } from "../../cib/option.js";
 import { OPERATION_OPTIONS } from "../../cib/option-tables.js";
 import { plainOptions, plainValues } from "../../cib/plain-values.js";
 import type { Request } from "../../protocol/client-api.js";
-import type { OperationResult, OperationSpec } from "../../protocol/host-io.js";
+import type { OperationResult } from "../../protocol/host-io.js";
 import { newestRevision, type StepContext } from "../context/step-context.js";
 import { askedCommand, noteCommand } from "../journal/dc-events.js";
 

@@ -6,15 +6,16 @@
  * A result of a recurring monitor is reported when it differs from the last one: silence means "as before".
  */
 import { leavesRecord, migrationEnds } from "../../cib/operation-result.js";
+import type { OperationSpec } from "../../cib/operation-spec.js";
 import { secretNames } from "../../cib/secret-values.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
-import { applyChanges } from "../../cib/status-changes.js";
+import { applyChanges, type StatusChange } from "../../cib/status-changes.js";
 import { traceOf } from "../../cib/tracing.js";
 import { actingView } from "../../membership/membership.js";
 import type { ResourceId } from "../../model/names.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
-import type { OperationResult, OperationRun, OperationSpec } from "../../protocol/host-io.js";
-import type { PeerMessage, StatusChange } from "../../protocol/peer-messages.js";
+import type { OperationResult, OperationRun } from "../../protocol/host-io.js";
+import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { digestOfNamed } from "../../scheduler/resolve/digest.js";
 import type { Call, ExecutionState, Recurring } from "../context/state.js";
 import { newestRevision, type StepContext } from "../context/step-context.js";

@@ -3,10 +3,10 @@
  * it sees a node's power. Nothing is shot, and nobody else is asked.
  */
 import { withSecretValues } from "../../cib/secret-values.js";
+import type { FenceAgentResult } from "../../fencing/agent-call.js";
 import { deviceRun, fenceDevices } from "../../fencing/device.js";
 import { isAnswer, portOf } from "../../fencing/targets.js";
 import type { Request, Response } from "../../protocol/client-api.js";
-import type { FenceAgentResult } from "../../protocol/host-io.js";
 import { newestRevision, type StepContext } from "../context/step-context.js";
 
 type Asked = Extract<Request, { kind: "ask-device" }>;

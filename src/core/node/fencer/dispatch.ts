@@ -3,21 +3,23 @@
  *
  * Never: a device is told to shoot before every member knows of the shot; a node that is alone shoots itself.
  */
+
+import { arrivalsFrom } from "../../cib/migrations.js";
 import { withSecretValues } from "../../cib/secret-values.js";
 import { type FencingAction, NEW_NODE_STATUS, type NodeStatus, type OneShotRequest } from "../../cib/status.js";
+import type { StatusChange } from "../../cib/status-changes.js";
+import type { FenceAgentSpec } from "../../fencing/agent-call.js";
 import { stepFencer } from "../../fencing/fencer.js";
 import type { FencerEffect, FencerInput, FencerWorld } from "../../fencing/fencer-state.js";
 import { memberNames } from "../../membership/view.js";
 import { assertNever } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
-import type { FenceAgentSpec } from "../../protocol/host-io.js";
-import type { StatusChange } from "../../protocol/peer-messages.js";
 import type { Action, FenceAction } from "../../scheduler/graph.js";
 import { runningActions } from "../../transition/transition.js";
 import { unfencedAttributes } from "../../transition/unfencing.js";
 import type { StepContext } from "../context/step-context.js";
 import { abortTransition, endAction } from "../controller/abort.js";
-import { arrivalsFrom, reprobeMigrationTargets } from "../controller/interrupted-migrations.js";
+import { reprobeMigrationTargets } from "../controller/interrupted-migrations.js";
 import { journalFencing } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { fenceDelays } from "./race-delay.js";

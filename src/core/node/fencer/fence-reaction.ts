@@ -11,15 +11,15 @@
  * Source: Pacemaker Explained, "Cluster Options", fence-reaction.
  */
 import { type Configuration, type Primitive, primitivesOf } from "../../cib/configuration.js";
+import { mayHaveArrived, underWayTo } from "../../cib/migrations.js";
 import { clusterProperty } from "../../cib/option-tables.js";
 import type { FencingRecord } from "../../cib/status.js";
 import { WATCHDOG } from "../../fencing/watchdog.js";
+import type { Heartbeat } from "../../membership/heartbeat.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
-import type { Heartbeat } from "../../protocol/peer-messages.js";
 import { newestRevision, type StepContext } from "../context/step-context.js";
-import { mayHaveArrived, underWayTo } from "../controller/interrupted-migrations.js";
 import { isEmptied, stopEverything } from "../executor/operations.js";
 import { journalFencing } from "../journal/dc-events.js";
 import { isQuorate } from "../quorum/quorum-status.js";

@@ -18,11 +18,12 @@
  * Stories: test/scenario/restart-*.scn
  */
 import type { Awaited, NodeStatus } from "../../cib/status.js";
+import type { StatusChange } from "../../cib/status-changes.js";
 import { silenceOf } from "../../membership/state.js";
 import type { Member, View } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
-import type { EndingReport, StatusChange } from "../../protocol/peer-messages.js";
+import type { EndingReport } from "../../protocol/peer-messages.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";

@@ -10,9 +10,10 @@
  *   could turn the option on again does not take this node for guarded before it says so anew.
  */
 import type { Configuration } from "../../cib/configuration.js";
+import { countsOnWatchdogs } from "../../cib/option-tables.js";
 import type { Revision } from "../../cib/revision.js";
 import type { OperationRecord } from "../../cib/status.js";
-import { countsOnWatchdogs, leaseMs, watchdogTimeout, whyNotRelied } from "../../fencing/watchdog.js";
+import { leaseMs, watchdogTimeout, whyNotRelied } from "../../fencing/watchdog.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames, type View } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";

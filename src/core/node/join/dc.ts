@@ -9,17 +9,18 @@
  * is counted in quorate views: what a part without quorum wishes or remembers of fencing does not count.
  */
 import { findRevision, isEmpty } from "../../cib/history.js";
+import { arrivalsBefore, arrivalsFrom, lookAgain, untoldArrivals } from "../../cib/migrations.js";
 import { compareVersions, type Revision } from "../../cib/revision.js";
 import { type ClusterStatus, NEW_NODE_STATUS, type NodeStatus } from "../../cib/status.js";
-import { applyChanges } from "../../cib/status-changes.js";
+import { applyChanges, type StatusChange } from "../../cib/status-changes.js";
 import { NEW_DESK } from "../../journal/state.js";
-import { compareViewIds, memberNames, type View, type ViewId, viewKey } from "../../membership/view.js";
+import { memberNames, type View } from "../../membership/view.js";
 import { invariant } from "../../model/invariant.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
-import type { MemberReport, StatusChange } from "../../protocol/peer-messages.js";
+import { compareViewIds, type ViewId, viewKey } from "../../model/view-id.js";
+import type { MemberReport } from "../../protocol/peer-messages.js";
 import { EMPTY_STATUS, layoutToFollow, newestRevision, type StepContext } from "../context/step-context.js";
 import { NO_BACKOFF } from "../controller/backoff.js";
-import { arrivalsBefore, arrivalsFrom, lookAgain, untoldArrivals } from "../controller/interrupted-migrations.js";
 import { mergedFencing } from "../fencer/history.js";
 import { takeLastHeard } from "../fencer/lease-expiry.js";
 import { takeEndingReports, withGrace } from "../fencer/restart-grace.js";

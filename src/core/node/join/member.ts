@@ -3,15 +3,16 @@
  */
 
 import { findRevision, isSameVersion } from "../../cib/history.js";
+import { sentTo } from "../../cib/migrations.js";
 import type { Revision } from "../../cib/revision.js";
 import { NEW_NODE_STATUS, type NodeStatus } from "../../cib/status.js";
+import type { StatusChange } from "../../cib/status-changes.js";
+import type { FenceAgentResult } from "../../fencing/agent-call.js";
 import { actingView } from "../../membership/membership.js";
 import type { Member, View } from "../../membership/view.js";
-import type { FenceAgentResult } from "../../protocol/host-io.js";
-import type { MemberReport, PeerMessage, StatusChange } from "../../protocol/peer-messages.js";
+import type { MemberReport, PeerMessage } from "../../protocol/peer-messages.js";
 import type { FenceRun, WritePurpose } from "../context/state.js";
 import { newestRevision, type StepContext } from "../context/step-context.js";
-import { sentTo } from "../controller/interrupted-migrations.js";
 import { withoutRunOut } from "../executor/address-leases.js";
 import { cancel, execute, followChanges, highestCallId, ownOperations, stopRecurring } from "../executor/operations.js";
 import { lastHeard } from "../fencer/lease-expiry.js";

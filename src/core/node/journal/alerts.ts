@@ -10,8 +10,8 @@
  */
 import { type AlertEvent, alertRuns, describeEvent } from "../../alerts/alert-runs.js";
 import type { OperationRecord } from "../../cib/status.js";
+import type { StatusChange } from "../../cib/status-changes.js";
 import type { JournalEntry } from "../../journal/entry.js";
-import type { StatusChange } from "../../protocol/peer-messages.js";
 import { newestRevision, type StepContext } from "../context/step-context.js";
 
 /** Entries of the view that have just been written. */

@@ -4,18 +4,18 @@
  * All of one transition has the entry of its decision as its cause; the decision has what made it wanted.
  */
 
+import type { Edit } from "../../cib/edits.js";
 import type { FencingRecord, OperationRecord } from "../../cib/status.js";
 import type { EntryId, JournalEntry } from "../../journal/entry.js";
 import type { AskedCommand, JournalEvent, OrderedAction } from "../../journal/event.js";
 import { DENIED_LIMITS, PERMITTED_LIMITS, truncate, truncateCommand } from "../../journal/truncation.js";
 import type { NodeName } from "../../model/names.js";
+import type { RefusalCode } from "../../model/refusal.js";
 import type { Decision } from "../../planner/scheduler-job.js";
-import type { Edit, RefusalCode, Request } from "../../protocol/client-api.js";
-import { REQUEST_CLASSES } from "../../protocol/client-api.js";
+import { type QueuedRequest, REQUEST_CLASSES, type Request } from "../../protocol/client-api.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import { type Action, LINES_TOLD } from "../../scheduler/graph.js";
 import { isComplete, type Transition } from "../../transition/transition.js";
-import type { QueuedRequest } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { amend, changeDesk, journal, keepJournal, lastEntry, note } from "./replication.js";
 

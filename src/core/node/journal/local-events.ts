@@ -5,7 +5,7 @@
  */
 import { orphansOf } from "../../cib/history.js";
 import { formatVersion } from "../../cib/revision.js";
-import type { LinkStatus } from "../../protocol/client-api.js";
+import type { LinkStatus } from "../../links/links.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { journalRevision, note } from "./replication.js";

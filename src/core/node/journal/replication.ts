@@ -169,14 +169,6 @@ export function journalWritten(turn: StepContext, error: string | undefined): vo
   note(turn, { kind: "disk", what: "journal", condition: written ? "works" : "refuses", detail: error ?? "" });
 }
 
-/** For `get-journal`. */
-export function newestEntries(
-  { entries }: Pick<JournalState, "entries">,
-  { since = 0, limit = KEPT_ENTRIES }: { readonly since?: number; readonly limit?: number },
-): readonly JournalEntry[] {
-  return limit <= 0 ? [] : entries.filter((entry) => entry.time >= since).slice(-limit);
-}
-
 // --- a view begins ------------------------------------------------------------------------------------------------
 
 /** After the DC of the view has taken up its office. */

@@ -9,9 +9,10 @@
  */
 import { BASE_FEATURE_LEVEL, newestFeatureUsed, supportedLevel } from "../../cib/feature-level.js";
 import { compareVersions, formatVersion, type RevisionVersion } from "../../cib/revision.js";
+import type { Heartbeat } from "../../membership/heartbeat.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
-import type { Heartbeat, PeerMessage } from "../../protocol/peer-messages.js";
+import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { newestRevision, type StepContext } from "../context/step-context.js";
 
 /** Why the DC must refuse this draft of a revision, or undefined if every member can store it. */

@@ -1,7 +1,7 @@
 /** A node's links: what its heartbeats say of them, and what those of its peers tell. */
 import { applyMembershipConfig, beat, heardOn, type LinksStep } from "../../links/links.js";
+import type { Heartbeat } from "../../membership/heartbeat.js";
 import type { NodeInput } from "../../protocol/host-io.js";
-import type { Heartbeat } from "../../protocol/peer-messages.js";
 import type { StepContext } from "../context/step-context.js";
 
 /** False when the heartbeat says nothing that this node has not heard: a copy that came over another link, or old news. */

@@ -7,10 +7,11 @@
  * pause of this node is no silence of its peers.
  * Lateness is measured at every step, whatever its input: a message that waited in a socket is not believed before it.
  */
+
+import type { Heartbeat, Stall } from "../../membership/heartbeat.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { StallReport } from "../../protocol/client-api.js";
-import type { Heartbeat, Stall } from "../../protocol/peer-messages.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { note } from "../journal/replication.js";

@@ -6,10 +6,10 @@
  * of some time has said so: one that comes in time ends it.
  */
 import { BASE_FEATURE_LEVEL, supportedLevel } from "../../cib/feature-level.js";
+import type { Heartbeat, PeerInfo } from "../../membership/heartbeat.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { MachineReport } from "../../protocol/client-api.js";
-import type { Heartbeat, PeerInfo } from "../../protocol/peer-messages.js";
 import type { NodeState } from "../context/state.js";
 import { newestRevision, type StepContext } from "../context/step-context.js";
 

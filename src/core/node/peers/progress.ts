@@ -12,20 +12,27 @@
  * Time in which this process did not run counts towards no timeout.
  */
 
+import { includesVersion } from "../../cib/revision.js";
 import { monitorRun } from "../../fencing/device.js";
+import {
+  describeFault,
+  type FaultReport,
+  faultsExcept,
+  isLocalFault,
+  isPeerFault,
+  type NodeFault,
+} from "../../membership/faults.js";
+import type { Heartbeat } from "../../membership/heartbeat.js";
 import { BEATS, type Exclusions, NEVER, overdueAfter, silenceOf } from "../../membership/state.js";
 import { memberNames } from "../../membership/view.js";
 import { sameData } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { ConnectionSample, NodeInput } from "../../protocol/host-io.js";
-import type { Heartbeat } from "../../protocol/peer-messages.js";
 import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
 import type { NodeState } from "../context/state.js";
 import { newestRevision, type StepContext } from "../context/step-context.js";
 import { note } from "../journal/replication.js";
-import { includesVersion } from "../replication/revision-store.js";
-import { describeFault, type FaultReport, faultsExcept, isLocalFault, isPeerFault, type NodeFault } from "./faults.js";
 
 /** The host replaces a silent connection within four tokens; the fifth is for the new one. */
 const TIMEOUT_TOKENS = 5;

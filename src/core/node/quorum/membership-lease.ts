@@ -7,11 +7,13 @@
  * view on nobody vouches for anybody in this one.
  * What rests on it: watchdogs (fencer/watchdog.ts) and leases of addresses (executor/address-leases.ts). Where there is neither, heartbeats say nothing of it.
  */
+
+import type { Heartbeat, HeartbeatAcks } from "../../membership/heartbeat.js";
 import { actingView } from "../../membership/membership.js";
-import { sameViewId, type View, type ViewId } from "../../membership/view.js";
+import type { View } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
-import type { Heartbeat, HeartbeatAcks } from "../../protocol/peer-messages.js";
+import { sameViewId, type ViewId } from "../../model/view-id.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { holdsLeases } from "../executor/address-leases.js";

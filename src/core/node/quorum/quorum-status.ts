@@ -7,7 +7,8 @@
 import type { MembershipConfig } from "../../cib/membership-config.js";
 import type { ClusterStatus, QuorumStatus } from "../../cib/status.js";
 import { actingView } from "../../membership/membership.js";
-import { memberNames, sameViewId, type ViewId } from "../../membership/view.js";
+import { memberNames } from "../../membership/view.js";
+import { sameViewId, type ViewId } from "../../model/view-id.js";
 import { judgeQuorum, type QuorumVerdict } from "../../quorum/quorum.js";
 import type { JudgedOn, NodeState } from "../context/state.js";
 import { layoutInForce, newestRevision, type StepContext } from "../context/step-context.js";

@@ -6,10 +6,11 @@
  * everybody for ever, is not. A member that did not write it in time counts as one that could not.
  */
 import type { RevisionVersion } from "../../cib/revision.js";
+import type { StatusChange } from "../../cib/status-changes.js";
 import { memberNames } from "../../membership/view.js";
 import { formatDuration } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
-import type { PeerMessage, StatusChange } from "../../protocol/peer-messages.js";
+import type { PeerMessage } from "../../protocol/peer-messages.js";
 import type { Continuation, DcState, PendingBroadcast } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { followChanges } from "../executor/operations.js";

@@ -8,12 +8,12 @@
  * A member whose disk refuses one, or takes too long, rests for a while, and the others go on without it.
  */
 import { findRevision, isEmpty, newest } from "../../cib/history.js";
-import { compareVersions, formatVersion, type RevisionVersion } from "../../cib/revision.js";
+import { compareVersions, formatVersion, includesVersion, type RevisionVersion } from "../../cib/revision.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import type { StepContext } from "../context/step-context.js";
 import { replicate } from "./broadcast.js";
-import { includesVersion, isOnDisk, versionsOnDisk } from "./revision-store.js";
+import { isOnDisk, versionsOnDisk } from "./revision-store.js";
 
 const REST_MS = 10_000;
 

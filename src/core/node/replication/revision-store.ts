@@ -14,7 +14,7 @@ import {
   orphansOf,
   withRevision,
 } from "../../cib/history.js";
-import { formatVersion, type Revision, type RevisionVersion } from "../../cib/revision.js";
+import { formatVersion, includesVersion, type Revision, type RevisionVersion } from "../../cib/revision.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 
@@ -31,10 +31,6 @@ export function versionsOnDisk({ revisions, unwritten }: Known): readonly Revisi
 
 export function isOnDisk(state: Known, version: RevisionVersion): boolean {
   return findRevision(state.revisions, version) !== undefined && !includesVersion(state.unwritten, version);
-}
-
-export function includesVersion(versions: readonly RevisionVersion[], version: RevisionVersion): boolean {
-  return versions.some((other) => isSameVersion(other, version));
 }
 
 /** This node's disk has it now, or has refused it. */

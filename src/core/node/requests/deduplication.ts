@@ -6,10 +6,10 @@
  */
 import { chainOf, findRevision, isSameVersion, NO_REVISION } from "../../cib/history.js";
 import { compareVersions, formatVersion, type Revision } from "../../cib/revision.js";
+import type { StatusChange } from "../../cib/status-changes.js";
 import { sameData } from "../../model/deep-equal.js";
+import type { Refusal } from "../../model/refusal.js";
 import { REQUEST_CLASSES, type Request } from "../../protocol/client-api.js";
-import type { StatusChange } from "../../protocol/peer-messages.js";
-import type { Refusal } from "../context/reply.js";
 import { nodesToRemove, type StepContext } from "../context/step-context.js";
 
 /** What became of the earlier attempts of a request: `none` took effect, one was `applied`, or why it must be refused. */

@@ -1,8 +1,8 @@
 /** Keeps a request from taking down the node that receives it or the DC that carries it out. */
 import { sizeError } from "../../cib/limits.js";
 import { errorSummary } from "../../model/invariant.js";
+import type { Refusal } from "../../model/refusal.js";
 import type { Request } from "../../protocol/client-api.js";
-import type { Refusal } from "../context/reply.js";
 import type { StepContext } from "../context/step-context.js";
 
 /** Runs `handle` unless the request is too large. If it throws, all that it did is undone and the request is refused. */

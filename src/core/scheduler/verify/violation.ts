@@ -1,6 +1,5 @@
 /** What the verifier reports. */
-import { describeAction } from "../../transition/transition.js";
-import type { Action } from "../graph.js";
+import { type Action, describeAction } from "../graph.js";
 
 /** The safety properties that every transition must have. */
 export type Property = "graph" | "life-cycle" | "exclusion" | "fencing" | "order" | "placement";

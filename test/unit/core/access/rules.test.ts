@@ -1,11 +1,11 @@
 /** Who may do what by which permissions: the rules of Pacemaker's manual, one case each. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { CibElement } from "../../../../src/core/access/cib-element.js";
 import { subjectFor } from "../../../../src/core/access/needed.js";
-import { type Permission, readPermission } from "../../../../src/core/access/permission.js";
 import { accessAt, deniedChange, permissionsOf, readable } from "../../../../src/core/access/rules.js";
+import { type Permission, readPermission } from "../../../../src/core/cib/acl-permission.js";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
+import type { CibElement } from "../../../../src/core/cib/xpath.js";
 
 function element(tag: string, attributes: CibElement["attributes"] = {}, ...children: CibElement[]): CibElement {
   return { tag, attributes, children };

@@ -2,10 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
-import { applyEdit } from "../../../../src/core/cib/edits.js";
+import { applyEdit, type Edit } from "../../../../src/core/cib/edits.js";
 import { plainProperties } from "../../../../src/core/cib/plain-values.js";
 import { validateConfiguration } from "../../../../src/core/cib/validation.js";
-import type { Edit } from "../../../../src/core/protocol/client-api.js";
 
 const BASE: Configuration = { ...EMPTY_CONFIGURATION, properties: { "stonith-enabled": "false" } };
 

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION, type Primitive } from "../../../../src/core/cib/configuration.js";
-import { applyEdit, diffConfigurations } from "../../../../src/core/cib/edits.js";
-import type { Edit } from "../../../../src/core/protocol/client-api.js";
+import { applyEdit, diffConfigurations, type Edit } from "../../../../src/core/cib/edits.js";
 
 const NODES = ["lb1", "lb2", "lb3"];
 const INF = 1_000_000;

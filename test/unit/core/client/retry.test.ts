@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type AttemptResult, afterAttempt, nextAttempt, type Submission } from "../../../../src/core/client/retry.js";
-import type { RefusalCode, Request } from "../../../../src/core/protocol/client-api.js";
+import type { RefusalCode } from "../../../../src/core/model/refusal.js";
+import type { Request } from "../../../../src/core/protocol/client-api.js";
 
 const EDIT: Request = { kind: "edit", edit: { kind: "property", set: {}, remove: ["x"] }, comment: "" };
 const FENCE: Request = { kind: "fence", node: "lb1" };

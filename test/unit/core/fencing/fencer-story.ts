@@ -5,6 +5,7 @@ import {
   type Values,
 } from "../../../../src/core/cib/configuration.js";
 import type { FencingRecord } from "../../../../src/core/cib/status.js";
+import type { FenceAgentSpec } from "../../../../src/core/fencing/agent-call.js";
 import { stepFencer } from "../../../../src/core/fencing/fencer.js";
 import {
   type FenceRequest,
@@ -14,7 +15,6 @@ import {
   type FencerWorld,
   newFencer,
 } from "../../../../src/core/fencing/fencer-state.js";
-import type { FenceAgentSpec } from "../../../../src/core/protocol/host-io.js";
 
 export function device(id: string, params: Values = { pcmk_host_list: "a b c" }): Primitive {
   return { kind: "primitive", id, agent: { class: "stonith", type: "fence_x" }, params, meta: {}, operations: [] };

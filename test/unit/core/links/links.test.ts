@@ -9,7 +9,7 @@ import {
   type LinksState,
   type LinksStep,
 } from "../../../../src/core/links/links.js";
-import type { DownLinks, Heartbeat } from "../../../../src/core/protocol/peer-messages.js";
+import type { DownLinks, Heartbeat } from "../../../../src/core/membership/heartbeat.js";
 
 const TOKEN = 1000;
 const BEAT = TOKEN / 5;

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { Heartbeat } from "../../../../src/core/membership/heartbeat.js";
 import {
   createMembership,
   heartbeatOf,
@@ -9,7 +10,6 @@ import {
   stepMembership,
 } from "../../../../src/core/membership/membership.js";
 import type { Member } from "../../../../src/core/membership/view.js";
-import type { Heartbeat } from "../../../../src/core/protocol/peer-messages.js";
 
 const TOKEN = 1000;
 const OLD: Member = { node: "c", incarnation: 500 };

@@ -6,9 +6,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { DEFAULT_QUORUM, type MembershipConfig, type TieBreaker } from "../../../../src/core/cib/membership-config.js";
-import type { MembershipEdit } from "../../../../src/core/protocol/client-api.js";
 import { adaptMembership } from "../../../../src/core/quorum/adaptation.js";
-import { applyMembershipEdits } from "../../../../src/core/quorum/membership-edits.js";
+import { applyMembershipEdits, type MembershipEdit } from "../../../../src/core/quorum/membership-edits.js";
 import { validateMembership } from "../../../../src/core/quorum/membership-validation.js";
 import { judgeAlike, judgeQuorum, mostWitnessVotes } from "../../../../src/core/quorum/quorum.js";
 

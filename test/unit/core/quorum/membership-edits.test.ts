@@ -2,8 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { MembershipConfig } from "../../../../src/core/cib/membership-config.js";
-import type { MembershipEdit } from "../../../../src/core/protocol/client-api.js";
-import { applyMembershipEdits } from "../../../../src/core/quorum/membership-edits.js";
+import { applyMembershipEdits, type MembershipEdit } from "../../../../src/core/quorum/membership-edits.js";
 import { validateMembership } from "../../../../src/core/quorum/membership-validation.js";
 import { membershipConfig } from "./membership-configs.js";
 

@@ -1,9 +1,9 @@
 /** Checks that a cluster settles: running its transitions one after another ends in an empty graph. */
 import assert from "node:assert/strict";
 import { applyGraph } from "../../../../src/core/planner/apply-graph.js";
+import { describeAction } from "../../../../src/core/scheduler/graph.js";
 import type { ScheduleInput } from "../../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
-import { describeAction } from "../../../../src/core/transition/transition.js";
 
 const MAX_TRANSITIONS = 6;
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { type TestContext, test } from "node:test";
-import type { Heartbeat } from "../../../../src/core/protocol/peer-messages.js";
+import type { Heartbeat } from "../../../../src/core/membership/heartbeat.js";
 import { HeartbeatLinks, type HeartbeatLinksSettings } from "../../../../src/daemon/links/heartbeat-links.js";
 import type { Places } from "../../../../src/daemon/links/places.js";
 import { Inbox } from "../inbox.js";

@@ -8,8 +8,8 @@ import {
   QUORUM_OPTION_NAMES,
   quorumValues,
   readQuorumOptions,
-} from "../../../../src/core/quorum/options.js";
-import { membershipConfig } from "./membership-configs.js";
+} from "../../../../src/core/cib/quorum-options.js";
+import { membershipConfig } from "../quorum/membership-configs.js";
 
 const { nodes } = membershipConfig("a b c d");
 const read = (values: Record<string, string>) => readQuorumOptions(values, nodes);

@@ -1,8 +1,8 @@
 /** Permissions as they are written: what they select, what is refused, and that short words and XPaths say the same. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readPermission, subjectOf, withNewIds, xpathOf } from "../../../../src/core/access/permission.js";
-import { parseXPath, selects } from "../../../../src/core/access/xpath.js";
+import { readPermission, subjectOf, withNewIds, xpathOf } from "../../../../src/core/cib/acl-permission.js";
+import { parseXPath, selects } from "../../../../src/core/cib/xpath.js";
 
 test("short words stand for an XPath, and are found again in it", () => {
   const cases: readonly (readonly [words: string, xpath: string])[] = [

@@ -5,7 +5,13 @@
  * Reading is total: what cannot be read is a complaint that names its option, and the rest is read all the same.
  * What single options mean is decided here; which of them go together is decided by membership-validation.ts.
  */
-import type { Values } from "../cib/configuration.js";
+
+import { parseBoolean } from "../model/boolean.js";
+import { formatDuration, type Millis, parseDuration } from "../model/duration.js";
+import { isHostAddress, parseIpAddress } from "../model/ip-address.js";
+import { type NodeName, sortedKeys } from "../model/names.js";
+import { nearestName } from "../model/nearest-name.js";
+import type { Values } from "./configuration.js";
 import {
   DEFAULT_QUORUM,
   type MembershipConfig,
@@ -13,12 +19,7 @@ import {
   type QuorumOptions,
   type TieBreaker,
   type WitnessOptions,
-} from "../cib/membership-config.js";
-import { parseBoolean } from "../model/boolean.js";
-import { formatDuration, type Millis, parseDuration } from "../model/duration.js";
-import { isHostAddress, parseIpAddress } from "../model/ip-address.js";
-import { type NodeName, sortedKeys } from "../model/names.js";
-import { nearestName } from "../model/nearest-name.js";
+} from "./membership-config.js";
 
 /** What each one means, for help and for displays; its default in brackets. */
 export const QUORUM_OPTIONS = {

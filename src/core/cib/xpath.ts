@@ -3,7 +3,7 @@
  * attributes, as in `//primitive[@id='vip']/meta_attributes/nvpair[@name='target-role']`. What is beyond that is not read at all, so no
  * list can mean something else here than it says.
  */
-import type { CibElement } from "./cib-element.js";
+import type { Values } from "./configuration.js";
 
 interface Step {
   /** Anywhere below the one before, and not right below it. */
@@ -59,4 +59,10 @@ function fits({ tag, conditions }: Step, element: CibElement): boolean {
     const actual = Object.hasOwn(element.attributes, name) ? element.attributes[name] : undefined;
     return value === undefined ? actual !== undefined : actual === value;
   });
+}
+
+export interface CibElement {
+  readonly tag: string;
+  readonly attributes: Values;
+  readonly children: readonly CibElement[];
 }

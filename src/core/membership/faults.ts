@@ -1,7 +1,7 @@
 /** Partial failures: faults of a node that still sends heartbeats. progress.ts detects them; this module reports them. */
-import type { ClusterStatus } from "../../cib/status.js";
-import type { NodeName } from "../../model/names.js";
-import { OcfRc } from "../../model/ocf.js";
+import type { ClusterStatus } from "../cib/status.js";
+import type { NodeName } from "../model/names.js";
+import { OcfRc } from "../model/ocf.js";
 
 /**
  * What a node announces in its heartbeats.

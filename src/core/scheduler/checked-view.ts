@@ -4,10 +4,10 @@
  * A state directory may hold a configuration that was accepted before the limits existed. It is never expanded.
  */
 
-import type { Configuration } from "../../cib/configuration.js";
-import { limitIssues } from "../../cib/limits.js";
-import { type ClusterView, currentView } from "../../scheduler/current.js";
-import type { TableFacts } from "../../scheduler/table-input.js";
+import type { Configuration } from "../cib/configuration.js";
+import { limitIssues } from "../cib/limits.js";
+import { type ClusterView, currentView } from "./current.js";
+import type { TableFacts } from "./table-input.js";
 
 const withinLimits = new WeakSet<Configuration>();
 

@@ -1,0 +1,16 @@
+/** The messages of the view change protocol. */
+import type { ViewId } from "../model/view-id.js";
+import type { Member } from "./view.js";
+
+export type MembershipMessage =
+  | { readonly kind: "propose"; readonly view: ViewId; readonly members: readonly Member[] }
+  | { readonly kind: "promise"; readonly view: ViewId; readonly allSeen: boolean }
+  | { readonly kind: "refuse"; readonly view: ViewId; readonly promised: number }
+  | {
+      readonly kind: "install";
+      readonly view: ViewId;
+      readonly members: readonly Member[];
+      readonly allSeen: boolean;
+    }
+  /** The sender ends: it runs nothing, and nobody need wait for its silence. */
+  | { readonly kind: "leave" };
