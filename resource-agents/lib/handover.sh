@@ -135,7 +135,7 @@ keep_addresses() {
 
 # bequeath_all WAYS: tells the new holder how this node is reached, and of all connections: its own, and those that it has handed on.
 bequeath_all() {
-  [ -z "${QUORATE_BEQUEST:-}" ] || { printf %s "$1" && connections && cat "$(inherited_file)" 2>/dev/null; } >"$QUORATE_BEQUEST"
+  [ -z "${QUORATE_HANDOVER_DATA:-}" ] || { printf %s "$1" && connections && cat "$(inherited_file)" 2>/dev/null; } >"$QUORATE_HANDOVER_DATA"
   rm -f "$(inherited_file)"
 }
 
@@ -186,7 +186,7 @@ still_keeping() {
 hand_on() {
   read_drain_timeout || return 1
   ways='' hops='' why="the old holder has not said how it is reached"
-  [ ! -r "${QUORATE_BEQUEST:-}" ] || ways=$(sed -n 's/^way //p' "$QUORATE_BEQUEST")
+  [ ! -r "${QUORATE_HANDOVER_DATA:-}" ] || ways=$(sed -n 's/^way //p' "$QUORATE_HANDOVER_DATA")
   [ -n "$ways" ] || return 1
   here=$(connections)
   lock
@@ -197,7 +197,7 @@ hand_on() {
   [ "$1" = 0 ] || end_handing_on
   unlock
   [ "$1" = 0 ] || return 1
-  (umask 077 && sed '/^way /d' "$QUORATE_BEQUEST" >"$(inherited_file)")
+  (umask 077 && sed '/^way /d' "$QUORATE_HANDOVER_DATA" >"$(inherited_file)")
 }
 
 inherited_file() {
@@ -359,7 +359,7 @@ tidy_after_crash() {
 # bequeath: at most every 10 s, tells all nodes which connections there are. Those that were there 10 s before: what is shorter has an end
 # soon anyway.
 bequeath() {
-  [ -n "${QUORATE_BEQUEST:-}" ] && has ss || return 0
+  [ -n "${QUORATE_HANDOVER_DATA:-}" ] && has ss || return 0
   now
   recall bequeathed
   [ "$now" -ge "$((${recalled:-0} + 1000))" ] || return 0
@@ -367,7 +367,7 @@ bequeath() {
   connections | awk -v file="$ocf_state_dir/vip-$ocf_instance.connections" '
     BEGIN { while ((getline < file) > 0) before[$0]; close(file); printf "" > file }
     { print > file }
-    $0 in before && lasting++ < 2000' >"$QUORATE_BEQUEST"
+    $0 in before && lasting++ < 2000' >"$QUORATE_HANDOVER_DATA"
 }
 
 # free_clients FILE: whoever still waits for an answer of a holder that is gone learns that none will come. FILE is removed: the next monitor would empty it

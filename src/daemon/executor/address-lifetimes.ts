@@ -1,8 +1,9 @@
 /**
- * Lifetimes of leased addresses: tells the kernel when to take them away by itself (core/lease/lease.ts says what for).
+ * Sets the kernel lifetime of leased addresses, so that the kernel removes them unless they are renewed (see
+ * core/lease/lease.ts).
  *
- * One `ip -batch` reads what is to be set, so that a renewal costs a line and not a process. It is started with the daemon, and
- * again if it has ended. What it cannot set (an interface that is gone) ends by the lifetime that it has.
+ * Commands go to one long-running `ip -batch`, so a renewal costs one line instead of one process. The process starts
+ * with the daemon and is restarted on demand. If a command fails, the address expires with its previous lifetime.
  */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import type { Writable } from "node:stream";
@@ -26,7 +27,7 @@ export class AddressLifetimes {
     else this.addresses.delete(resource);
   }
 
-  /** Whole seconds from now on; 0: taken away at once, Infinity: for good. */
+  /** Sets the remaining lifetime in whole seconds. 0 removes the addresses now; Infinity makes them permanent. */
   set(resource: ResourceId, seconds: number): void {
     const addresses = this.addresses.get(resource) ?? [];
     const lines = addresses.map((address) => commandFor(address, seconds));
@@ -57,7 +58,7 @@ export class AddressLifetimes {
   }
 }
 
-/** An IPv6 address stays deprecated, as its agent added it: it serves, and is no source of this node's own connections. */
+/** IPv6 addresses stay deprecated, as the agent added them, so that outgoing connections do not use them as source. */
 function commandFor({ nic, address, prefix }: WatchedAddress, seconds: number): string {
   const place = `${address}${prefix === undefined ? "" : `/${prefix}`} dev ${nic}`;
   if (seconds === 0) return `address delete ${place}\n`;

@@ -1,8 +1,8 @@
 /**
- * The address watch: an address that somebody takes off its interface is noticed at once, and so is an interface that is up again.
+ * Reports immediately when a resource's address is removed from its interface, or when that interface comes back up.
  *
- * In: for each running resource, the addresses that its agent named and where.   Out: `gone`, once for each resource; `linkUp`.
- * The kernel tells (network-monitor.ts), as long as something is watched; what it does not tell, the monitors of the resources find.
+ * Agents list their addresses in the watch file. Events come from the kernel (network-monitor.ts), and only while at
+ * least one address is watched. Recurring monitors catch any event that is missed.
  */
 import type { ResourceId } from "../../core/model/names.js";
 import { NetworkMonitor } from "../network-monitor.js";
@@ -11,26 +11,26 @@ export interface WatchedAddress {
   readonly nic: string;
   /** As `ip` prints it, without a prefix length. */
   readonly address: string;
-  /** Length of its prefix; undefined where the agent does not say it. */
+  /** Prefix length, if the agent reported one. */
   readonly prefix?: number;
 }
 
 export interface AddressNews {
-  /** `what`: for a person. */
+  /** Called once per resource. `description` is for the log. */
   readonly gone: (resource: ResourceId, what: string) => void;
-  /** An interface that carries an address of this resource has a carrier again. */
+  /** An interface that carries one of the resource's addresses has regained carrier. */
   readonly linkUp: (resource: ResourceId) => void;
 }
 
 export class AddressWatch {
   private readonly watched = new Map<ResourceId, readonly WatchedAddress[]>();
-  /** Interfaces that were told to have no carrier. */
+  /** Interfaces that are known to have no carrier. */
   private readonly down = new Set<string>();
   private readonly monitor = new NetworkMonitor((line) => this.take(line));
 
   constructor(private readonly news: AddressNews) {}
 
-  /** In place of what was watched for that resource. */
+  /** Replaces the watched addresses of a resource. */
   watch(resource: ResourceId, addresses: readonly WatchedAddress[]): void {
     if (addresses.length === 0) this.watched.delete(resource);
     else this.watched.set(resource, addresses);

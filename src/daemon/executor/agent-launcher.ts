@@ -1,8 +1,8 @@
 /**
- * The process that starts agents (bin/agent-launcher, which says why there is one): asked to start them, and heard about what comes of them.
+ * Client of bin/agent-launcher, the helper process that spawns agents and reports their output and exit status.
  *
- * It is started with the first agent. Should it end, those that it started are lost to us: their groups are killed, so that nothing goes on
- * unseen, and the next agent gets another launcher.
+ * The launcher starts with the first agent. If it dies, the process groups of its agents are killed so that none runs
+ * unobserved, and the next agent gets a new launcher.
  */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import type { Socket } from "node:net";
@@ -16,7 +16,7 @@ import type { Millis } from "../../core/model/duration.js";
 import { FrameReader, frame } from "../../wire/framing.js";
 
 const PROGRAM = join(PACKAGE, "bin", "agent-launcher");
-/** Nothing that it does takes so long. */
+/** A launcher that does not confirm a start within this time is considered hung. */
 const HANGS_MS: Millis = 10_000;
 
 export interface Launch {
@@ -24,7 +24,7 @@ export interface Launch {
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   readonly input: string;
-  /** It may write on 1 to this: 2, or 3. */
+  /** The highest file descriptor whose output is captured: 2 or 3. */
   readonly descriptors: number;
   readonly user?: { readonly uid: number; readonly gid: number };
 }
@@ -32,13 +32,13 @@ export interface Launch {
 export type ProgramEnd = { readonly rc: number } | { readonly signal: NodeJS.Signals; readonly launcherDied?: true };
 
 export interface LaunchNews {
-  /** The process leads a group of its own. */
+  /** The process is the leader of its own process group. */
   readonly started: (pid: number) => void;
-  /** The last that is told of it. `code`: as of ENOENT. */
+  /** The program could not be started; no other event follows. `code` is an errno name such as ENOENT. */
   readonly failed: (code: string) => void;
   readonly wrote: (descriptor: number, piece: Buffer) => void;
   readonly ended: (end: ProgramEnd) => void;
-  /** All that it and those that it left behind have written has been told. */
+  /** All output of the process and its descendants has been delivered. */
   readonly closed: () => void;
 }
 
@@ -49,13 +49,12 @@ export function launch(request: Launch, news: LaunchNews): void {
 }
 
 export interface WatchNews {
-  /** That process has ended. */
   readonly ended: () => void;
-  /** Nothing will be told of it. */
+  /** The process cannot be watched, so its exit will not be reported. */
   readonly failed: () => void;
 }
 
-/** Whoever has started it. What is returned ends the watch. */
+/** Watches any process for its exit. Returns a function that cancels the watch. */
 export function watchProcess(pid: number, news: WatchNews): () => void {
   const current = ensureLauncher();
   if (current instanceof Launcher) return current.watch(pid, news);
@@ -73,7 +72,8 @@ function ensureLauncher(): Launcher | NodeJS.ErrnoException {
 }
 
 /**
- * To be said before the first agent: all wait for those of the last process that has named this file. Killed, it has left them a second to tidy up.
+ * Call before the first launch. New agents then wait for the agents of the previous process that used this lock file,
+ * which get one second to clean up after that process is killed.
  */
 export function followEarlierAgents(file: string): void {
   turnFile = file;
@@ -84,10 +84,10 @@ let turnFile: string | undefined;
 
 interface Run {
   readonly news: LaunchNews;
-  /** While it runs. */
+  /** The process group, while the agent runs. */
   group?: number;
   isClosed?: true;
-  /** Until it is told whether it runs. */
+  /** Runs until the launcher reports whether the agent has started. */
   patience?: NodeJS.Timeout;
 }
 
@@ -101,7 +101,7 @@ class Launcher {
   constructor(private readonly child: ChildProcessByStdio<Writable, Readable, null>) {
     this.child.on("error", ({ code = "EUNKNOWN" }: NodeJS.ErrnoException) => this.lose(code));
     this.child.on("exit", () => this.lose("ECHILD"));
-    // Its end is told by `exit`.
+    // The `exit` handler covers pipe errors.
     this.child.stdin.on("error", () => undefined);
     this.child.stdout.on("error", () => undefined);
     this.child.stdout.on("data", (piece: Buffer) => this.hear(piece));
@@ -112,7 +112,7 @@ class Launcher {
   start({ path, args, environment, input, descriptors, user }: Launch, news: LaunchNews): void {
     const number = ++this.last;
     const run: Run = { news };
-    // After the events that are due: a daemon that was frozen itself hears first what it was told meanwhile.
+    // Deferred, so that a daemon that was paused first reads the events that arrived in the meantime.
     const loseIt = () => setImmediate(() => run.patience && this.child.kill("SIGKILL"));
     run.patience = setTimeout(loseIt, HANGS_MS).unref();
     this.runs.set(number, run);
@@ -136,7 +136,7 @@ class Launcher {
     this.child.stdin.write(frame(Buffer.concat(words.map((word) => frame(Buffer.from(String(word)))))));
   }
 
-  /** A process that has nothing else to wait for waits for its agents, and not for the launcher. */
+  /** The launcher keeps the event loop alive only while agents are running. */
   private keepAlive(): void {
     const stdout = this.child.stdout as Socket;
     if (this.underWay > 0) stdout.ref();
@@ -208,16 +208,16 @@ class Launcher {
   }
 }
 
-/** Does nothing where nobody of the group is left. */
+/** Signals a process group. Does nothing if the group is empty. */
 export function signalGroup(group: number, signal: NodeJS.Signals): void {
   try {
     process.kill(-group, signal);
   } catch {
-    // Nobody is.
+    // The group has no members left.
   }
 }
 
-/** Of a status as wait(2) has it. */
+/** Decodes a wait(2) status. */
 function endOf(status: number): ProgramEnd {
   const number = status & 0x7f;
   if (number === 0) return { rc: (status >> 8) & 0xff };

@@ -1,21 +1,20 @@
 /**
- * One run of an agent: a program in a process group of its own, with a time limit and bounded output.
+ * Runs an agent in its own process group, with a timeout and bounded output.
  *
- * The first cause of its end wins: when the limit is reached the whole group is told to end (SIGTERM) and, a little
- * later, killed, and the result is `timed-out` whatever its exit code then is. A run that ends by itself leaves its
- * group alone: what an agent starts in the background must live on. For the same reason the result waits for the
- * program's exit and not for its pipes: a server that inherited them keeps them open, and is read, and forgotten.
+ * On timeout the whole group gets SIGTERM, then SIGKILL, and the result is `timed-out` regardless of the exit code.
+ * After a normal exit the group is left alone, because servers that the agent started must keep running. Such servers
+ * may inherit the pipes, so the result does not wait for the pipes to close; later output is read and discarded.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { type LaunchNews, launch, type ProgramEnd, signalGroup } from "./agent-launcher.js";
 import { BoundedOutput } from "./bounded-output.js";
 
 const KILL_GRACE_MS = 1000;
-/** For what a program printed last to come through the pipe after its exit. */
+/** How long to wait for remaining output after the program exits. */
 const DRAIN_MS = 50;
-/** Of the beginning, and as much of the end: a shell tells a lot. */
+/** Bytes kept from each end of a shell trace. */
 const THIRD_BYTES = 128 * 1024;
-/** Of setTimeout: a longer one would fire at once. */
+/** Longer delays make setTimeout fire immediately. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 export interface AgentRun {
@@ -24,29 +23,29 @@ export interface AgentRun {
   readonly environment: Readonly<Record<string, string>>;
   readonly input: string;
   readonly timeoutMs: number;
-  /** How much of the beginning of its standard output is kept; by default what is enough for people. */
+  /** Bytes kept from the start of standard output. The default is enough for log messages. */
   readonly keptBytes?: number;
-  /** It may write on descriptor 3 as well. */
+  /** Also capture descriptor 3, which carries the shell trace. */
   readonly withThird?: true;
-  /** By default that of the daemon. */
+  /** Defaults to the daemon's user. */
   readonly user?: { readonly uid: number; readonly gid: number };
 }
 
 interface Printed {
   readonly stdout: string;
   readonly stderr: string;
-  /** What came on descriptor 3. */
+  /** Output on descriptor 3. */
   readonly third?: string;
 }
 
 export type AgentEnd =
   | ({ readonly kind: "exited"; readonly rc: number } & Printed)
   | ({ readonly kind: "signalled"; readonly signal: NodeJS.Signals; readonly launcherDied?: true } & Printed)
-  /** Killed, unless `why` says what else was done when its time was up. */
+  /** The agent was killed, unless `reason` describes another outcome. */
   | ({ readonly kind: "timed-out"; readonly why?: string } & Printed)
   | { readonly kind: "not-run"; readonly code: string; readonly why: string };
 
-/** Runs that have not ended, so that a daemon that ends takes them along. */
+/** Process groups of running agents, so that they can be terminated when the daemon exits. */
 const running = new Set<number>();
 
 /** Errors of fork and exec that are likely to pass: resource shortages, and a program that is being replaced. */
@@ -84,7 +83,7 @@ function runOnce(run: AgentRun): Promise<AgentEnd> {
   return new Promise((resolve) => launch(request, new Running(run, resolve)));
 }
 
-/** At the end of the daemon: nobody is left to judge what they would find. */
+/** Called when the daemon exits, since their results could no longer be processed. */
 export function terminateRunningAgents(): void {
   for (const group of running) signalGroup(group, "SIGTERM");
 }
@@ -123,7 +122,7 @@ class Running implements LaunchNews {
   ended(end: ProgramEnd): void {
     this.end = end;
     this.noLongerRuns();
-    // Whoever still holds the pipes is read, and nobody waits for it.
+    // Descendants may keep the pipes open indefinitely, so wait only briefly.
     if (this.isClosed) this.finish(end);
     else setTimeout(() => this.finish(end), DRAIN_MS);
   }
@@ -156,14 +155,14 @@ class TimeLimit {
     readonly group: number,
     timeoutMs: number,
   ) {
-    // After the events that are due: a daemon that was frozen itself finds the exit first, and only then the limit.
+    // Deferred, so that a daemon that was paused sees a pending exit before the timeout.
     this.timer = setTimeout(() => setImmediate(() => this.terminate()), Math.min(timeoutMs, LONGEST_TIMER_MS));
   }
 
   over(): void {
     this.ended = true;
     clearTimeout(this.timer);
-    // What ignored SIGTERM in the group is not left behind.
+    // Kill any process in the group that ignored SIGTERM.
     if (this.reached) signalGroup(this.group, "SIGKILL");
   }
 

@@ -1,8 +1,8 @@
 /**
- * The folder that agents know as HA_SBIN_DIR. Debian's agents look there for the tools with which they call back into the cluster, which
- * are ours, and some of them for programs of the system as well (clvmd, sm-notify): so it holds links to both, ours first.
+ * Maintains the directory that agents see as HA_SBIN_DIR.
  *
- * Brought up to date when something was installed or removed since.
+ * Debian's agents look there both for cluster tools and for system programs (clvmd, sm-notify), so it holds symbolic
+ * links to both. Quorate's tools take precedence. The links are refreshed whenever /usr/sbin changes.
  */
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { join } from "node:path";

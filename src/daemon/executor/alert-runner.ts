@@ -1,9 +1,9 @@
 /**
- * Runs the programs of alerts, beside everything else: nobody waits for them.
+ * Runs alert agents in the background.
  *
- * Those of one alert to one recipient follow one another in the order of the events, and no more than eight run at once,
- * whatever happens in the cluster. What is too much is left out, the oldest first, and the log says how many.
- * They run as `hacluster` where there is this user, as Pacemaker's do; a daemon that is not root cannot choose.
+ * Runs for the same alert and recipient are serialised in event order, and at most eight run concurrently. If the queue
+ * overflows, the oldest entries are dropped and their number is logged. As in Pacemaker, agents run as `hacluster`,
+ * provided that the user exists and the daemon is root.
  */
 import { SEARCH_PATH } from "../../agents/agent-files.js";
 import { type AlertRun, alertVariables } from "../../core/alerts/alert-runs.js";
@@ -76,11 +76,11 @@ async function alertEnd({ path, timeoutMs, time, timestampFormat, environment }:
   // A failed lookup must not make the program run as root.
   if (user instanceof Error) return { kind: "not-run", code: "EAGAIN", why: user.message };
   const end = await runAgent({ ...run, ...(user ? { user } : {}) });
-  // In a user namespace without that user there is only the daemon's own.
+  // EINVAL means that the user is not mapped in this user namespace. Fall back to the daemon's user.
   return user && end.kind === "not-run" && end.code === "EINVAL" ? runAgent(run) : end;
 }
 
-/** The format is that of date(1), so date(1) writes it. */
+/** Formats with date(1), since `timestamp-format` uses its syntax. */
 async function formatted(time: number, format: string): Promise<string> {
   const { TZ } = process.env;
   const end = await runAgent({

@@ -1,7 +1,7 @@
-/** The first and the last of what a program prints, however much it prints; the middle is left out and says so. */
 export const HEAD_BYTES = 8 * 1024;
 export const TAIL_BYTES = 8 * 1024;
 
+/** Keeps the start and the end of a program's output, and replaces the middle with a marker. */
 export class BoundedOutput {
   private head = Buffer.alloc(0);
   private tail = Buffer.alloc(0);
@@ -17,7 +17,7 @@ export class BoundedOutput {
     if (room > 0) this.head = Buffer.concat([this.head, piece.subarray(0, room)]);
     const rest = piece.subarray(Math.max(0, room));
     if (rest.length === 0) return;
-    // Only the end of a large piece can stay; copying all of it would make a flood expensive.
+    // Copy only the end of a large chunk, to keep a flood of output cheap.
     const all = Buffer.concat([this.tail, rest.subarray(-this.tailBytes)]);
     this.omittedBytes += this.tail.length + rest.length - Math.min(all.length, this.tailBytes);
     this.tail = all.subarray(-this.tailBytes);

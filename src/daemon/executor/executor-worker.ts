@@ -13,7 +13,7 @@ export interface ExecutorService
   alert(run: AlertRun): void;
 }
 
-/** What the main process serves. */
+/** Callbacks that the main process provides. */
 export type ExecutorEvents = Required<Omit<ExecutorNews, "untraced">>;
 
 export function runExecutorWorker(): void {

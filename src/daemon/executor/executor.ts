@@ -1,20 +1,21 @@
 /**
- * Carries out operations on this node's resources and runs fence agents; judges nothing.
+ * Executes resource operations and fence agents on this node. Interpreting the results is left to the core.
  *
- * Operations of one resource follow one another, however many are asked for; those of different resources run beside
- * each other, and so do fence agents, which wait for nobody. Every run ends in exactly one result.
+ * Operations on one resource are serialised. Different resources run concurrently, and fence agents are never queued.
+ * Every run produces exactly one result.
  *
- * Class `ocf`: the agent itself. Class `stonith`: a device has nothing to start; starting it here is asking its fence
- * agent whether the device can be reached (`monitor`), and a device that was started here and not stopped is active
- * here. A restarted daemon has none.
+ * Agent classes:
+ * - `ocf`: runs the agent.
+ * - `stonith`: start runs the fence agent's `monitor` action and marks the device active until it is stopped or the
+ *   daemon restarts.
+ * - `lsb`: runs an init script (init-script.ts).
+ * - `systemd`: controls a unit (systemd-unit.ts).
+ * - `service`: `lsb` if an init script of that name exists, otherwise `systemd`.
  *
- * Class `lsb`: an init script (init-script.ts). Class `systemd`: a unit (systemd-unit.ts). Class `service`: an init script where there is one
- * of that name, else a unit.
- *
- * After an operation that leaves a resource running its agent may have named what to watch: processes, addresses (watch-file.ts);
- * before anything that could end it the watch is lifted, so that a wanted end is no alarm. An agent that has named addresses can
- * `announce` them, and is asked to when their interface is up again, or the network has healed.
- * What an agent leaves to whoever runs the resource next is told before the end of its operation (handover-files.ts).
+ * An agent can list processes and addresses to watch while its resource runs (watch-file.ts). The watches are removed
+ * before any operation that could stop the resource, so an intended stop is not reported as a failure. Agents that list
+ * addresses are called with `announce` when the interface comes back up or a partition heals. Handover data is reported
+ * before the operation's result (handover-files.ts).
  */
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -59,7 +60,7 @@ const BEGINNING: ReadonlySet<string> = new Set(["start", "promote", "migrate_fro
 export interface ExecutorNews {
   readonly processGone: (resource: ResourceId) => void;
   readonly addressGone: (resource: ResourceId, what: string) => void;
-  /** For the other nodes. */
+  /** The agent has written handover data, which must be sent to the other nodes. */
   readonly bequest: (resource: ResourceId, text: string) => void;
   /** The addresses whose leases may be renewed. Resolves once no others will be. */
   readonly addressesChanged?: (resource: ResourceId, addresses: readonly WatchedAddress[]) => Promise<void>;
@@ -68,12 +69,12 @@ export interface ExecutorNews {
 }
 
 export interface ExecutorPlaces {
-  /** Empty after a restart of the machine. */
+  /** Cleared on reboot. */
   readonly runDirectory: string;
   readonly stateDirectory: string;
-  /** Of the daemon, for agents that call back. */
+  /** The daemon's socket, for agents that call cluster tools. */
   readonly socket: string;
-  /** Answers the tools that they call back with; without it each is a process of its own. */
+  /** Serves the tool calls of agents. Without it, each call starts its own process. */
   readonly tools?: ToolProcess;
 }
 
@@ -83,14 +84,14 @@ export class Executor {
   private readonly tools: ToolProcess | undefined;
   private readonly processes: ProcessWatch;
   private readonly addresses: AddressWatch;
-  /** Of resources whose addresses are watched: an operation that found or made them so, and where they are. */
+  /** For each resource with watched addresses: the addresses, and the operation that reported them. */
   private readonly announced = new Map<ResourceId, { spec: OperationSpec; addresses: readonly WatchedAddress[] }>();
   private readonly restartParameters = new RestartParameters();
   private readonly bequests: BequestFiles;
   private readonly traces: RunTraces;
   private readonly turns = new AgentTurns();
   private readonly systemd = new SystemdExecutor();
-  /** The end of the last operation that was asked for, for each resource that has one under way. */
+  /** For each busy resource, the completion of its last queued operation. */
   private readonly queues = new Map<ResourceId, Promise<unknown>>();
 
   constructor(
@@ -101,7 +102,7 @@ export class Executor {
     this.directories = {
       temporary: join(runDirectory, "agents"),
       watch: join(runDirectory, "watch"),
-      bequests: join(runDirectory, "bequests"),
+      bequests: join(runDirectory, "handover-data"),
       kept: join(stateDirectory, "agents"),
       socket,
       ...(tools ? { tools: tools.path } : {}),
@@ -133,17 +134,17 @@ export class Executor {
     return runFenceAgent(spec);
   }
 
-  /** All that are here; nobody waits for it. */
+  /** Announces all addresses on this node, in the background. */
   announceAddresses(): void {
     for (const resource of this.announced.keys()) this.announce(resource);
   }
 
-  /** From another node, where the resource was last. */
+  /** Stores handover data received from the node that last ran the resource. */
   keepBequest(resource: ResourceId, text: string): void {
     if (isFileName(resource)) this.bequests.keep(resource, text);
   }
 
-  /** What is under way is told to end; nobody waits for it. */
+  /** Sends SIGTERM to running agents and does not wait for them. */
   close(): void {
     this.processes.close();
     this.addresses.close();
@@ -170,7 +171,7 @@ export class Executor {
 
   private async inTurn(spec: OperationRun, asked: number): Promise<OperationResult> {
     const end = isProgram(spec.agent)
-      ? await this.turns.take(spec.operation === "monitor" ? "looks" : "deeds")
+      ? await this.turns.take(spec.operation === "monitor" ? "monitors" : "actions")
       : undefined;
     return this.carryOut(spec, Math.round(performance.now() - asked)).finally(end);
   }
@@ -178,7 +179,7 @@ export class Executor {
   private async carryOut(spec: OperationRun, queueMs: number): Promise<OperationResult> {
     const began = performance.now();
     if (!ONLY_LOOKING.has(spec.operation)) await this.forget(spec.resource);
-    // Beside the operation, which mostly takes longer.
+    // Read the metadata concurrently with the operation, which usually takes longer.
     const restartNames = BEGINNING.has(spec.operation) ? this.restartNames(spec) : undefined;
     const end = await this.agentEnd(spec).catch((error) => notRun(errorSummary(error)));
     this.bestEffort(`update the watch on ${spec.resource}`, () => this.rewatch(spec, end));
@@ -284,20 +285,20 @@ export class Executor {
   }
 }
 
-/** With these parameters: a probe has found it so. */
+/** Whether the result of a start or probe shows that the resource is active with the operation's parameters. */
 function isRunningAfter({ operation, interval }: OperationSpec, rc: number): boolean {
   if (operation === "monitor") return interval === 0 && rc !== OcfRc.notRunning && rc !== OcfRc.notInstalled;
   return rc === OcfRc.ok && BEGINNING.has(operation);
 }
 
-/** An end without a program. */
+/** A result for an operation that needs no process. */
 function answer(rc: number, stderr = ""): AgentEnd {
   return { kind: "exited", rc, stdout: "", stderr };
 }
 
 /**
- * Any failure of the fence agent is an error: what its other exit codes mean is not for OCF to say. Devices fail that are
- * busy with somebody else: they are asked again while there is time (`pcmk_monitor_retries`).
+ * Runs the fence agent's monitor action. Its exit codes are not OCF codes, so every failure maps to a generic error.
+ * Busy devices often fail, so the action is retried within the timeout (`pcmk_monitor_retries`).
  */
 async function reachDevice(spec: OperationSpec): Promise<AgentEnd> {
   const { run, tries } = monitorRun(spec);
@@ -319,7 +320,7 @@ function notRun(why: string): AgentEnd {
   return { kind: "not-run", code: "EINVAL", why };
 }
 
-/** What is no program is a unit of systemd. */
+/** False for systemd units, which are controlled over D-Bus. */
 function isProgram(agent: AgentName): boolean {
   return agent.class === "service" ? isInstalled(agent) : agent.class !== "systemd";
 }

@@ -1,15 +1,14 @@
 /**
- * What a person is told about an end: one line, from what the agent said itself if it said something.
+ * Derives a one-line exit reason from an agent's result.
  *
- * Agents say why they failed on standard error, as `ocf-exit-reason:TEXT` (Debian's resource-agents) or
- * `ocf_exit_reason:TEXT`; the last such line counts. Others are quoted by the last line that they logged as an error there
- * (`Nov 22 00:50:41 ERROR: TEXT`), or by their last line.
+ * In order of preference: the last `ocf-exit-reason:TEXT` or `ocf_exit_reason:TEXT` line on standard error, the last
+ * logged error (`Nov 22 00:50:41 ERROR: TEXT`), or the last line.
  */
 import { OcfRc } from "../../core/model/ocf.js";
 import type { AgentEnd } from "./agent-process.js";
 
 const LONGEST = 300;
-/** Ends that need no explanation; what such an agent prints is chatter. */
+/** Exit codes for which ordinary output is not an exit reason. */
 const EXPECTED: readonly number[] = [OcfRc.ok, OcfRc.notRunning, OcfRc.promoted];
 
 export function exitReason(end: AgentEnd, timeoutMs: number): string {
@@ -27,13 +26,13 @@ export function exitReason(end: AgentEnd, timeoutMs: number): string {
   }
 }
 
-/** Bounded, and nothing in it that would move a terminal's cursor. */
+/** Truncates text to one line and removes control characters. */
 export function oneLine(text: string): string {
   const line = text.replace(/[\s\p{Cc}\p{Cf}]+/gu, " ").trim();
   return line.length > LONGEST ? `${line.slice(0, LONGEST - 1)}…` : line;
 }
 
-/** On standard error; where a shell tells what it does, that may have gone the same way (run-traces.ts). */
+/** Also searches the shell trace, which includes standard error under dash (run-traces.ts). */
 function saidReason({ stderr, third = "" }: { readonly stderr: string; readonly third?: string }): string | undefined {
   return [...`${third}\n${stderr}`.matchAll(/^ocf[-_]exit[-_]reason:(.*)$/gm)].at(-1)?.[1]?.trim();
 }

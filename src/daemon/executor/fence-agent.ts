@@ -1,6 +1,6 @@
 /**
- * Fence agents (the ClusterLabs fence-agents API): options as `name=value` lines on standard input, exit code 0 for
- * done. A run has a time limit and ends with its whole process group, like any agent's.
+ * Runs fence agents according to the ClusterLabs fence-agents API: options are `name=value` lines on standard input,
+ * and exit code 0 means success. Timeouts are handled as for any other agent (agent-process.ts).
  */
 
 import { fenceAgentPath, SEARCH_PATH } from "../../agents/agent-files.js";
@@ -10,7 +10,7 @@ import { type AgentEnd, runAgent } from "./agent-process.js";
 import { exitReason } from "./exit-reason.js";
 import { outcome } from "./outcome.js";
 
-/** A device may list all machines of a data centre, and the one that is meant must not be in the part that is left out. */
+/** A device may list every machine in a data centre, and truncation must not drop the target. */
 const LONGEST_LIST = 512 * 1024;
 
 const ENVIRONMENT = { PATH: SEARCH_PATH, LC_ALL: "C" };
@@ -19,7 +19,7 @@ export async function runFenceAgent(spec: FenceAgentSpec): Promise<FenceAgentRes
   return timedResult(spec, fenceAgentEnd);
 }
 
-/** The agent at that path, wherever it is. */
+/** Like `runFenceAgent`, with an explicit path to the agent. */
 export async function runFenceProgram(path: string, spec: FenceAgentSpec): Promise<FenceAgentResult> {
   return timedResult(spec, (run) => programEnd(path, run));
 }
@@ -48,7 +48,7 @@ async function programEnd(path: string, spec: Omit<FenceAgentSpec, "device">): P
   return runAgent({ path, args: [], environment: ENVIRONMENT, input, timeoutMs: spec.timeoutMs, keptBytes });
 }
 
-/** Undefined when a value would be read as another option. */
+/** Returns undefined if a value contains a line break, which would inject another option. */
 function fenceInput(spec: { readonly action: string; readonly params: Values }): string | undefined {
   const lines = Object.entries({ ...spec.params, action: spec.action }).map(([name, value]) => `${name}=${value}`);
   return lines.some((line) => /[\n\r\0]/.test(line)) ? undefined : `${lines.join("\n")}\n`;

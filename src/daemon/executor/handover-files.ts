@@ -1,12 +1,12 @@
 /**
- * The file of each resource in which its agent leaves a text to whoever runs the resource next, and finds what was left to it
- * (QUORATE_BEQUEST; core/node/executor/handover-data.ts). Most agents leave nothing.
+ * Per-resource files (QUORATE_HANDOVER_DATA) through which an agent passes data to the next node that runs the
+ * resource. See core/node/executor/handover-data.ts. Most agents do not use them.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ResourceId } from "../../core/model/names.js";
 
-/** More is cut off. */
+/** Longer data is truncated. */
 const LONGEST = 100_000;
 
 export class BequestFiles {
@@ -16,7 +16,7 @@ export class BequestFiles {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
   }
 
-  /** What the agent has left, if that is news. */
+  /** Returns the file's content if it has changed since the last read or write. */
   news(resource: ResourceId): string | undefined {
     const text = this.read(resource);
     if (text === (this.known.get(resource) ?? "")) return undefined;
@@ -29,7 +29,7 @@ export class BequestFiles {
     try {
       writeFileSync(join(this.directory, resource), text, { mode: 0o600 });
     } catch {
-      // Nothing rests on it: a full disk costs no more than this.
+      // Handover data is best effort, so a full disk is not an error.
     }
   }
 

@@ -1,9 +1,8 @@
 /**
- * Init scripts as agents: class `lsb`, and `service` where it is one (LSB 5.0, "Init Script Actions").
+ * Runs init scripts as resource agents (LSB 5.0, "Init Script Actions").
  *
- * What the cluster calls monitor is `status` here, whose exit codes are its own: 0 it runs; 1, 2 and 3 it does not, whatever it left
- * behind; anything else says nothing. The exit codes of other actions are those of OCF as far as they go. A script takes no
- * parameters, can be neither promoted nor migrated, and knows nothing of the cluster.
+ * Monitor maps to `status`, which has its own exit codes: 0 is running, 1 to 3 are not running, and anything else is an
+ * error. Other actions share codes 0 to 7 with OCF. Init scripts take no parameters and cannot be promoted or migrated.
  */
 import { initScriptPath, SEARCH_PATH } from "../../agents/agent-files.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";

@@ -1,33 +1,33 @@
 /**
- * The environment of an OCF agent (OCF Resource Agent API 1.1, "Parameter passing"): what the standard names, what
- * Debian's agents look for, and our own two. Nothing of the daemon's environment gets through.
+ * Builds the environment of an OCF agent: the standard variables (OCF Resource Agent API 1.1, "Parameter passing"),
+ * those that Debian's agents expect, and QUORATE_*. The daemon's own environment is not inherited.
  */
 import { join } from "node:path";
 import { agentEnvironment } from "../../agents/agent-environment.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 
 export interface AgentDirectories {
-  /** HA_RSCTMP: agents' own files, gone after a restart of the machine. */
+  /** HA_RSCTMP: agents' temporary files, cleared on reboot. */
   readonly temporary: string;
-  /** One file a resource, in which its agent names the pid to watch. */
+  /** One watch file per resource (watch-file.ts). */
   readonly watch: string;
-  /** One file a resource: what its agent leaves to whoever runs it next (handover-files.ts). */
+  /** One handover data file per resource (handover-files.ts). */
   readonly bequests: string;
   /** HA_SBIN_DIR: see agent-sbin.ts. */
   readonly sbin: string;
   readonly socket: string;
-  /** QUORATE_TOOLS: where bin/agent-call is answered. */
+  /** QUORATE_TOOLS: the socket that bin/agent-call connects to. */
   readonly tools?: string;
-  /** QUORATE_KEEP: agents' own files that outlast a restart of the machine, such as a last good configuration. */
+  /** QUORATE_KEEP: agents' files that survive a reboot, such as the last good configuration. */
   readonly kept: string;
 }
 
-/** Of Pacemaker, by which agents tell what their cluster can do (Pacemaker Administration, "Resource Agents"). */
+/** The Pacemaker feature set, which agents use to detect cluster capabilities. */
 const FEATURE_SET = "3.19.0";
 
-/** A shell can read a variable of such a name, and no other. */
+/** Names that are valid shell variables. */
 const PARAMETER = /^[A-Za-z_][A-Za-z0-9_]*$/;
-/** The one parameter that the standard hands over without a prefix. */
+/** The only parameter that the standard passes without the OCF_RESKEY_ prefix. */
 const CHECK_LEVEL = "OCF_CHECK_LEVEL";
 
 export type Environment =
@@ -57,7 +57,7 @@ function fixed(spec: OperationSpec, directories: AgentDirectories): Record<strin
     HA_SBIN_DIR: directories.sbin,
     HA_debug: "0",
     QUORATE_WATCH: watchFile(spec.resource, directories),
-    QUORATE_BEQUEST: join(directories.bequests, spec.resource),
+    QUORATE_HANDOVER_DATA: join(directories.bequests, spec.resource),
     QUORATE_SOCKET: directories.socket,
     QUORATE_KEEP: directories.kept,
     ...(directories.tools === undefined ? {} : { QUORATE_TOOLS: directories.tools }),

@@ -1,4 +1,4 @@
-/** How an agent's run ended, in the words of the core. */
+/** Converts an agent's result to the core's operation outcome. */
 import { OcfRc } from "../../core/model/ocf.js";
 import type { OperationResult } from "../../core/protocol/host-io.js";
 import type { AgentEnd } from "./agent-process.js";
@@ -9,7 +9,7 @@ export function outcome(end: AgentEnd): Pick<OperationResult, "kind" | "rc"> {
       return { kind: "exited", rc: end.rc };
     case "signalled":
     case "timed-out":
-      // Killed by somebody, it said nothing about the resource; by us, its time was up.
+      // A signal from outside is a generic error. Only our own timeout counts as timed out.
       return { kind: end.kind === "timed-out" ? "timed-out" : "exited", rc: OcfRc.error };
     case "not-run":
       return { kind: "not-run", rc: notRunRc(end.code) };

@@ -1,12 +1,12 @@
 /**
- * The liveness watch: a server that dies is noticed at once, not at its next monitor.
+ * Reports the death of a resource's processes immediately, instead of at the next monitor.
  *
- * In: for each running resource, the pids that its agent named.   Out: `gone`, once for each resource.
- * Only a process that was seen alive can be gone: an agent that keeps naming a dead pid, while its monitor says that all
- * is well, must not cause monitors without end. A pid that is another process by now counts as gone.
+ * Agents list pids in the watch file, and `onExit` is called once per resource. Only processes that were seen alive are
+ * watched; otherwise an agent that keeps listing a dead pid would trigger monitors forever. A reused pid counts as an
+ * exit.
  *
- * The kernel tells of an end (pidfd_open(2), Linux 5.3). Where it does not, one look in a tenth of a second does; and one in ten seconds for all,
- * should a pid have become another process before the kernel was asked about it.
+ * Exits are detected with pidfd_open(2) (Linux 5.3), or else by polling every 100 ms. A poll every 10 s also catches a
+ * pid that was reused before its pidfd was opened.
  */
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
@@ -19,7 +19,7 @@ const LOOK_UNTOLD_MS: Millis = 100;
 interface Watched {
   readonly pid: number;
   readonly startTime: string;
-  /** The kernel will tell. */
+  /** The kernel will report the exit, so fast polling is not needed. */
   isTold: boolean;
   readonly stop: () => void;
 }
@@ -30,10 +30,10 @@ export class ProcessWatch {
 
   constructor(private readonly gone: (resource: ResourceId) => void) {}
 
-  /** In place of what was watched for that resource. */
+  /** Replaces the watched processes of a resource. */
   watch(resource: ResourceId, pids: readonly number[]): void {
     const before = this.watched.get(resource) ?? [];
-    // It ended while or after its agent looked. Told when the agent's own result has been.
+    // The process exited during or after the agent's check. Report that after the agent's own result.
     if (before.some((each) => pids.includes(each.pid) && isGone(each))) {
       this.forget(resource);
       setImmediate(() => this.gone(resource));

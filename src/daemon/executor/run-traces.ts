@@ -1,12 +1,12 @@
 /**
- * Traces: for each run of which somebody wants a record (core/cib/tracing.ts) a file that says what was run with what, what came of it, when,
- * and all that was printed.
+ * Writes a trace file for each run of a traced operation (core/cib/tracing.ts), with the command, environment, times,
+ * result and output.
  *
- * Debian's shell agents tell each command that they carry out on the descriptor that OCF_TRACE_FILE names, when OCF_TRACE_RA asks for it.
- * Under dash their standard error goes there as well.
+ * With OCF_TRACE_RA set, Debian's shell agents log every command to the descriptor named by OCF_TRACE_FILE. Under dash,
+ * standard error goes there too.
  *
- * The newest runs of each operation are kept, and of each what fits: a monitor that is traced for months fills no disk. Passwords are made
- * unreadable wherever they appear. Nothing waits for the file, and a disk that is full costs the trace alone.
+ * Traces are limited in size and number, so tracing a monitor for months cannot fill the disk. Passwords are masked.
+ * Files are written in the background, and a write error loses only the trace.
  */
 import { mkdir, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -16,7 +16,7 @@ import { ocfWord } from "../../core/model/ocf.js";
 import type { OperationRun } from "../../core/protocol/host-io.js";
 import { type AgentEnd, type AgentRun, runAgent } from "./agent-process.js";
 
-/** Of each operation of each resource. */
+/** Per resource and operation. */
 export const MOST_TRACES = 100;
 
 const SHELL_TRACE = { OCF_TRACE_RA: "1", OCF_TRACE_FILE: "3" };
@@ -27,7 +27,7 @@ export class RunTraces {
     private readonly failed: (why: string) => void,
   ) {}
 
-  /** As `runAgent`, and with a trace where one is wanted. */
+  /** Like `runAgent`, but writes a trace if the operation asks for one. */
   async run(run: AgentRun, spec: OperationRun): Promise<AgentEnd> {
     if (!spec.trace) return runAgent(run);
     const began = new Date();
@@ -55,7 +55,7 @@ async function keep(directory: string, name: string, began: Date, text: string):
   await writeFile(join(directory, `${name}.${stamp(began)}`), text, { mode: 0o600, flag: "wx" });
 }
 
-/** Sorts by time, and has no colon, which would make a host's name of it for scp. */
+/** Sorts chronologically. Contains no colon, which scp would take for a host separator. */
 function stamp(time: Date): string {
   return time.toISOString().replace(/[-:]/g, "");
 }
@@ -94,7 +94,7 @@ function section(title: string, text: string): readonly string[] {
   return text === "" ? [] : ["", `--- ${title}`, text.trimEnd()];
 }
 
-/** Also where a shell repeats them. Where output was cut short, half of one could be left: the broken lines go. */
+/** Masks secrets everywhere in the text. Lines cut by truncation are dropped, as they could hold part of a secret. */
 function withoutSecrets(text: string, environment: AgentRun["environment"], hidden: readonly string[] = []): string {
   const isSecret = (name: string) => isSecretName(name) || hidden.includes(name);
   const secrets = Object.entries(environment)

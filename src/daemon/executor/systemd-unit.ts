@@ -1,12 +1,12 @@
 /**
- * Units of systemd as agents: class `systemd`, and `service` where there is no init script of that name (Pacemaker Explained, "Systemd").
+ * Controls systemd units as resources (Pacemaker Explained, "Systemd").
  *
- * What the unit's ActiveState says counts, not how a job ended: `active` is running; `inactive` and `failed` are not; one on the way
- * between them is waited for until the operation's time is up. A unit that is not there, and does not run, cannot be started here (5) and needs
- * no stop. A start that is over time goes on: the stop that the cluster then asks for takes its place.
+ * The result depends on the unit's ActiveState, not on the job result: `active` is running, `inactive` and `failed` are
+ * stopped, and transitional states are awaited until the timeout. A missing, inactive unit is "not installed" (5), but
+ * stopping it succeeds. A start job that times out keeps running until the cluster's stop replaces it.
  *
- * A bus or a systemd that cannot be reached, or is lost in the middle, is looked for again for a moment (both may be restarted): every
- * step may be done twice. After that the operation has failed, and says why.
+ * D-Bus and systemd can both be restarted, so an operation is retried for a while if the connection fails. Every step
+ * must therefore be idempotent.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { BusFailure } from "../../agents/systemd/systemd-bus.js";
@@ -18,17 +18,17 @@ import { processStartTime } from "../process-start-time.js";
 import type { AgentEnd } from "./agent-process.js";
 import { addDropIn, removeDropIn } from "./unit-drop-in.js";
 
-/** A systemd of thousands of units that executes itself anew is away for seconds. */
+/** With thousands of units, `systemctl daemon-reexec` takes seconds. */
 const LOOK_AGAIN_FOR_MS = 10_000;
 const LOOK_AGAIN_EVERY_MS = 100;
-/** What a process's end may take to reach systemd after the kernel has told us of it. */
+/** How long systemd may take to notice a process exit that the kernel has already reported to us. */
 const HEARS_WITHIN_MS = 2000;
 const RUNNING: readonly string[] = ["active", "reloading", "refreshing"];
 const NOT_RUNNING: readonly string[] = ["inactive", "failed", "maintenance"];
 
 export interface UnitEnd {
   readonly end: AgentEnd;
-  /** To be watched: the unit runs, and this is its main process. */
+  /** The main process of a running unit, to be watched. */
   readonly pids: readonly number[];
 }
 
@@ -71,7 +71,7 @@ export class SystemdExecutor {
     return ended(OcfRc.notRunning, why);
   }
 
-  /** A unit is asked about again whose main process is no more, or may have ended between the two questions. */
+  /** Reads the unit's state and main pid. Reads again if that process has exited, possibly between the two calls. */
   private async look(unit: string, deadline: number): Promise<{ state: UnitState; pids: readonly number[] }> {
     const until = Math.min(deadline, performance.now() + HEARS_WITHIN_MS);
     for (let asked = 1; ; asked++) {
@@ -109,12 +109,12 @@ export class SystemdExecutor {
     return ended(OcfRc.ok);
   }
 
-  /** To systemd, as its files have it. It has stopped, and that is what counts. */
+  /** Removes the drop-in. Errors are ignored, because the stop itself has succeeded. */
   private async handBack(unit: string, deadline: number): Promise<void> {
     try {
       if (removeDropIn(unit)) await this.units.reloadIfNeeded(unit, deadline);
     } catch {
-      // The next start writes it again; until then systemd at most restarts it less than its files say.
+      // A leftover drop-in only keeps systemd from restarting the unit automatically.
     }
   }
 
@@ -161,7 +161,7 @@ function timedOut(why: string): UnitEnd {
   return { end: { kind: "timed-out", stdout: "", stderr: "", why }, pids: [] };
 }
 
-/** What is not there does not run. */
+/** A unit that does not exist is already stopped. */
 function missing(operation: string, why: string): UnitEnd {
   return operation === "stop" ? ended(OcfRc.ok) : notRun("ENOENT", why);
 }

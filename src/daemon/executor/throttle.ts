@@ -1,8 +1,8 @@
 /**
- * Whose turn it is to run an agent. Hundreds that begin in one moment, as the first looks at a new configuration do, would all take long, and
- * starve the heartbeats; a few for each processor keep it busy, and each is over soon.
+ * Limits the number of concurrent agents to a few per CPU. Otherwise a burst, such as the probes of a new
+ * configuration, would slow down every agent and starve the heartbeats.
  *
- * Never: one that hangs keeps the others waiting. Who takes longer than most waits for something itself, and no longer counts.
+ * Never: a hung agent blocks the others. A slow agent is presumably waiting for I/O, so its slot is released early.
  */
 import { availableParallelism } from "node:os";
 import type { Millis } from "../../core/model/duration.js";
@@ -11,12 +11,12 @@ const LONG_MS: Millis = 200;
 
 export class AgentTurns {
   private running = 0;
-  private readonly waiting: Readonly<Record<"deeds" | "looks", (() => void)[]>> = { deeds: [], looks: [] };
+  private readonly waiting: Readonly<Record<"actions" | "monitors", (() => void)[]>> = { actions: [], monitors: [] };
 
   constructor(private readonly atOnce = 2 * availableParallelism()) {}
 
-  /** `looks` wait behind `deeds`. Resolves with what ends the turn. */
-  async take(kind: "deeds" | "looks"): Promise<() => void> {
+  /** Waits for a slot and resolves with a function that releases it. Monitors wait behind all other actions. */
+  async take(kind: "actions" | "monitors"): Promise<() => void> {
     if (this.running < this.atOnce) this.running++;
     else await new Promise<void>((begin) => this.waiting[kind].push(begin));
     let isOver = false;
@@ -30,7 +30,7 @@ export class AgentTurns {
   }
 
   private next(): void {
-    const begin = this.waiting.deeds.shift() ?? this.waiting.looks.shift();
+    const begin = this.waiting.actions.shift() ?? this.waiting.monitors.shift();
     if (begin) begin();
     else this.running--;
   }

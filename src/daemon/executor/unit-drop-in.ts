@@ -1,7 +1,7 @@
 /**
- * While the cluster runs a service of systemd's, the cluster alone recovers it: a drop-in of this boot says so to systemd, which would
- * restart it behind the cluster's back where its unit file has `Restart=` (systemd.service(5)). It comes with a start and goes with
- * a stop; units of other types are never restarted, and need none.
+ * A runtime drop-in that overrides `Restart=` (systemd.service(5)) while the cluster manages a service, so that only
+ * the cluster recovers it. Start adds the drop-in and stop removes it. Other unit types are never restarted and need
+ * none.
  */
 import { mkdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -12,7 +12,7 @@ const CONTENT = `# While this file is here the cluster starts, stops and recover
 Restart=no
 `;
 
-/** Throws what the file system says. */
+/** Throws file system errors. */
 export function addDropIn(unit: string): void {
   if (!unit.endsWith(".service")) return;
   const file = dropIn(unit);
@@ -21,7 +21,7 @@ export function addDropIn(unit: string): void {
   writeFileSync(file, CONTENT, { mode: 0o644 });
 }
 
-/** Whether there was one. Throws what the file system says. */
+/** Returns whether the drop-in existed. Throws file system errors. */
 export function removeDropIn(unit: string): boolean {
   const file = dropIn(unit);
   if (contentOf(file) === undefined) return false;
@@ -29,7 +29,7 @@ export function removeDropIn(unit: string): boolean {
   try {
     rmdirSync(dirname(file));
   } catch {
-    // Others have theirs in it.
+    // The directory contains other drop-ins.
   }
   return true;
 }

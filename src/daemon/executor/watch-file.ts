@@ -1,6 +1,8 @@
 /**
- * The file in which an agent names what is to be watched (QUORATE_WATCH): a line `address NIC ADDRESS PREFIX` for each address, as `ip` prints
- * it, with the length of its prefix; every other line has pids. Most agents write none. What is no such thing is passed over: an agent must not be able to hurt.
+ * Parses the file (QUORATE_WATCH) in which an agent lists the addresses and processes to watch.
+ *
+ * Each address is a line `address NIC ADDRESS [PREFIX_LENGTH]`; all other lines contain pids. Malformed content is
+ * ignored, so that a faulty agent cannot harm the daemon. Most agents do not write the file.
  */
 import { readFileSync } from "node:fs";
 import { isIPv6 } from "node:net";

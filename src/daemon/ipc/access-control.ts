@@ -1,9 +1,9 @@
 /**
  * Enforces access control lists (core/access/rules.ts) on the requests and responses of local clients.
  *
- * A restricted user's change is applied here and forwarded as the complete configuration that was judged, together with
- * the revision that it was judged against. The DC refuses it if that revision is no longer current, so nothing can
- * change between the check and the commit. Parts that are hidden from the user stay as they are.
+ * A restricted user's change is applied here and forwarded as the complete configuration that was checked, together
+ * with its base revision. The DC refuses it if that revision is no longer current, so nothing can change between the
+ * check and the commit. Objects that are hidden from the user are preserved.
  */
 
 import { asWritten } from "../../core/access/as-written.js";
@@ -34,9 +34,9 @@ import { configurationOf } from "../../formats/cib-xml/cib-reader.js";
 import { childOf, element, type XmlElement } from "../../formats/cib-xml/xml-element.js";
 import type { Caller } from "./peer-credentials.js";
 
-/** `message`: the answer says it when it is done. */
+/** For an allowed request, `message` replaces the text of the success response. */
 export type Judgement =
-  | { readonly kind: "asked"; readonly request: Request; readonly message?: string }
+  | { readonly kind: "allowed"; readonly request: Request; readonly message?: string }
   | Extract<Response, { readonly kind: "done" | "refused" }>;
 
 type Refused = Extract<Response, { readonly kind: "refused" }>;
@@ -45,7 +45,7 @@ const UNKNOWN =
   "access is controlled here (enable-acl), and nobody can see who you are: be a member of the group haclient, or haclient-ro";
 
 export class AccessControl {
-  /** Of the configuration in force, by the name of who looks: a watcher sees it again with each change of the status. */
+  /** The visible part of the current configuration, by user. Cached because every status update includes it. */
   private readonly shown = new WeakMap<Configuration, Map<string, Configuration>>();
 
   constructor(private readonly state: () => ClusterState) {}
@@ -61,7 +61,7 @@ export class AccessControl {
       !isRedacted(this.now().configuration)
     )
       return refused(`the configuration contains a hidden value (${OBSCURED}): write the real one`, "invalid");
-    if (!permissions) return { kind: "asked", request };
+    if (!permissions) return { kind: "allowed", request };
     const writes = request.kind === "replace-configuration" || request.kind === "edit";
     const judgement = this.restricted(name, permissions, request);
     // Also if nothing would change: a reader must not add revisions to the history.
@@ -81,12 +81,12 @@ export class AccessControl {
           this.refusal(name, permissions, neededFor(request)) ??
           this.refusal(name, permissions, alsoNeededFor(request)) ??
           this.hiddenTarget(name, permissions, request);
-        return refusal ?? { kind: "asked", request };
+        return refusal ?? { kind: "allowed", request };
       }
     }
   }
 
-  /** Whoever has a token may make a machine a node. */
+  /** Checks permission to create a join token, which lets its holder add a node. Returns undefined if allowed. */
   inviting(caller: Caller): Refused | undefined {
     const user = this.userOf(caller);
     if (user.kind === "refused") return user;
@@ -175,7 +175,7 @@ export class AccessControl {
     }
   }
 
-  /** Judges what an edit addresses, whether or not it would change anything. */
+  /** Checks the elements that an edit addresses, whether or not it would change them. */
   private deniedEdit(name: string, permissions: readonly Permission[], edit: Edit): Refused | undefined {
     const { configuration, nodes } = this.now();
     const before = edit.kind === "pin" ? { ...configuration, constraints: [] } : configuration;
@@ -195,15 +195,15 @@ export class AccessControl {
     // A user who can read every value has nothing to guess, and may be limited to certain values by an XPath.
     const probed = !readsAll(permissions) && this.deniedEdit(name, permissions, withOtherValues(request.edit));
     if (probed) return probed;
-    if (edited.configuration === configuration) return { kind: "asked", request: confirmation(this.state()), message };
+    if (edited.configuration === configuration) return { kind: "allowed", request: confirmation(this.state()), message };
     const refusal = this.change(name, permissions, edited.configuration);
     if (refusal) return refusal;
     const { comment } = request;
     const replaced = { kind: "replace-configuration", configuration: edited.configuration, base, comment } as const;
-    return { kind: "asked", request: { ...replaced, ...(request.attempt && { attempt: request.attempt }) }, message };
+    return { kind: "allowed", request: { ...replaced, ...(request.attempt && { attempt: request.attempt }) }, message };
   }
 
-  /** Written on top of what he was shown. */
+  /** Merges a configuration that the user edited, based on the visible part, into the complete one. */
   private replacement(
     name: string,
     permissions: readonly Permission[],
@@ -213,7 +213,7 @@ export class AccessControl {
     if (request.base && compareVersions(request.base, version) !== 0)
       return refused("the configuration has changed since: load it again", "conflict");
     const shown = this.configuration(now, name, permissions);
-    // Checked first, because the outcome of merging would tell whether a guess at a hidden value is right.
+    // Checked first, because the outcome of merging would reveal whether a guess at a hidden value is right.
     const visibly = shown !== now && deniedElement(name, permissions, shown, request.configuration);
     if (visibly) return visibly;
     const { xmlNotes: _, ...wanted } = request.configuration;
@@ -222,7 +222,7 @@ export class AccessControl {
       return refused(`${whole.paths.map(formatPath).join(", ")}: ${name} may not see all of it`);
     const { configuration } = whole;
     const refusal = this.change(name, permissions, configuration);
-    return refusal ?? { kind: "asked", request: { ...request, configuration, base: version } };
+    return refusal ?? { kind: "allowed", request: { ...request, configuration, base: version } };
   }
 
   private change(name: string, permissions: readonly Permission[], after: Configuration): Refused | undefined {
@@ -286,7 +286,7 @@ function readsAll(permissions: readonly Permission[]): boolean {
   return accessAt(permissions, "cib") !== "deny" && permissions.every(({ kind }) => kind !== "deny");
 }
 
-/** Whether it was copied from a report or from what an unprivileged user is shown. */
+/** Whether the configuration contains masked values, as in a report or the output for an unprivileged user. */
 function isRedacted(configuration: Configuration): boolean {
   return JSON.stringify(configuration).includes(`:"${OBSCURED}"`);
 }
@@ -300,7 +300,7 @@ const paramOwners = memoize((configuration: Configuration): ReadonlySet<string> 
   return owners;
 });
 
-/** What makes no sense without what is hidden is hidden, too. */
+/** Also hides objects that would be invalid without the hidden ones. */
 function visibleConfiguration(
   whole: Configuration,
   cib: XmlElement,
@@ -322,7 +322,7 @@ function hiddenResources(whole: Configuration, visible: Configuration): Readonly
   return new Set(allResources(whole).flatMap(({ id }) => (left.has(id) ? [] : [id])));
 }
 
-/** `nvpair target-role`, `primitive vip`. */
+/** For example `nvpair target-role` or `primitive vip`. */
 function words(chain: readonly CibElement[]): string {
   const { tag = "", attributes = {} } = chain.at(-1) ?? {};
   return [tag, attributes.name ?? attributes.uname ?? attributes.id].filter(Boolean).join(" ");

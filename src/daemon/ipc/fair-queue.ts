@@ -46,7 +46,7 @@ export class Lane {
     this.jobs = this.jobs.filter((job) => job.owner !== owner);
   }
 
-  /** An exception costs only the connection that caused it. */
+  /** An exception closes only the connection that caused it. */
   private runNext(): void {
     const job = this.jobs.shift();
     try {

@@ -1,7 +1,7 @@
 /**
- * One command that is connected: its requests go to the node, answers and states come back.
+ * The daemon's side of one client connection: reads requests and writes responses and state updates.
  *
- * Whatever it sends, the worst that happens is that it is told why and hung up on.
+ * Invalid input closes the connection with a reason and affects no other client.
  *
  * Back-pressure: frames are handled one at a time, when the server schedules them. The socket is not read while a frame
  * waits, a query is being answered, or the client has not read the previous response.
@@ -18,15 +18,15 @@ const HELLO_TIMEOUT_MS = 5000;
 const MAX_OPEN_REQUESTS = 64;
 const MAX_WATCHES = 8;
 export const LOOKING: ReadonlySet<Request["kind"]> = new Set(["get-state", "get-history", "get-journal"] as const);
-/** For a goodbye to be read before the socket is torn down. */
+/** Time for the client to read the goodbye frame before the socket is destroyed. */
 const LAST_WORDS_MS = 1000;
 
 export interface ClientEvents {
   readonly callerOf: (hello: { readonly user: string; readonly proof: string }) => Caller | Promise<Caller>;
-  /** It may not ask for this. */
+  /** A request was denied because the socket is read-only. */
   readonly onRefused: (caller: Caller, request: Request, message: string) => void;
   readonly onRequest: (client: IpcClient, id: number, caller: Caller, request: Request) => void;
-  /** It wants a token for who shall join. */
+  /** The client requests a join token. */
   readonly onInvite: (client: IpcClient, id: number, caller: Caller) => void;
   /** The state to send to a subscriber, or undefined if it may not see any. */
   readonly stateFor: (client: IpcClient) => ClusterState | undefined;
@@ -64,12 +64,12 @@ export class IpcClient {
     const expire = () => setImmediate(() => this.known ?? this.hangUp(`no hello within ${HELLO_TIMEOUT_MS} ms`));
     this.helloTimer = setTimeout(expire, HELLO_TIMEOUT_MS).unref();
     socket.on("data", (piece: Buffer) => this.read(piece));
-    // The close that follows says all that matters.
+    // The `close` event that follows handles errors too.
     socket.on("error", () => undefined);
     socket.on("close", () => this.end());
   }
 
-  /** Nobody before it has said hello. */
+  /** Anonymous until the client has sent its hello. */
   get caller(): Caller {
     return this.known ?? { name: "", isProven: false };
   }

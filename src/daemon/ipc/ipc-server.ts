@@ -1,13 +1,12 @@
 /**
- * How commands reach this node: `quorated.sock` for administrators, `quorated.ro.sock` to look through (ipc-sockets.ts).
+ * Serves local clients on `quorated.sock` (administrators) and `quorated.ro.sock` (read-only, public fields only).
  *
- * Requests get a number of the daemon's own, so that clients cannot mix up each other's answers. Watchers are told of
- * changes at most every 50 ms, each with the newest state only. The read-only socket shows public fields only.
+ * Requests are renumbered, so that ids of different clients cannot collide. Subscribers get the latest state at most
+ * every 50 ms. The server runs in a worker process (ipc-worker.ts) and charges all work to the client's user
+ * (quota.ts).
  *
- * The daemon runs this server on a worker process (ipc-worker.ts). All work for a client is charged to its user (quota.ts).
- *
- * The author of a request is who the client has shown to be (peer-credentials.ts). What somebody may not do and wanted to is in the journal:
- * whoever can only look, or is bound by an access control list (access-control.ts).
+ * The author of a request is the authenticated user (peer-credentials.ts). Requests denied by the read-only socket or
+ * by an ACL (access-control.ts) are recorded in the journal.
  */
 
 import type { Server, Socket } from "node:net";
@@ -26,15 +25,15 @@ import { limitsFor, Quota, quotaKey } from "./quota.js";
 
 const SETTLE_MS = 50;
 
-/** The node, as its clients see it. */
+/** The node's interface to the IPC server. */
 export interface IpcHost {
   readonly request: (id: number, author: string, request: Request) => void;
-  /** Somebody has asked for what he may not do. */
+  /** Records a denied request. */
   readonly refused: (author: string, request: Request, message: string) => void;
   readonly state: () => ClusterState;
   /** Brings `state` up to date, if it is a replica. */
   readonly refresh?: () => Promise<void>;
-  /** A token for who shall join the cluster. */
+  /** Creates a join token. */
   readonly invite: (author: string) => string | Promise<string>;
 }
 
@@ -61,7 +60,7 @@ export class IpcServer {
     return join(runDirectory, "quorated.sock");
   }
 
-  /** Rejects when a socket cannot be made. */
+  /** Rejects if a socket cannot be created. */
   static async open(runDirectory: string, host: IpcHost): Promise<IpcServer> {
     const ipc = new IpcServer(host, await ClientNames.open(runDirectory));
     try {
@@ -76,14 +75,14 @@ export class IpcServer {
     }
   }
 
-  /** The node's answer to a request of that number. A client that has gone meanwhile is not an error. */
+  /** Delivers the node's response. Does nothing if the client has disconnected. */
   reply(id: number, response: Response): void {
     const asker = this.askers.get(id);
     this.askers.delete(id);
     asker?.(response);
   }
 
-  /** The state is another: whoever watches is told, at once if nothing was told just now. */
+  /** Notifies subscribers of a state change, immediately unless they were notified in the last 50 ms. */
   changed(): void {
     this.changedSince = true;
     if (!this.settling) this.tell();
@@ -137,7 +136,7 @@ export class IpcServer {
     if (admitted !== undefined) this.host.refused(caller.name, request, admitted);
   }
 
-  /** What he may, of what he wants. */
+  /** Checks quota and permissions, then forwards the request to the node. */
   private askFor(client: IpcClient, id: number, caller: Caller, request: Request): void {
     const quota = this.clients.get(client);
     if (!quota) return;
@@ -147,7 +146,7 @@ export class IpcServer {
       return;
     }
     const judged = this.access.judged(caller, request);
-    if (judged.kind !== "asked") {
+    if (judged.kind !== "allowed") {
       if (judged.kind === "refused") this.tellRefused(caller, request, judged.message);
       client.answer(id, judged);
       return;

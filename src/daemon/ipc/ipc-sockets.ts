@@ -1,6 +1,6 @@
 /**
- * The two Unix sockets of a daemon: one for administrators (root and the group haclient), one to look through: for everybody, or
- * for the group haclient-ro alone where there is one.
+ * Creates the daemon's two Unix sockets. The administrators' socket is for root and the group haclient. The read-only
+ * socket is restricted to the group haclient-ro if that exists, and is public otherwise.
  */
 import { chmod, chown, rm } from "node:fs/promises";
 import { createServer, type Server, type Socket } from "node:net";
@@ -8,10 +8,10 @@ import { groupId } from "../accounts.js";
 
 export const ADMINISTRATORS = "haclient";
 export const READERS = "haclient-ro";
-/** sun_path of unix(7), with its final zero. */
+/** The size of sun_path in unix(7), minus the terminating zero. */
 const LONGEST_PATH_BYTES = 107;
 
-/** Only for the holder of the state directory's lock: what is found at `path` is then left over from a crash. */
+/** Replaces any existing file at `path`. The caller must hold the state lock, which proves that the file is stale. */
 export async function listenAt(path: string, group: string, accept: (socket: Socket) => void): Promise<Server> {
   if (Buffer.byteLength(path) > LONGEST_PATH_BYTES) {
     throw new Error(
@@ -41,14 +41,14 @@ function listen(server: Server, path: string): Promise<void> {
 }
 
 export async function giveTo(name: string, path: string): Promise<void> {
-  // The cluster must run without the directory server.
+  // The cluster must keep working if the directory service (such as LDAP) is down.
   const group = await groupId(name).catch((error: Error) => {
     process.emitWarning(`${error.message}; only root can use ${path} until the daemon is restarted`);
   });
   const user = process.getuid?.();
   if (group === undefined || user !== 0) return;
   await chown(path, user, group).catch((error: NodeJS.ErrnoException) => {
-    // In a user namespace without that group there is nobody to give it to: root alone keeps it.
+    // EINVAL means that the group is not mapped in this user namespace. The file stays root's.
     if (error.code !== "EINVAL") throw error;
   });
 }

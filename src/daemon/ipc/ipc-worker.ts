@@ -20,7 +20,7 @@ export interface IpcService {
   close(): void;
 }
 
-/** What the main process serves (ipc-proxy.ts). */
+/** Calls that the main process provides (ipc-proxy.ts). */
 export interface NodeService {
   pullState(): Delta;
   pullHistory(): ListUpdate;

@@ -1,12 +1,12 @@
 /**
- * Who is at the other end of the administrators' socket. Node.js cannot ask the kernel (SO_PEERCRED), so a client shows it:
- * it makes a directory with a random name in one of ours, says the name, and the kernel says who owns that directory.
- * There is one for each of the groups that may change or look.
+ * Authenticates local clients. Node.js cannot read SO_PEERCRED, so the client creates a randomly named subdirectory in
+ * one of the daemon's proof directories and sends its name. The owner of that subdirectory is the client's user.
  *
- * Never: somebody else's name is believed. Nobody can list the names that are there, a directory cannot be linked to or moved in
- * by who may not write to it, and each is good for one conversation.
- * Who shows nothing (a disk that is full must not keep an administrator out) may do the same, by the name that he says, which is
- * marked as not proven.
+ * Never: a client is authenticated as another user. Clients cannot list the proof directories, a directory cannot be
+ * hard-linked or moved there without write permission on it, and each proof is removed on first use.
+ *
+ * A client without a proof is still served, because a full disk must not lock out administrators. Its claimed name is
+ * marked as unverified.
  */
 import { lstatSync, rmdirSync } from "node:fs";
 import { chmod, mkdir, rm } from "node:fs/promises";
@@ -17,14 +17,13 @@ import { oneLine } from "../executor/exit-reason.js";
 import { ADMINISTRATORS, giveTo, READERS } from "./ipc-sockets.js";
 
 const LONGEST_USER = 64;
-/** Written to and passed through by the group, listed by root, and each removes only his own. */
+/** The group can create entries, only root can list them, and the sticky bit protects them from other users. */
 const MODE = 0o1730;
-/** Whose members can show who they are, each group in a directory of its own. */
+/** The proof directory of each group. */
 const GROUPS = { [ADMINISTRATORS]: PROOFS_DIRECTORIES[0], [READERS]: PROOFS_DIRECTORIES[1] };
 
-/** Who is asking. */
 export interface Caller {
-  /** With a note when it is only what he says. */
+  /** Includes a marker if the name is only claimed. */
   readonly name: string;
   readonly isProven: boolean;
 }

@@ -51,8 +51,8 @@ export class Quota {
   ) {}
 
   /**
-   * A new connection is always admitted, or idle ones could lock out everybody who shares the quota. Evicting the one of
-   * median age spares both long-lived subscribers and commands that have only just connected.
+   * A new connection is always admitted, or idle ones could lock out every client that shares the quota. Evicting the
+   * connection of median age spares both long-lived subscribers and commands that have only just connected.
    */
   admit(connection: Connection): void {
     this.connections.add(connection);

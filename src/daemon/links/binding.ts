@@ -1,8 +1,8 @@
 /**
- * What listens on this node's own address of each link, also when the machine does not have that address yet.
+ * Keeps a listener bound to this node's address on each link.
  *
- * An interface that is down when the daemon starts costs its link only: the address is tried again every second, and used
- * from then on. An address that another program has is different: that is a mistake somebody has to look at.
+ * An address that is not configured on the machine, for example because its interface is down, disables only that link
+ * and is retried every second. An address that is already in use is a fatal error.
  */
 import type { Logger } from "../log.js";
 
@@ -26,12 +26,12 @@ export class Bindings<T extends Bound> {
 
   private constructor(
     private readonly bind: Bind<T>,
-    /** What it is, for the log. */
+    /** The kind of traffic, for the log. */
     private readonly what: string,
     private readonly logger: Logger,
   ) {}
 
-  /** Rejects when an address is taken, and when none of them is one of this machine's. */
+  /** Rejects if an address is in use, or if none of the addresses is local. */
   static async open<T extends Bound>(
     addresses: readonly string[],
     what: string,
@@ -58,7 +58,7 @@ export class Bindings<T extends Bound> {
     return this.places[link]?.bound;
   }
 
-  /** The node has other addresses now. What listens on one that stays, on the same link, is left alone. */
+  /** Switches to new addresses. Listeners whose address and link are unchanged stay open. */
   follow(addresses: readonly string[]): void {
     const before = this.places;
     this.places = addresses.map((address, link) => {

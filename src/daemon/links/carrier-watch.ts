@@ -1,6 +1,6 @@
 /**
- * Whether this machine's own end of each link is up: its address is there, on an interface that is up and has a carrier. Node
- * lists the addresses of no others. It is asked whenever the kernel tells that something has changed, and now and then in case that it does not.
+ * Detects links whose local interface is down or has no carrier. Node.js omits the addresses of such interfaces from
+ * `networkInterfaces()`, which is checked on every kernel network event and periodically as a fallback.
  */
 import { networkInterfaces } from "node:os";
 import type { NodeName } from "../../core/model/names.js";
@@ -14,7 +14,7 @@ export class CarrierWatch {
   private readonly monitor = new NetworkMonitor(() => this.look());
   private lostOn: readonly number[] = [];
 
-  /** `tell`: the links without, whenever they are others than before. */
+  /** `onChange` receives the links without carrier whenever that set changes. */
   constructor(
     private readonly self: NodeName,
     private places: Places,

@@ -1,11 +1,10 @@
 /**
- * Heartbeats on one link: sealed ones out to the peers, authentic ones in.
+ * Sends and receives encrypted heartbeats on one link.
  *
- * What cannot be opened or read is counted by reason and dropped, with a line in the log that names the source address,
- * at most one a second for each address. A send that fails (no route, a firewall) is the same to the cluster as one
- * that was lost on the way: logged as rarely, and the next heartbeat is tried as usual.
+ * Invalid datagrams are dropped, counted by reason, and logged at most once per second and source address. A failed
+ * send (no route, firewall) is treated as packet loss and logged at the same rate.
  *
- * It outlives its socket: the counter of its nonces must never begin again while the daemon lives.
+ * The object outlives its socket, because the nonce counter must never restart while the daemon runs.
  */
 import { createSocket, type Socket } from "node:dgram";
 import { isIPv6 } from "node:net";
@@ -33,7 +32,7 @@ export interface Source {
 export class HeartbeatLink {
   /** Dropped datagrams since the start, by reason. */
   readonly dropped = new Map<string, number>();
-  /** Where each peer was last heard from. Address translation can make this differ from the layout. */
+  /** The last source address of each peer. With NAT it can differ from the configured address. */
   private readonly sources = new Map<NodeName, Source>();
   private readonly sealer: HeartbeatSealer;
   private readonly opener: HeartbeatOpener;
@@ -52,10 +51,10 @@ export class HeartbeatLink {
     this.rare = new RateLimitedLog(logger);
   }
 
-  /** Rejects when the address cannot be bound: another daemon has it, or it is not on this machine. */
+  /** Rejects if the address is in use or is not local. */
   async bind(address: string, port: number, isPeerAddress: (address: string) => boolean): Promise<Socket> {
     const family = isIPv6(address) ? 6 : 4;
-    // A layout has addresses, never names: no datagram need wait for the resolver to say so.
+    // Peers are configured by IP address, so bypass the resolver.
     const socket = createSocket({ type: `udp${family}`, lookup: (ip, _, found) => found(null, ip, family) });
     await bound(socket, port, address);
     socket.on("message", (datagram, source) => {
@@ -79,7 +78,7 @@ export class HeartbeatLink {
     this.opener.follow(nodeIds);
   }
 
-  /** `payload`: an encoded heartbeat. */
+  /** `payload` is an encoded heartbeat. */
   send(socket: Socket, port: number, to: readonly Destination[], payload: Uint8Array): void {
     const datagram = this.sealer.seal(payload);
     for (const { peer, address } of to) {

@@ -1,4 +1,4 @@
-/** Heartbeats on all links of this node: each goes out over every one, and what comes in is told with its link. */
+/** Sends each heartbeat over all links, and delivers received heartbeats with their link number. */
 import type { Socket } from "node:dgram";
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
 import type { NodeName } from "../../core/model/names.js";
@@ -21,7 +21,7 @@ export interface HeartbeatLinksSettings extends LinkKeys {
 export type DeliverHeartbeat = (from: NodeName, link: number, heartbeat: Heartbeat) => void;
 
 export class HeartbeatLinks {
-  /** By number, also those that the layout no longer has: their nonces go on where they were. */
+  /** Indexed by link number. Removed links are kept, so that their nonce counters continue if they return. */
   private readonly links: HeartbeatLink[] = [];
   private readonly reader = new HeartbeatReader();
   private places: Places;
@@ -35,7 +35,7 @@ export class HeartbeatLinks {
     this.places = settings.places;
   }
 
-  /** Rejects when an own address is taken by another program, or none of them is on this machine. */
+  /** Rejects if one of this node's addresses is in use, or if none of them is local. */
   static async open(
     settings: HeartbeatLinksSettings,
     logger: Logger,
@@ -63,7 +63,7 @@ export class HeartbeatLinks {
     }
   }
 
-  /** The nodes and their addresses are these from now on. */
+  /** Applies a new list of nodes and addresses. */
   follow(places: Places): void {
     this.places = places;
     for (const link of this.links) link.follow(nodeIdsIn(places));

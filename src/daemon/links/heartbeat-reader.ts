@@ -1,6 +1,6 @@
 /**
- * Reads heartbeats. The same one comes over every link: its copies are recognised by their bytes and read once, and are
- * the same object to whoever compares.
+ * Decodes heartbeats. The same heartbeat arrives on every link, so identical bytes are decoded once and yield the same
+ * object, which callers can compare by identity.
  */
 
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
@@ -10,7 +10,7 @@ import { type Decoded, heartbeatCodec } from "../../wire/codec.js";
 export class HeartbeatReader {
   private readonly latest = new Map<NodeName, { readonly payload: Buffer; readonly read: Decoded<Heartbeat> }>();
 
-  /** `from`: a node of the list. */
+  /** `from` must be a configured node, which bounds the cache. */
   read(from: NodeName, payload: Buffer): Decoded<Heartbeat> {
     const before = this.latest.get(from);
     if (before?.payload.equals(payload)) return before.read;

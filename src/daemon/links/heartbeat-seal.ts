@@ -1,19 +1,20 @@
 /**
- * Sealing heartbeats: who may be heard. A datagram is opened only if a node of this cluster sealed it, once.
+ * Authenticated encryption of heartbeats. A datagram is accepted only if a node of this cluster sealed it, and only
+ * once.
  *
  *     "QH"  version  cluster tag  node id  counter  salt  incarnation | sealed heartbeat | tag
  *      2       2          4          4        6      16        6      |                  | 16      bytes, big-endian
  *
  * AES-256-GCM, with the header as associated data. The key is derived from the cluster key, the cluster's name, the
  * sender's name, the link's number and the salt. The salt is random at every start, and the nonce begins with the
- * counter, so no nonce is used twice with a key, whatever the disk and the clock do. A receiver accepts one salt per
- * incarnation, so a recording of another start cannot reset its replay window.
+ * counter, so no nonce is used twice with a key, even if the disk or the clock is rolled back. A receiver accepts one
+ * salt per incarnation, so a recording of another start cannot reset its replay window.
  *
- * A receiver keeps, per sender, the newest incarnation and which of its last 64 counters it has seen: an older
- * incarnation, an old counter or a second copy is refused. A receiver that has just started has nothing to compare with,
- * and opens a recorded datagram of a sender's earlier incarnation until the first one of the present incarnation arrives.
- * That does no harm: a node becomes a member only by naming, in its heartbeats, the incarnation of the daemon that hears it,
- * and no recording names a daemon that started later (test/unit/core/node/recorded-heartbeats.test.ts).
+ * For each sender, a receiver keeps the newest incarnation and a window of the last 64 counters, and rejects older
+ * incarnations, older counters and duplicates. A receiver that has just started has no window, and accepts replays from
+ * a sender's earlier incarnation until a current heartbeat arrives. This is harmless: to become a member, a node's
+ * heartbeats must name the receiver's current incarnation, which no earlier recording does
+ * (test/unit/core/node/recorded-heartbeats.test.ts).
  */
 import {
   createCipheriv,
@@ -57,7 +58,7 @@ export interface SealSettings extends LinkKeys {
   readonly nodeIds: Readonly<Record<NodeName, number>>;
 }
 
-/** Seals what this node says on one link. One for the whole life of a daemon: it holds the counter of the nonces. */
+/** Encrypts outgoing heartbeats on one link. Holds the nonce counter, so it must live as long as the daemon. */
 export class HeartbeatSealer {
   private readonly salt = randomBytes(INCARNATION_AT - SALT_AT);
   private key: KeyObject;
@@ -110,7 +111,7 @@ interface Sender {
   seen: bigint;
 }
 
-/** Opens what the peers say on one link. */
+/** Authenticates and decrypts incoming heartbeats on one link. */
 export class HeartbeatOpener {
   private senders: ReadonlyMap<number, Sender> = new Map();
   private readonly tag: number;
@@ -123,7 +124,7 @@ export class HeartbeatOpener {
     this.follow(settings.nodeIds);
   }
 
-  /** These are the nodes from now on. What was heard of those that stay is not forgotten. */
+  /** Applies a new node list. Remaining nodes keep their replay windows. */
   follow(nodeIds: SealSettings["nodeIds"]): void {
     const known = new Map([...this.senders.values()].map((sender) => [sender.name, sender]));
     const peers = Object.entries(nodeIds).filter(([name]) => name !== this.settings.self);
@@ -187,12 +188,12 @@ function decrypt(key: KeyObject, datagram: Buffer): Buffer | undefined {
     decipher.final();
     return payload;
   } catch {
-    // `final` has no other way to say that the tag does not fit.
+    // `final` throws if the authentication tag does not match.
     return undefined;
   }
 }
 
-/** Only called with what was authenticated: a forged counter must not move the window. */
+/** Updates the replay window. Call only after authentication: a forged counter must not move the window. */
 function accept(sender: Sender, incarnation: number, counter: bigint): SealRefusal | undefined {
   if (incarnation < sender.incarnation) return "an old incarnation";
   if (incarnation > sender.incarnation) {
@@ -224,7 +225,7 @@ function saltedKey(key: Buffer, salt: Buffer): KeyObject {
   return createSecretKey(createHmac("sha256", key).update(salt).digest());
 }
 
-/** Not a secret: only tells a neighbour's datagram from a wrong key in the log. */
+/** Not a secret. The tag only lets the log distinguish another cluster's datagram from a wrong key. */
 function clusterTag(cluster: string): number {
   return createHash("sha256").update(cluster).digest().readUInt32BE(0);
 }

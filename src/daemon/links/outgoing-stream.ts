@@ -1,10 +1,9 @@
 /**
- * What was said to one peer and has not been acknowledged: numbered from 1, kept until the peer says that it arrived.
+ * The send buffer for one peer. Messages are numbered from 1 and kept until the peer acknowledges them.
  *
- * A connection that breaks loses nothing: the next one continues after the last number that the peer has. The buffer is
- * bounded in bytes. A peer that takes nothing for so long that it fills up loses the whole stream, not a part of it: what
- * is sent afterwards is a new stream with a new number, and the peer can tell that something is missing. Messages name
- * their view, so a peer that missed some is found by the acknowledgements that its view waits for.
+ * After a reconnect, sending resumes behind the last message that the peer received. If the buffer overflows, all of it
+ * is dropped and a stream with a new number begins, so the peer can detect the loss. The layer above notices missed
+ * messages through the acknowledgements that each view waits for.
  */
 export const MAX_WAITING_BYTES = 32 * 1024 * 1024;
 
@@ -14,7 +13,7 @@ export interface Numbered {
 }
 
 export class OutgoingStream {
-  /** Changes when the stream begins anew; never 0. */
+  /** The stream number. Incremented by `restart`, and never 0. */
   stream = 1;
   private waiting: Numbered[] = [];
   private waitingBytes = 0;
@@ -22,7 +21,7 @@ export class OutgoingStream {
 
   constructor(private readonly limitBytes: number = MAX_WAITING_BYTES) {}
 
-  /** False when it did not fit: then everything that waited is dropped with it, and a new stream has begun. */
+  /** Returns false on overflow. The message and the whole buffer are then dropped, and a new stream begins. */
   push(message: Uint8Array): boolean {
     if (this.waitingBytes + message.length > this.limitBytes) {
       this.restart();
@@ -34,7 +33,7 @@ export class OutgoingStream {
     return true;
   }
 
-  /** Everything up to that number has arrived. */
+  /** Releases all messages up to and including `number`. */
   acknowledged(number: number): void {
     let arrived = 0;
     for (const entry of this.waiting) {
@@ -51,7 +50,7 @@ export class OutgoingStream {
     return first && this.waiting[Math.max(0, number + 1 - first.number)];
   }
 
-  /** The peer that it was meant for is gone (or takes nothing): nothing of it may reach another one. */
+  /** Drops all messages, so that none reaches a later incarnation of the peer. */
   restart(): void {
     this.stream += 1;
     this.waiting = [];

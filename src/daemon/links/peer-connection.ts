@@ -1,10 +1,12 @@
 /**
- * One TLS connection between two daemons: a hello each way, then numbered messages, acknowledgements and signs of life.
+ * One TLS connection between two daemons: a hello in each direction, then numbered messages, acknowledgements and
+ * keepalives.
  *
- * It owns its socket and nothing else; what must outlive it is in the session that it is given once the hello has told
- * who is there. It takes from the session's buffer only as much as the socket takes from it, so a peer that reads
- * slowly costs no more memory than the buffer's bound. It ends by itself when nothing has come for three ticks: a tick
- * is a token, both sides say something on each, and ticks do not pile up while this process itself is stopped.
+ * State that must survive a reconnect is in the session, which is attached after the hello. Messages leave the
+ * session's buffer only as fast as the socket accepts them, so a slow peer uses bounded memory.
+ *
+ * Both sides send a keepalive on every tick (one token timeout), and the connection closes after three silent ticks.
+ * Ticks do not accumulate while this process is paused.
  */
 import type { Duplex } from "node:stream";
 import { type Decoded, peerFrameCodec } from "../../wire/codec.js";
@@ -22,16 +24,16 @@ const SILENT_TICKS = 3;
  */
 const HELLO_PADDING = new Uint8Array(9000);
 const KEEPALIVE_PADDING = new Uint8Array(1500);
-/** For a goodbye to leave before the socket is torn down. */
+/** Time for the goodbye frame to be sent before the socket is destroyed. */
 const LAST_WORDS_MS = 200;
-/** What a write or read is told after the other side's RST. */
+/** Errors that follow a TCP reset from the peer. */
 const RESET: readonly string[] = ["ECONNRESET", "EPIPE"];
 
 export interface ConnectionEvents {
-  /** Who is there. Answers with the session to go on with, or with the reason of a refusal. */
+  /** Identifies the peer. Returns the session to resume, or the reason for refusing the connection. */
   readonly onHello: (connection: PeerConnection, hello: PeerHello) => PeerSession | { readonly refused: string };
   readonly onMessage: (connection: PeerConnection, message: Uint8Array) => void;
-  /** Once; `why` is for the log. */
+  /** Called once. `reason` is for the log. */
   readonly onClosed: (connection: PeerConnection, why: string) => void;
 }
 
@@ -59,7 +61,7 @@ export class PeerConnection {
     socket.on("close", () => this.close("it was closed"));
   }
 
-  /** The other side did it, without a goodbye: so does the kernel of a machine for a daemon that died, and no dead machine. */
+  /** The peer closed the connection without a goodbye. This indicates a crashed daemon on a live machine. */
   get closedByPeer(): boolean {
     return this.ended;
   }
@@ -77,7 +79,7 @@ export class PeerConnection {
     this.write({ kind: "hello", ...hello, padding: HELLO_PADDING });
   }
 
-  /** Hands the socket what waits in the session, as far as it takes it. */
+  /** Writes pending messages of the session until the socket's buffer is full. */
   pump(): void {
     if (!this.session) return;
     while (!this.closed && this.socket.writableLength < MAX_UNSENT_BYTES) {
@@ -88,14 +90,14 @@ export class PeerConnection {
     }
   }
 
-  /** A token has passed. */
+  /** Called once per token timeout. */
   tick(): void {
     this.silentTicks += 1;
     if (this.silentTicks > SILENT_TICKS) this.close("the peer is silent");
     else if (this.session) this.acknowledge(KEEPALIVE_PADDING);
   }
 
-  /** Says why, if the other side still listens. */
+  /** Sends a goodbye with the reason, then closes the connection. */
   refuse(reason: string): void {
     this.write({ kind: "goodbye", reason });
     this.end(reason, () => this.socket.end());
@@ -106,7 +108,7 @@ export class PeerConnection {
     this.end(why, () => this.socket.destroy());
   }
 
-  /** Resolves when everything that was written has left this machine's hands, or has had its time. */
+  /** Says goodbye. Resolves when the socket has closed, after the remaining data was sent or a short timeout. */
   finish(): Promise<void> {
     return new Promise((resolve) => {
       this.socket.once("close", () => resolve());

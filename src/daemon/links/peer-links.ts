@@ -1,14 +1,13 @@
 /**
- * Messages between daemons: one TLS connection a pair over the best link (passive), or one over each that works (active).
+ * Reliable messaging between daemons over TLS. Each pair has one connection over the best link (passive mode), or one
+ * over every working link (active mode).
  *
- * Of two nodes the one whose name sorts first dials, so two connections never compete; which link it dials is the core's
- * choice (`route`), and the one that answers follows. A dial that fails is tried on the next link at once, and when all
- * have failed again after a random 50 to 500 ms, or as soon as a heartbeat shows that the other one is there (`notice`).
- * What was said to a peer waits in its session until it is acknowledged, whatever connection it went over: when another
- * link takes over, all that the peer does not have yet is said again there, and what comes twice is heard once.
+ * The node whose name sorts first dials, so connections never race. The core chooses the link (`route`). After a failed
+ * dial the next link is tried immediately. Once all have failed, dialling resumes after a random 50 to 500 ms, or as
+ * soon as a heartbeat arrives (`onHeartbeat`). Messages stay in the session until they are acknowledged. When another
+ * link takes over, unacknowledged messages are resent and the receiver discards duplicates.
  *
- * Nothing here waits for a peer or a link: `send` puts bytes into buffers with bounds, and a peer that is slow or stopped,
- * or a link that swallows everything, costs its own buffer only.
+ * Nothing here blocks. `send` writes to bounded per-peer buffers, so a slow peer or a dead link does not affect others.
  */
 
 import { connect, type TLSSocket } from "node:tls";
@@ -28,15 +27,15 @@ import { type ListenerHost, PskListener } from "./psk-listener.js";
 import { acceptedMessageKeys, clientKeyId, clientOptions, type PskSettings } from "./tls-psk.js";
 
 const CONNECT_TIMEOUT_MS = 1000;
-/** Of a connection that stands, over the only link: both sides may be short of processor time. */
+/** Applies after the TCP connect if there is only one link. Generous, because either side may be short of CPU. */
 const HANDSHAKE_TIMEOUT_MS = 5000;
-/** While there is another link to try. */
+/** The lower bound when there is another link to try. */
 const SHORTEST_CONNECT_TIMEOUT_MS = 100;
 const REDIAL_MIN_MS = 50;
 const REDIAL_MAX_MS = 500;
-/** Until the best link is tried again by who is connected over another one. */
+/** How often the preferred link is retried while connected over another one. */
 const REVISIT_MS = 5000;
-/** A dial that nobody answered for so long when its peer is heard was sent while nobody could hear it. */
+/** A dial that has been pending this long when a heartbeat arrives was probably lost, and is restarted. */
 const STALE_DIAL_MS = 200;
 
 export type LinkMode = "passive" | "active";
@@ -49,13 +48,13 @@ export interface PeerLinksSettings extends PskSettings {
   readonly places: Places;
   /** Handles machines that connect with a join token. If absent, they are rejected. */
   readonly guests?: ListenerHost;
-  /** Bound of what waits for one peer; for tests that fill it. */
+  /** The send buffer limit per peer. Overridden by tests. */
   readonly sessionBytes?: number;
 }
 
 export type DeliverMessage = (from: NodeName, incarnation: number, message: PeerMessage) => void;
 
-/** The last connection with that daemon was closed by its own side, without a goodbye. */
+/** The peer closed its last connection without a goodbye, which indicates that its daemon has died. */
 export type PeerEnded = (peer: NodeName, incarnation: number) => void;
 
 interface Dial {
@@ -63,7 +62,7 @@ interface Dial {
   readonly link: number;
   readonly socket: TLSSocket;
   readonly sinceMs: number;
-  /** Once the handshake is done. */
+  /** Set once the TLS handshake is complete. */
   connection?: PeerConnection;
 }
 
@@ -72,7 +71,7 @@ interface Peer {
   readonly session: PeerSession;
   /** Best link first. */
   route: readonly number[];
-  /** After the hello, by link; the newest one last. */
+  /** Connections that have completed the hello, by link, newest last. */
   readonly connections: Map<number, PeerConnection>;
   readonly dials: Map<number, Dial>;
   /** Dials that failed since the last connection or change of the route. */
@@ -80,12 +79,12 @@ interface Peer {
   redial?: NodeJS.Timeout;
 }
 
-/** What a connection is about; `peer` once it has said who it is. */
+/** Metadata of a connection. `peer` and `incarnation` are set by the hello. */
 interface Line {
   /** The key that its handshake proved. */
   readonly keyId: string;
   readonly link: number;
-  /** Of a dialled one: the stream that our hello told of, before it was known which daemon answers. */
+  /** For a dialled connection: the stream number in our hello, sent before the peer's incarnation was known. */
   readonly announced?: number;
   peer?: Peer;
   incarnation?: number;
@@ -93,7 +92,7 @@ interface Line {
 
 export class PeerLinks {
   private readonly peers = new Map<NodeName, Peer>();
-  /** Also of nodes that have gone: one that comes back while its daemon lives goes on with the numbers that it knows. */
+  /** Kept for removed nodes too: if one is added back without restarting its daemon, its numbering continues. */
   private readonly sessions = new Map<NodeName, PeerSession>();
   private places: Places;
   private listeners: Bindings<PskListener> | undefined;
@@ -115,7 +114,7 @@ export class PeerLinks {
     this.ticker = setInterval(() => this.tick(), settings.tokenMs);
   }
 
-  /** Rejects when an own address is taken by another program, or none of them is on this machine. */
+  /** Rejects if one of this node's addresses is in use, or if none of them is local. */
   static async open(
     settings: PeerLinksSettings,
     logger: Logger,
@@ -142,7 +141,7 @@ export class PeerLinks {
     }
   }
 
-  /** Messages to that peer go over the first of these links, or over all of them. */
+  /** Sets the links to a peer, best first. Passive mode uses the first, active mode all of them. */
   route(name: NodeName, links: readonly number[]): void {
     const peer = this.peers.get(name);
     if (!peer || this.closed) return;
@@ -151,7 +150,7 @@ export class PeerLinks {
     this.steer(peer);
   }
 
-  /** An authentic heartbeat of that incarnation has come from there. */
+  /** Called for each authenticated heartbeat. Detects a restarted peer, and dials if there is no connection. */
   notice(name: NodeName, incarnation: number): void {
     const peer = this.peers.get(name);
     if (!peer || this.closed) return;
@@ -164,7 +163,7 @@ export class PeerLinks {
     this.steer(peer);
   }
 
-  /** What the core needs to judge whether messages from that peer get through. Undefined for an unknown peer. */
+  /** Statistics from which the core determines whether the peer's messages arrive. Undefined for an unknown peer. */
   sample(name: NodeName): ConnectionSample | undefined {
     const peer = this.peers.get(name);
     if (!peer) return undefined;
@@ -175,7 +174,7 @@ export class PeerLinks {
     return { receivedBytes: peer.session.receivedBytes, diagnosis: `TCP port ${this.settings.port} ${symptom}` };
   }
 
-  /** The nodes and their addresses are these from now on. */
+  /** Applies a new list of nodes and addresses. */
   follow(places: Places): void {
     const before = this.places;
     this.places = places;
@@ -205,7 +204,7 @@ export class PeerLinks {
     }
   }
 
-  /** Last messages are given a moment to leave. */
+  /** Waits briefly for pending messages to be sent. */
   async close(): Promise<void> {
     if (this.closed) return;
     this.closed = true;
@@ -227,7 +226,7 @@ export class PeerLinks {
     this.hangUp(peer, "it takes no messages");
   }
 
-  /** The newest connection is the one that the dialer wanted, once it is known to work. */
+  /** The connections to send on. In passive mode this is the newest confirmed one, which is the dialer's choice. */
   private carriers(peer: Peer): readonly PeerConnection[] {
     const all = [...peer.connections.values()];
     if (this.settings.mode === "active") return all;
@@ -239,7 +238,7 @@ export class PeerLinks {
     for (const connection of this.lines.keys()) connection.tick();
   }
 
-  // nodes and addresses
+  // Nodes and addresses
 
   private meetPeers(): void {
     const { self, incarnation, sessionBytes } = this.settings;
@@ -285,7 +284,7 @@ export class PeerLinks {
     this.steer(peer);
   }
 
-  // the side that is dialled
+  // Incoming connections
 
   private async listen(): Promise<void> {
     const { places, port, self } = this.settings;
@@ -324,13 +323,13 @@ export class PeerLinks {
     return peer.session;
   }
 
-  // the side that dials
+  // Outgoing connections
 
   private isDialer(peer: Peer): boolean {
     return compareNames(this.settings.self, peer.name) < 0;
   }
 
-  /** Dials what is to be connected and is not. */
+  /** Dials the links that should be connected, and aborts dials on other links. */
   private steer(peer: Peer): void {
     if (!this.isDialer(peer) || this.closed || this.peers.get(peer.name) !== peer) return;
     clearTimeout(peer.redial);
@@ -341,7 +340,7 @@ export class PeerLinks {
     for (const link of wanted) if (!peer.connections.has(link) && !peer.dials.has(link)) this.dial(peer, link);
   }
 
-  /** The first of the route; without any connection the next one after each failure. */
+  /** The preferred link. While there is no connection, each failure moves on to the next link. */
   private bestLink(peer: Peer): readonly number[] {
     const link = peer.connections.size > 0 ? peer.route[0] : peer.route[peer.failures % peer.route.length];
     return link === undefined ? [] : [link];
@@ -389,7 +388,7 @@ export class PeerLinks {
     });
   }
 
-  /** A link that does not answer must not cost much of a token while there are others; but all of them may be slow. */
+  /** With several links, starts at a fraction of the token timeout and doubles each round, in case all are slow. */
   private patience(peer: Peer): number {
     const { length } = peer.route;
     if (length < 2) return CONNECT_TIMEOUT_MS;
@@ -420,7 +419,7 @@ export class PeerLinks {
     peer.redial = setTimeout(() => this.steer(peer), redialAfter(peer));
   }
 
-  // both
+  // Both directions
 
   private hello(peer: Peer): PeerHello {
     const { cluster, self } = this.settings;
@@ -433,14 +432,14 @@ export class PeerLinks {
     return versionRefusal(hello);
   }
 
-  /** Why it is refused, if it is. */
+  /** Attaches a connection to its peer's session. Returns the reason if the hello is refused. */
   private adopt(peer: Peer | undefined, connection: PeerConnection, hello: PeerHello): string | undefined {
     const line = this.lines.get(connection);
     const refused = this.refusal(hello, peer);
     if (refused !== undefined || !peer || !line) return refused ?? "unknown";
     const { conversation } = peer.session;
     const old = peer.session.resume(hello, line.announced ?? peer.session.outgoing.stream);
-    // Frames of an earlier conversation that are still under way must not be taken for those of this one.
+    // Frames of the previous streams may still be in flight and must not be mistaken for new ones.
     if (peer.session.conversation !== conversation) this.hangUp(peer, "the peer has started anew");
     if (old !== undefined) return old;
     peer.connections.get(line.link)?.close("replaced by a newer connection");
@@ -498,12 +497,12 @@ export class PeerLinks {
     this.logger.info({ peer: peer.name, link: line.link, why }, `connection with ${peer.name} lost: ${why}`);
     const last = peer.connections.size === 0;
     if (connection.closedByPeer && last && !this.closed) this.peerEnded(peer.name, line.incarnation ?? 0);
-    // What waits for the peer goes on over a connection that is still there.
+    // Continue sending on the remaining connections.
     for (const carrier of this.carriers(peer)) carrier.pump();
   }
 }
 
-/** What is under way is left to end: on a busy machine a handshake may take longer than the next heartbeat. */
+/** Only an unanswered TCP connect is stale. On a busy machine, a handshake can outlast the heartbeat interval. */
 function isStale({ socket, sinceMs }: Dial): boolean {
   return socket.connecting && performance.now() - sinceMs >= STALE_DIAL_MS;
 }

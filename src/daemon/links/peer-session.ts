@@ -1,14 +1,13 @@
 /**
- * What this daemon and one peer's daemon have said to each other, across all connections between them.
+ * The message streams between this daemon and one peer, across reconnects.
  *
- * A session is with one incarnation of the peer. When another one is heard of, what waits for the old one is dropped:
- * a message must never reach a daemon that it was not meant for. Only what was said before any incarnation was known
- * waits for whichever comes first. Within a session every message arrives in order and at most once, and (as long as
- * the buffer does not overflow) exactly once.
+ * A session belongs to one incarnation of the peer. When a newer one appears, pending messages are dropped, because a
+ * message must never reach a daemon that it was not meant for. Messages queued before any incarnation was known go to
+ * the first one. Within a session, messages arrive in order and at most once; exactly once unless the buffer overflows.
  */
 import { OutgoingStream } from "./outgoing-stream.js";
 
-/** What a hello tells of one side's memory of the conversation. */
+/** One side's position in the session, as sent in its hello. */
 export interface Memory {
   readonly incarnation: number;
   readonly stream: number;
@@ -19,9 +18,9 @@ export interface Memory {
 
 export class PeerSession {
   readonly outgoing: OutgoingStream;
-  /** 0: none is known yet. */
+  /** 0 until the first incarnation is known. */
   peerIncarnation = 0;
-  /** From that incarnation, without handshakes. */
+  /** Bytes received from that incarnation, excluding handshakes. */
   receivedBytes = 0;
   private peerStream = 0;
   private received = 0;
@@ -43,7 +42,7 @@ export class PeerSession {
     };
   }
 
-  /** Which stream of which incarnation of the peer this is, and which one of ours. */
+  /** Identifies the peer's incarnation and both streams. Changes when any of them restarts. */
   get conversation(): string {
     return `${this.peerIncarnation} ${this.peerStream} ${this.outgoing.stream}`;
   }
@@ -52,7 +51,7 @@ export class PeerSession {
     return this.received;
   }
 
-  /** True when this is a newer incarnation than the one that the session was with. */
+  /** Records the peer's incarnation. Returns true if it is new, in which case the session starts over. */
   noticeIncarnation(incarnation: number): boolean {
     if (incarnation <= this.peerIncarnation) return false;
     if (this.peerIncarnation !== 0) this.outgoing.restart();
@@ -64,8 +63,8 @@ export class PeerSession {
   }
 
   /**
-   * Goes on where the two memories meet. Returns why that cannot be, if it cannot. `announced`: the stream of ours of which the
-   * peer was told on this connection; what belongs to another one must not be said over it.
+   * Resumes from the peer's position, or returns the reason why that is impossible. `announced` is the stream number
+   * that we sent on this connection; no other stream may use the connection.
    */
   resume(theirs: Memory, announced: number): string | undefined {
     if (theirs.incarnation < this.peerIncarnation) return "a newer daemon of this node has been heard";
@@ -81,7 +80,7 @@ export class PeerSession {
     return undefined;
   }
 
-  /** `repeated`: it had arrived over an earlier connection. `gap`: something before it is missing. */
+  /** Records an incoming message number. `repeated` is a duplicate; `gap` means that an earlier one is missing. */
   arrived(number: number): "new" | "repeated" | "gap" {
     if (number <= this.received) return "repeated";
     if (number > this.received + 1) return "gap";

@@ -1,4 +1,4 @@
-/** Where the nodes are: what links need of a layout. */
+/** The part of the membership configuration that links need: the id and addresses of each node. */
 import type { MembershipNode } from "../../core/cib/membership-config.js";
 import type { NodeName } from "../../core/model/names.js";
 

@@ -99,7 +99,7 @@ test("the environment of an agent", () => {
   const directories = {
     temporary: "/run/q/agents",
     watch: "/run/q/watch",
-    bequests: "/run/q/bequests",
+    bequests: "/run/q/handover-data",
     sbin: "/run/q/sbin",
     socket: "/run/q/quorated.sock",
     kept: "/var/lib/q/agents",
@@ -127,7 +127,7 @@ test("the environment of an agent", () => {
     HA_LOGFACILITY: "none",
     HA_debug: "0",
     QUORATE_WATCH: "/run/q/watch/vip",
-    QUORATE_BEQUEST: "/run/q/bequests/vip",
+    QUORATE_HANDOVER_DATA: "/run/q/handover-data/vip",
     QUORATE_SOCKET: "/run/q/quorated.sock",
     QUORATE_KEEP: "/var/lib/q/agents",
   });

@@ -2,19 +2,19 @@ import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 import { AgentTurns } from "../../../../src/daemon/executor/throttle.js";
 
-test("a few agents at once: deeds before looks, and one that hangs keeps nobody waiting", async () => {
+test("a few agents at once: actions before monitors, and one that hangs keeps nobody waiting", async () => {
   mock.timers.enable({ apis: ["setTimeout"] });
   try {
     const turns = new AgentTurns(2);
     const begun: string[] = [];
-    const take = (name: string, kind: "deeds" | "looks") =>
+    const take = (name: string, kind: "actions" | "monitors") =>
       turns.take(kind).then((end) => {
         begun.push(name);
         return end;
       });
-    const first = await take("first", "looks");
-    await take("hangs", "deeds");
-    const others = [take("look", "looks"), take("deed", "deeds"), take("another look", "looks")];
+    const first = await take("first", "monitors");
+    await take("hangs", "actions");
+    const others = [take("look", "monitors"), take("deed", "actions"), take("another look", "monitors")];
     await Promise.resolve();
     assert.deepEqual(begun, ["first", "hangs"]);
 

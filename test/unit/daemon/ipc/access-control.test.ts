@@ -34,7 +34,7 @@ const joe = { name: "joe", isProven: true };
 
 function judged(request: Request, caller = joe): string {
   const judgement = access.judged(caller, request);
-  return judgement.kind === "asked" ? judgement.request.kind : judgement.message;
+  return judgement.kind === "allowed" ? judgement.request.kind : judgement.message;
 }
 
 const meta = (resource: string) =>
@@ -62,7 +62,7 @@ test("a user may do what his roles let him, and is told what they lack", () => {
 
 test("a change is asked for as the whole that was judged, for the revision that it was judged by", () => {
   const judgement = access.judged(joe, { kind: "edit", edit: meta("g-web"), comment: "stop" });
-  assert.ok(judgement.kind === "asked" && judgement.request.kind === "replace-configuration");
+  assert.ok(judgement.kind === "allowed" && judgement.request.kind === "replace-configuration");
   const { base, configuration, comment } = judgement.request;
   assert.deepEqual([base, comment], [STATE.revision.version, "stop"]);
   const changed = configuration.resources.find(({ id }) => id === "g-web");
@@ -92,7 +92,7 @@ test("what is hidden is in no answer, and stays when he writes what he was shown
   const request = { kind: "replace-configuration", configuration: { ...shown, resources }, comment: "" } as const;
   const judgement = access.judged(joe, request);
   assert.ok(
-    judgement.kind === "asked" && judgement.request.kind === "replace-configuration",
+    judgement.kind === "allowed" && judgement.request.kind === "replace-configuration",
     JSON.stringify(judgement),
   );
   const { configuration } = judgement.request;
@@ -111,7 +111,7 @@ test("who may write a part may take it away, and what he cannot see stays", () =
   const configuration = { ...shown, resources: shown.resources.slice(1) };
   const caller = { name: "liz", isProven: true };
   const judgement = access.judged(caller, { kind: "replace-configuration", configuration, comment: "" });
-  assert.ok(judgement.kind === "asked" && judgement.request.kind === "replace-configuration");
+  assert.ok(judgement.kind === "allowed" && judgement.request.kind === "replace-configuration");
   assert.deepEqual(judgement.request.configuration, { ...LISTED, resources: LISTED.resources.slice(1) });
 });
 
@@ -138,5 +138,5 @@ test("nodeattr: covers the first attribute of a node", () => {
     const edit = { kind: "node-attribute", node: "lb2", set: { [name]: "on" }, remove: [] } as const;
     return new AccessControl(() => state).judged(joe, { kind: "edit", edit, comment: "" }).kind;
   };
-  assert.deepEqual([set("standby"), set("maintenance")], ["asked", "refused"]);
+  assert.deepEqual([set("standby"), set("maintenance")], ["allowed", "refused"]);
 });
