@@ -139,12 +139,12 @@ export class Daemon {
     const events: ExecutorEvents = {
       processGone: (resource) => loop.input({ kind: "process-gone", resource }),
       addressGone: (resource, what) => loop.input({ kind: "address-gone", resource, what }),
-      bequest: (resource, text) => loop.input({ kind: "bequest", resource, text }),
+      handoverData: (resource, text) => loop.input({ kind: "bequest", resource, text }),
       addressesChanged: async (resource, addresses) => lifetimes.track(resource, addresses),
     };
     const { runDir, stateDir } = this.settings.config;
-    const places = { runDirectory: runDir, stateDirectory: stateDir, socket: IpcServer.socketPath(runDir) };
-    const executor = new ExecutorProxy(places, events, this.logger, this.ends.onFatal);
+    const paths = { runDirectory: runDir, stateDirectory: stateDir, socket: IpcServer.socketPath(runDir) };
+    const executor = new ExecutorProxy(paths, events, this.logger, this.ends.onFatal);
     this.closers.unshift(() => executor.close());
     return executor;
   }
@@ -176,15 +176,15 @@ export class Daemon {
     const { config, self } = this.settings;
     const { cluster, port, tokenMs, linkMode: mode } = config;
     // what the cluster has agreed upon counts, not the file: that may be older
-    const places = loop.state().layout.nodes;
-    const common = { cluster, ...linkKeysOf(loop.keyring()), self, incarnation, port, places };
+    const nodes = loop.state().layout.nodes;
+    const common = { cluster, ...linkKeysOf(loop.keyring()), self, incarnation, port, nodes };
     const guests: ListenerHost = {
       keyFor: (identity) => this.desk?.keyFor(identity),
       accept: (socket, identity) => void this.desk?.accept(socket, identity),
     };
     const messages = await this.opened(
       PeerLinks.open(
-        { ...common, tokenMs, mode, guests },
+        { ...common, tokenMs, mode, joinServer: guests },
         this.logger,
         (from, sender, message) => loop.input({ kind: "message", from, incarnation: sender, message }),
         (peer, ended) => loop.input({ kind: "connection-closed", peer, incarnation: ended }),
@@ -192,11 +192,11 @@ export class Daemon {
     );
     const heartbeats = await this.opened(
       HeartbeatLinks.open(common, this.logger, (from, link, heartbeat) => {
-        messages.notice(from, heartbeat.incarnation);
+        messages.onHeartbeat(from, heartbeat.incarnation);
         loop.input({ kind: "heartbeat", from, link, heartbeat, connection: messages.sample(from) });
       }),
     );
-    const carriers = new CarrierWatch(self, places, (lostOn) => loop.input({ kind: "carrier", lostOn }));
+    const carriers = new CarrierWatch(self, nodes, (lostOn) => loop.input({ kind: "carrier", lostOn }));
     this.closers.unshift(() => carriers.close());
     return { messages, heartbeats, carriers };
   }
@@ -227,9 +227,9 @@ export class Daemon {
         const { nodes } = layout;
         file.follow(layout);
         this.logger.info({ nodes }, "the nodes and their addresses as the cluster has agreed upon them");
-        heartbeats.follow(nodes);
-        messages.follow(nodes);
-        carriers.follow(nodes);
+        heartbeats.setNodes(nodes);
+        messages.setNodes(nodes);
+        carriers.setNodes(nodes);
       },
       watchdog: (act, empty) => watchdog?.act(act, empty),
       reboot: () => {
@@ -239,7 +239,7 @@ export class Daemon {
       route: (peer, links) => messages.route(peer, links),
       announce: () => executor.notify("announceAddresses"),
       lease: (resource, seconds) => parts.lifetimes.set(resource, seconds),
-      bequest: (resource, text) => executor.notify("keepBequest", resource, text),
+      bequest: (resource, text) => executor.notify("storeHandoverData", resource, text),
       alert: (run) => executor.notify("alert", run),
       changed: () => commands.changed(),
       trace: (event) => logTrace(this.logger, event),

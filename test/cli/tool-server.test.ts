@@ -19,7 +19,7 @@ async function agent(context: TestContext) {
   const daemon = await cannedDaemon(clusterState());
   const helper = new ToolProcess(join(temporaryDirectory(context), "tools"), daemon.socket, pino({ level: "silent" }));
   context.after(() => Promise.all([helper.close(), daemon.close()]));
-  helper.begin();
+  helper.ensureListening();
   await eventually("it listens", () => existsSync(helper.path));
   const call = async (environment: Readonly<Record<string, string>>, name: string, ...args: readonly string[]) => {
     const env = { ...process.env, QUORATE_SOCKET: daemon.socket, OCF_RESOURCE_INSTANCE: "db", ...environment };
@@ -59,8 +59,8 @@ test("a helper that cannot be begun keeps no agent from running, and is complain
   const said: string[] = [];
   const logger = pino({ level: "warn" }, { write: (line) => said.push(line) });
   const helper = new ToolProcess("/dev/null/tools", "/nowhere", logger);
-  helper.begin();
-  helper.begin();
+  helper.ensureListening();
+  helper.ensureListening();
   assert.equal(said.length, 1);
   assert.match(said[0] ?? "", /unavailable.*ENOTDIR/);
 });

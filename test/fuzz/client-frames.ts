@@ -53,7 +53,7 @@ export class ClientFrameFuzz {
     this.greeted = false;
     this.open = new Set();
     this.client = new IpcClient(this.socket, this.random.chance(0.3), {
-      callerOf: ({ user }) => ({ name: user, isProven: true }),
+      authenticate: ({ user }) => ({ name: user, isProven: true }),
       onRefused: () => undefined,
       onRequest: (_client, id) => this.asked.push(id),
       stateFor: () => undefined,
@@ -138,7 +138,7 @@ export class ClientFrameFuzz {
   }
 
   private hangUp(): void {
-    this.client?.hangUp("the fuzzer hung up");
+    this.client?.disconnect("the fuzzer hung up");
     this.client = undefined;
   }
 

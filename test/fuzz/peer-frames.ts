@@ -165,7 +165,7 @@ export class PeerFrameFuzz {
   /** `spared`: not before the session has heard of a newer daemon. */
   private harmful(what: string, bytes: Buffer, spared = false): void {
     const before = this.session.receivedUpTo;
-    if (spared && this.session.peerIncarnation === 0) this.session.noticeIncarnation(5000);
+    if (spared && this.session.peerIncarnation === 0) this.session.observeIncarnation(5000);
     this.arrive(bytes);
     if (what !== "noise in a frame") {
       assert.deepEqual([this.delivered.length, this.closedNow()], [0, true], `${what} ends the connection`);
@@ -178,7 +178,7 @@ export class PeerFrameFuzz {
   private hangUp(): void {
     this.connection?.close("the fuzzer hung up");
     this.connection = undefined;
-    if (this.session.peerIncarnation !== 5000) this.session.noticeIncarnation(5000);
+    if (this.session.peerIncarnation !== 5000) this.session.observeIncarnation(5000);
     assert.ok(this.session.peerIncarnation >= 5000 || this.session.peerIncarnation === 0);
   }
 

@@ -19,7 +19,7 @@ export class AddressLifetimes {
 
   /** Starting a process blocks the main thread, which must not happen in the middle of a failover. */
   constructor() {
-    this.running();
+    this.ensureProcess();
   }
 
   track(resource: ResourceId, addresses: readonly WatchedAddress[]): void {
@@ -30,8 +30,8 @@ export class AddressLifetimes {
   /** Sets the remaining lifetime in whole seconds. 0 removes the addresses now; Infinity makes them permanent. */
   set(resource: ResourceId, seconds: number): void {
     const addresses = this.addresses.get(resource) ?? [];
-    const lines = addresses.map((address) => commandFor(address, seconds));
-    if (lines.length > 0) this.running()?.stdin.write(lines.join(""));
+    const lines = addresses.map((address) => lifetimeCommand(address, seconds));
+    if (lines.length > 0) this.ensureProcess()?.stdin.write(lines.join(""));
   }
 
   close(): void {
@@ -39,7 +39,7 @@ export class AddressLifetimes {
     this.ip = undefined;
   }
 
-  private running(): ChildProcessByStdio<Writable, null, null> | undefined {
+  private ensureProcess(): ChildProcessByStdio<Writable, null, null> | undefined {
     if (this.ip) return this.ip;
     const ip = trySpawn(() =>
       spawn("sh", ["-c", `chrt --rr --pid ${PRIORITY} $$; exec ip -force -batch -`], {
@@ -48,20 +48,20 @@ export class AddressLifetimes {
       }),
     );
     if (ip instanceof Error) return undefined;
-    const ended = () => {
+    const onExit = () => {
       if (this.ip === ip) this.ip = undefined;
     };
-    ip.once("error", ended).once("exit", ended);
-    ip.stdin.on("error", ended);
+    ip.once("error", onExit).once("exit", onExit);
+    ip.stdin.on("error", onExit);
     this.ip = ip;
     return ip;
   }
 }
 
 /** IPv6 addresses stay deprecated, as the agent added them, so that outgoing connections do not use them as source. */
-function commandFor({ nic, address, prefix }: WatchedAddress, seconds: number): string {
-  const place = `${address}${prefix === undefined ? "" : `/${prefix}`} dev ${nic}`;
-  if (seconds === 0) return `address delete ${place}\n`;
+function lifetimeCommand({ nic, address, prefix }: WatchedAddress, seconds: number): string {
+  const target = `${address}${prefix === undefined ? "" : `/${prefix}`} dev ${nic}`;
+  if (seconds === 0) return `address delete ${target}\n`;
   const valid = Number.isFinite(seconds) ? seconds : "forever";
-  return `address change ${place} valid_lft ${valid} preferred_lft ${address.includes(":") ? 0 : valid}\n`;
+  return `address change ${target} valid_lft ${valid} preferred_lft ${address.includes(":") ? 0 : valid}\n`;
 }

@@ -15,9 +15,9 @@ export interface WatchedAddress {
   readonly prefix?: number;
 }
 
-export interface AddressNews {
+export interface AddressEvents {
   /** Called once per resource. `description` is for the log. */
-  readonly gone: (resource: ResourceId, what: string) => void;
+  readonly removed: (resource: ResourceId, description: string) => void;
   /** An interface that carries one of the resource's addresses has regained carrier. */
   readonly linkUp: (resource: ResourceId) => void;
 }
@@ -26,27 +26,27 @@ export class AddressWatch {
   private readonly watched = new Map<ResourceId, readonly WatchedAddress[]>();
   /** Interfaces that are known to have no carrier. */
   private readonly down = new Set<string>();
-  private readonly monitor = new NetworkMonitor((line) => this.take(line));
+  private readonly monitor = new NetworkMonitor((line) => this.handleLine(line));
 
-  constructor(private readonly news: AddressNews) {}
+  constructor(private readonly events: AddressEvents) {}
 
   /** Replaces the watched addresses of a resource. */
   watch(resource: ResourceId, addresses: readonly WatchedAddress[]): void {
     if (addresses.length === 0) this.watched.delete(resource);
     else this.watched.set(resource, addresses);
-    this.arm();
+    this.updateMonitor();
   }
 
-  forget(resource: ResourceId): void {
+  unwatch(resource: ResourceId): void {
     this.watch(resource, []);
   }
 
   close(): void {
     this.watched.clear();
-    this.arm();
+    this.updateMonitor();
   }
 
-  private arm(): void {
+  private updateMonitor(): void {
     if (this.watched.size > 0) {
       this.monitor.open();
       return;
@@ -55,29 +55,29 @@ export class AddressWatch {
     this.down.clear();
   }
 
-  private take(line: string): void {
+  private handleLine(line: string): void {
     const lost = DELETED.exec(line)?.groups;
-    if (lost) this.lose(lost.nic ?? "", lost.address ?? "");
+    if (lost) this.handleRemoval(lost.nic ?? "", lost.address ?? "");
     const link = LINK.exec(line)?.groups;
-    if (link) this.followLink(link.nic ?? "", (link.flags ?? "").split(",").includes("LOWER_UP"));
+    if (link) this.handleLinkState(link.nic ?? "", (link.flags ?? "").split(",").includes("LOWER_UP"));
   }
 
-  private lose(nic: string, address: string): void {
-    for (const resource of this.holders((held) => held.nic === nic && held.address === address)) {
-      this.forget(resource);
-      this.news.gone(resource, `${address} was taken off ${nic}`);
+  private handleRemoval(nic: string, address: string): void {
+    for (const resource of this.findResources((entry) => entry.nic === nic && entry.address === address)) {
+      this.unwatch(resource);
+      this.events.removed(resource, `${address} was taken off ${nic}`);
     }
   }
 
-  private followLink(nic: string, up: boolean): void {
+  private handleLinkState(nic: string, up: boolean): void {
     if (!up) this.down.add(nic);
     else if (this.down.delete(nic)) {
-      for (const resource of this.holders((held) => held.nic === nic)) this.news.linkUp(resource);
+      for (const resource of this.findResources((entry) => entry.nic === nic)) this.events.linkUp(resource);
     }
   }
 
-  private holders(which: (held: WatchedAddress) => boolean): readonly ResourceId[] {
-    return [...this.watched].filter(([, addresses]) => addresses.some(which)).map(([resource]) => resource);
+  private findResources(predicate: (entry: WatchedAddress) => boolean): readonly ResourceId[] {
+    return [...this.watched].filter(([, addresses]) => addresses.some(predicate)).map(([resource]) => resource);
   }
 }
 

@@ -17,9 +17,9 @@ import { FrameReader, frame } from "../../wire/framing.js";
 
 const PROGRAM = join(PACKAGE, "bin", "agent-launcher");
 /** A launcher that does not confirm a start within this time is considered hung. */
-const HANGS_MS: Millis = 10_000;
+const START_TIMEOUT_MS: Millis = 10_000;
 
-export interface Launch {
+export interface LaunchRequest {
   readonly path: string;
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
@@ -29,42 +29,42 @@ export interface Launch {
   readonly user?: { readonly uid: number; readonly gid: number };
 }
 
-export type ProgramEnd = { readonly rc: number } | { readonly signal: NodeJS.Signals; readonly launcherDied?: true };
+export type ExitStatus = { readonly rc: number } | { readonly signal: NodeJS.Signals; readonly launcherDied?: true };
 
-export interface LaunchNews {
+export interface LaunchEvents {
   /** The process is the leader of its own process group. */
   readonly started: (pid: number) => void;
   /** The program could not be started; no other event follows. `code` is an errno name such as ENOENT. */
   readonly failed: (code: string) => void;
-  readonly wrote: (descriptor: number, piece: Buffer) => void;
-  readonly ended: (end: ProgramEnd) => void;
+  readonly output: (descriptor: number, chunk: Buffer) => void;
+  readonly exited: (end: ExitStatus) => void;
   /** All output of the process and its descendants has been delivered. */
   readonly closed: () => void;
 }
 
-export function launch(request: Launch, news: LaunchNews): void {
+export function launch(request: LaunchRequest, events: LaunchEvents): void {
   const current = ensureLauncher();
-  if (current instanceof Error) news.failed(current.code ?? "EUNKNOWN");
-  else current.start(request, news);
+  if (current instanceof Error) events.failed(current.code ?? "EUNKNOWN");
+  else current.start(request, events);
 }
 
-export interface WatchNews {
-  readonly ended: () => void;
+export interface WatchEvents {
+  readonly exited: () => void;
   /** The process cannot be watched, so its exit will not be reported. */
   readonly failed: () => void;
 }
 
 /** Watches any process for its exit. Returns a function that cancels the watch. */
-export function watchProcess(pid: number, news: WatchNews): () => void {
+export function watchProcess(pid: number, events: WatchEvents): () => void {
   const current = ensureLauncher();
-  if (current instanceof Launcher) return current.watch(pid, news);
-  const failure = setImmediate(news.failed);
+  if (current instanceof Launcher) return current.watch(pid, events);
+  const failure = setImmediate(events.failed);
   return () => clearImmediate(failure);
 }
 
 function ensureLauncher(): Launcher | NodeJS.ErrnoException {
   if (launcher) return launcher;
-  const args = turnFile === undefined ? [] : [turnFile];
+  const args = lockFile === undefined ? [] : [lockFile];
   const child = trySpawn(() => spawn(PROGRAM, args, { detached: true, stdio: ["pipe", "pipe", "inherit"] }));
   if (child instanceof Error) return child;
   launcher = new Launcher(child);
@@ -75,135 +75,135 @@ function ensureLauncher(): Launcher | NodeJS.ErrnoException {
  * Call before the first launch. New agents then wait for the agents of the previous process that used this lock file,
  * which get one second to clean up after that process is killed.
  */
-export function followEarlierAgents(file: string): void {
-  turnFile = file;
+export function setLauncherLockFile(file: string): void {
+  lockFile = file;
 }
 
 let launcher: Launcher | undefined;
-let turnFile: string | undefined;
+let lockFile: string | undefined;
 
 interface Run {
-  readonly news: LaunchNews;
+  readonly events: LaunchEvents;
   /** The process group, while the agent runs. */
   group?: number;
   isClosed?: true;
   /** Runs until the launcher reports whether the agent has started. */
-  patience?: NodeJS.Timeout;
+  startTimer?: NodeJS.Timeout;
 }
 
 class Launcher {
   private readonly runs = new Map<number, Run>();
-  private readonly watches = new Map<number, WatchNews>();
-  private last = 0;
-  private underWay = 0;
+  private readonly watches = new Map<number, WatchEvents>();
+  private lastId = 0;
+  private runningCount = 0;
   private readonly frames = new FrameReader();
 
   constructor(private readonly child: ChildProcessByStdio<Writable, Readable, null>) {
-    this.child.on("error", ({ code = "EUNKNOWN" }: NodeJS.ErrnoException) => this.lose(code));
-    this.child.on("exit", () => this.lose("ECHILD"));
+    this.child.on("error", ({ code = "EUNKNOWN" }: NodeJS.ErrnoException) => this.handleLauncherExit(code));
+    this.child.on("exit", () => this.handleLauncherExit("ECHILD"));
     // The `exit` handler covers pipe errors.
     this.child.stdin.on("error", () => undefined);
     this.child.stdout.on("error", () => undefined);
-    this.child.stdout.on("data", (piece: Buffer) => this.hear(piece));
+    this.child.stdout.on("data", (chunk: Buffer) => this.handleData(chunk));
     this.child.unref();
     (this.child.stdin as Socket).unref();
   }
 
-  start({ path, args, environment, input, descriptors, user }: Launch, news: LaunchNews): void {
-    const number = ++this.last;
-    const run: Run = { news };
+  start({ path, args, environment, input, descriptors, user }: LaunchRequest, events: LaunchEvents): void {
+    const id = ++this.lastId;
+    const run: Run = { events };
     // Deferred, so that a daemon that was paused first reads the events that arrived in the meantime.
-    const loseIt = () => setImmediate(() => run.patience && this.child.kill("SIGKILL"));
-    run.patience = setTimeout(loseIt, HANGS_MS).unref();
-    this.runs.set(number, run);
-    this.underWay++;
+    const killLauncher = () => setImmediate(() => run.startTimer && this.child.kill("SIGKILL"));
+    run.startTimer = setTimeout(killLauncher, START_TIMEOUT_MS).unref();
+    this.runs.set(id, run);
+    this.runningCount++;
     const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
-    const who = user ? [user.uid, user.gid] : ["", ""];
-    this.ask([number, path, input, descriptors, ...who, variables.length, ...variables, ...args]);
+    const ids = user ? [user.uid, user.gid] : ["", ""];
+    this.send([id, path, input, descriptors, ...ids, variables.length, ...variables, ...args]);
     this.keepAlive();
   }
 
-  watch(pid: number, news: WatchNews): () => void {
-    const number = ++this.last;
-    this.watches.set(number, news);
-    this.ask([number, "", pid]);
+  watch(pid: number, events: WatchEvents): () => void {
+    const id = ++this.lastId;
+    this.watches.set(id, events);
+    this.send([id, "", pid]);
     return () => {
-      if (this.watches.delete(number)) this.ask([number, "", ""]);
+      if (this.watches.delete(id)) this.send([id, "", ""]);
     };
   }
 
-  private ask(words: readonly (string | number)[]): void {
-    this.child.stdin.write(frame(Buffer.concat(words.map((word) => frame(Buffer.from(String(word)))))));
+  private send(fields: readonly (string | number)[]): void {
+    this.child.stdin.write(frame(Buffer.concat(fields.map((field) => frame(Buffer.from(String(field)))))));
   }
 
   /** The launcher keeps the event loop alive only while agents are running. */
   private keepAlive(): void {
     const stdout = this.child.stdout as Socket;
-    if (this.underWay > 0) stdout.ref();
+    if (this.runningCount > 0) stdout.ref();
     else stdout.unref();
   }
 
-  private hear(piece: Buffer): void {
-    this.frames.push(piece);
-    for (let heard = this.frames.next(); heard; heard = this.frames.next())
-      this.take(heard.readUInt32BE(0), heard.toString("latin1", 4, 5), heard.subarray(5));
+  private handleData(chunk: Buffer): void {
+    this.frames.push(chunk);
+    for (let event = this.frames.next(); event; event = this.frames.next())
+      this.handleEvent(event.readUInt32BE(0), event.toString("latin1", 4, 5), event.subarray(5));
     this.keepAlive();
   }
 
-  private take(number: number, letter: string, content: Buffer): void {
-    const watch = this.watches.get(number);
+  private handleEvent(id: number, type: string, content: Buffer): void {
+    const watch = this.watches.get(id);
     if (watch) {
-      this.watches.delete(number);
-      if (letter === "x") watch.ended();
+      this.watches.delete(id);
+      if (type === "x") watch.exited();
       else watch.failed();
       return;
     }
-    const run = this.runs.get(number);
+    const run = this.runs.get(id);
     if (!run) return;
-    const { news } = run;
-    clearTimeout(run.patience);
-    delete run.patience;
-    switch (letter) {
+    const { events } = run;
+    clearTimeout(run.startTimer);
+    delete run.startTimer;
+    switch (type) {
       case "p":
         run.group = content.readUInt32BE(0);
-        news.started(run.group);
+        events.started(run.group);
         return;
       case "f":
-        this.underWay--;
-        this.runs.delete(number);
-        news.failed(getSystemErrorName(-content.readUInt32BE(0)));
+        this.runningCount--;
+        this.runs.delete(id);
+        events.failed(getSystemErrorName(-content.readUInt32BE(0)));
         return;
       case "x":
-        this.underWay--;
+        this.runningCount--;
         delete run.group;
-        if (run.isClosed) this.runs.delete(number);
-        news.ended(endOf(content.readUInt32BE(0)));
+        if (run.isClosed) this.runs.delete(id);
+        events.exited(decodeWaitStatus(content.readUInt32BE(0)));
         return;
       case "c":
         run.isClosed = true;
-        if (run.group === undefined) this.runs.delete(number);
-        news.closed();
+        if (run.group === undefined) this.runs.delete(id);
+        events.closed();
         return;
       default:
-        news.wrote(Number(letter), content);
+        events.output(Number(type), content);
     }
   }
 
-  private lose(code: string): void {
+  private handleLauncherExit(code: string): void {
     if (launcher === this) launcher = undefined;
     const unwatched = [...this.watches.values()];
     this.watches.clear();
     for (const { failed } of unwatched) failed();
     const lost = [...this.runs.values()];
     this.runs.clear();
-    for (const { news, group, patience } of lost) {
-      clearTimeout(patience);
-      if (patience) news.failed(code);
+    for (const { events, group, startTimer } of lost) {
+      clearTimeout(startTimer);
+      if (startTimer) events.failed(code);
       else if (group !== undefined) {
         signalGroup(group, "SIGKILL");
-        news.ended({ signal: "SIGKILL", launcherDied: true });
+        events.exited({ signal: "SIGKILL", launcherDied: true });
       }
-      news.closed();
+      events.closed();
     }
   }
 }
@@ -218,9 +218,9 @@ export function signalGroup(group: number, signal: NodeJS.Signals): void {
 }
 
 /** Decodes a wait(2) status. */
-function endOf(status: number): ProgramEnd {
-  const number = status & 0x7f;
-  if (number === 0) return { rc: (status >> 8) & 0xff };
-  const [signal = "SIGKILL"] = Object.entries(constants.signals).find(([, each]) => each === number) ?? [];
+function decodeWaitStatus(status: number): ExitStatus {
+  const id = status & 0x7f;
+  if (id === 0) return { rc: (status >> 8) & 0xff };
+  const [signal = "SIGKILL"] = Object.entries(constants.signals).find(([, each]) => each === id) ?? [];
   return { signal: signal as NodeJS.Signals };
 }

@@ -6,16 +6,16 @@
  * may inherit the pipes, so the result does not wait for the pipes to close; later output is read and discarded.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import { type LaunchNews, launch, type ProgramEnd, signalGroup } from "./agent-launcher.js";
+import { type ExitStatus, type LaunchEvents, launch, signalGroup } from "./agent-launcher.js";
 import { BoundedOutput } from "./bounded-output.js";
 
 const KILL_GRACE_MS = 1000;
 /** How long to wait for remaining output after the program exits. */
 const DRAIN_MS = 50;
 /** Bytes kept from each end of a shell trace. */
-const THIRD_BYTES = 128 * 1024;
+const TRACE_BYTES = 128 * 1024;
 /** Longer delays make setTimeout fire immediately. */
-const LONGEST_TIMER_MS = 2 ** 31 - 1;
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export interface AgentRun {
   readonly path: string;
@@ -26,24 +26,24 @@ export interface AgentRun {
   /** Bytes kept from the start of standard output. The default is enough for log messages. */
   readonly keptBytes?: number;
   /** Also capture descriptor 3, which carries the shell trace. */
-  readonly withThird?: true;
+  readonly captureTrace?: true;
   /** Defaults to the daemon's user. */
   readonly user?: { readonly uid: number; readonly gid: number };
 }
 
-interface Printed {
+interface AgentOutput {
   readonly stdout: string;
   readonly stderr: string;
   /** Output on descriptor 3. */
-  readonly third?: string;
+  readonly trace?: string;
 }
 
-export type AgentEnd =
-  | ({ readonly kind: "exited"; readonly rc: number } & Printed)
-  | ({ readonly kind: "signalled"; readonly signal: NodeJS.Signals; readonly launcherDied?: true } & Printed)
+export type AgentResult =
+  | ({ readonly kind: "exited"; readonly rc: number } & AgentOutput)
+  | ({ readonly kind: "signalled"; readonly signal: NodeJS.Signals; readonly launcherDied?: true } & AgentOutput)
   /** The agent was killed, unless `reason` describes another outcome. */
-  | ({ readonly kind: "timed-out"; readonly why?: string } & Printed)
-  | { readonly kind: "not-run"; readonly code: string; readonly why: string };
+  | ({ readonly kind: "timed-out"; readonly reason?: string } & AgentOutput)
+  | { readonly kind: "not-run"; readonly code: string; readonly reason: string };
 
 /** Process groups of running agents, so that they can be terminated when the daemon exits. */
 const running = new Set<number>();
@@ -61,26 +61,26 @@ export function isRepeatable(action: string | undefined): boolean {
  * Never rejects. A local error says nothing about the resource, and a failed stop gets the node fenced, so the run is
  * retried until its timeout.
  */
-export async function runAgent(run: AgentRun): Promise<AgentEnd> {
+export async function runAgent(run: AgentRun): Promise<AgentResult> {
   const deadline = performance.now() + run.timeoutMs;
-  let end = await runOnce(run);
-  while (shouldRetry(run, end) && deadline - performance.now() > 2 * RETRY_MS) {
+  let result = await runOnce(run);
+  while (shouldRetry(run, result) && deadline - performance.now() > 2 * RETRY_MS) {
     await delay(RETRY_MS);
-    end = await runOnce({ ...run, timeoutMs: Math.ceil(deadline - performance.now()) });
+    result = await runOnce({ ...run, timeoutMs: Math.ceil(deadline - performance.now()) });
   }
-  return end;
+  return result;
 }
 
-function shouldRetry({ args }: AgentRun, end: AgentEnd): boolean {
-  if (end.kind === "not-run" && TRANSIENT_ERRORS.includes(end.code)) return true;
-  const launcherDied = end.kind === "not-run" ? end.code === "ECHILD" : "launcherDied" in end;
+function shouldRetry({ args }: AgentRun, result: AgentResult): boolean {
+  if (result.kind === "not-run" && TRANSIENT_ERRORS.includes(result.code)) return true;
+  const launcherDied = result.kind === "not-run" ? result.code === "ECHILD" : "launcherDied" in result;
   return launcherDied && isRepeatable(args[0]);
 }
 
-function runOnce(run: AgentRun): Promise<AgentEnd> {
-  const { path, args, environment, input, user, withThird } = run;
+function runOnce(run: AgentRun): Promise<AgentResult> {
+  const { path, args, environment, input, user, captureTrace: withThird } = run;
   const request = { path, args, environment, input, descriptors: withThird ? 3 : 2, ...(user ? { user } : {}) };
-  return new Promise((resolve) => launch(request, new Running(run, resolve)));
+  return new Promise((resolve) => launch(request, new RunningAgent(run, resolve)));
 }
 
 /** Called when the daemon exits, since their results could no longer be processed. */
@@ -88,18 +88,18 @@ export function terminateRunningAgents(): void {
   for (const group of running) signalGroup(group, "SIGTERM");
 }
 
-class Running implements LaunchNews {
+class RunningAgent implements LaunchEvents {
   private readonly stdout: BoundedOutput;
   private readonly stderr = new BoundedOutput();
-  private readonly third = new BoundedOutput(THIRD_BYTES, THIRD_BYTES);
+  private readonly trace = new BoundedOutput(TRACE_BYTES, TRACE_BYTES);
   private limit: TimeLimit | undefined;
-  private end: ProgramEnd | undefined;
+  private status: ExitStatus | undefined;
   private isClosed = false;
 
   constructor(
     private readonly run: AgentRun,
     /** Only the first call counts. */
-    private readonly resolve: (end: AgentEnd) => void,
+    private readonly resolve: (end: AgentResult) => void,
   ) {
     this.stdout = new BoundedOutput(run.keptBytes);
   }
@@ -110,39 +110,39 @@ class Running implements LaunchNews {
   }
 
   failed(code: string): void {
-    this.noLongerRuns();
-    this.resolve({ kind: "not-run", code, why: `${this.run.path}: ${code}` });
+    this.markExited();
+    this.resolve({ kind: "not-run", code, reason: `${this.run.path}: ${code}` });
   }
 
-  wrote(descriptor: number, piece: Buffer): void {
-    const output = [this.stdout, this.stderr, this.third][descriptor - 1];
-    output?.add(piece);
+  output(descriptor: number, chunk: Buffer): void {
+    const output = [this.stdout, this.stderr, this.trace][descriptor - 1];
+    output?.add(chunk);
   }
 
-  ended(end: ProgramEnd): void {
-    this.end = end;
-    this.noLongerRuns();
+  exited(status: ExitStatus): void {
+    this.status = status;
+    this.markExited();
     // Descendants may keep the pipes open indefinitely, so wait only briefly.
-    if (this.isClosed) this.finish(end);
-    else setTimeout(() => this.finish(end), DRAIN_MS);
+    if (this.isClosed) this.finish(status);
+    else setTimeout(() => this.finish(status), DRAIN_MS);
   }
 
   closed(): void {
     this.isClosed = true;
-    if (this.end) this.finish(this.end);
+    if (this.status) this.finish(this.status);
   }
 
-  private noLongerRuns(): void {
+  private markExited(): void {
     if (this.limit) running.delete(this.limit.group);
-    this.limit?.over();
+    this.limit?.finish();
   }
 
-  private finish(end: ProgramEnd): void {
-    const third = this.run.withThird ? { third: this.third.text() } : {};
-    const printed = { stdout: this.stdout.text(), stderr: this.stderr.text(), ...third };
-    if (this.limit?.reached) this.resolve({ kind: "timed-out", ...printed });
-    else if ("signal" in end) this.resolve({ kind: "signalled", ...end, ...printed });
-    else this.resolve({ kind: "exited", ...end, ...printed });
+  private finish(status: ExitStatus): void {
+    const trace = this.run.captureTrace ? { third: this.trace.text() } : {};
+    const output = { stdout: this.stdout.text(), stderr: this.stderr.text(), ...trace };
+    if (this.limit?.reached) this.resolve({ kind: "timed-out", ...output });
+    else if ("signal" in status) this.resolve({ kind: "signalled", ...status, ...output });
+    else this.resolve({ kind: "exited", ...status, ...output });
   }
 }
 
@@ -156,10 +156,10 @@ class TimeLimit {
     timeoutMs: number,
   ) {
     // Deferred, so that a daemon that was paused sees a pending exit before the timeout.
-    this.timer = setTimeout(() => setImmediate(() => this.terminate()), Math.min(timeoutMs, LONGEST_TIMER_MS));
+    this.timer = setTimeout(() => setImmediate(() => this.terminate()), Math.min(timeoutMs, MAX_TIMER_MS));
   }
 
-  over(): void {
+  finish(): void {
     this.ended = true;
     clearTimeout(this.timer);
     // Kill any process in the group that ignored SIGTERM.

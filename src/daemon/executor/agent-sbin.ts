@@ -8,7 +8,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, statSync, symlinkSync } fro
 import { join } from "node:path";
 import { AGENT_TOOLS } from "../../agents/agent-files.js";
 
-const SYSTEM = "/usr/sbin";
+const SYSTEM_SBIN = "/usr/sbin";
 
 export class AgentSbin {
   private linkedAt: number | undefined;
@@ -20,7 +20,7 @@ export class AgentSbin {
   path(): string {
     try {
       const created = mkdirSync(this.directory, { recursive: true, mode: 0o755 }) !== undefined;
-      const changedAt = statSync(SYSTEM, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+      const changedAt = statSync(SYSTEM_SBIN, { throwIfNoEntry: false })?.mtimeMs ?? 0;
       if (created || this.linkedAt !== changedAt) this.link();
       this.linkedAt = changedAt;
     } catch {
@@ -31,13 +31,13 @@ export class AgentSbin {
   }
 
   private link(): void {
-    const wanted = new Map([...programs(SYSTEM), ...programs(AGENT_TOOLS)]);
+    const targets = new Map([...listPrograms(SYSTEM_SBIN), ...listPrograms(AGENT_TOOLS)]);
     const present = new Set(readdirSync(this.directory));
-    for (const name of present) if (!wanted.has(name)) rmSync(join(this.directory, name));
-    for (const [name, target] of wanted) if (!present.has(name)) symlinkSync(target, join(this.directory, name));
+    for (const name of present) if (!targets.has(name)) rmSync(join(this.directory, name));
+    for (const [name, target] of targets) if (!present.has(name)) symlinkSync(target, join(this.directory, name));
   }
 }
 
-function programs(directory: string): (readonly [string, string])[] {
+function listPrograms(directory: string): (readonly [string, string])[] {
   return existsSync(directory) ? readdirSync(directory).map((name) => [name, join(directory, name)]) : [];
 }

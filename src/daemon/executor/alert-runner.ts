@@ -9,64 +9,64 @@ import { SEARCH_PATH } from "../../agents/agent-files.js";
 import { type AlertRun, alertVariables } from "../../core/alerts/alert-runs.js";
 import { userIds } from "../accounts.js";
 import type { WorkerLogger } from "../log.js";
-import { type AgentEnd, runAgent } from "./agent-process.js";
+import { type AgentResult, runAgent } from "./agent-process.js";
 import { exitReason } from "./exit-reason.js";
 
-const AT_ONCE = 8;
-const MOST_WAITING = 200;
+const MAX_CONCURRENT = 8;
+const MAX_QUEUED = 200;
 const USER = "hacluster";
 const DATE_TIMEOUT_MS = 5000;
 
 export class AlertRunner {
   private waiting: AlertRun[] = [];
   private readonly busy = new Set<string>();
-  private leftOut = 0;
+  private dropped = 0;
 
   constructor(private readonly logger: WorkerLogger) {}
 
   run(run: AlertRun): void {
     this.waiting.push(run);
-    if (this.waiting.length > MOST_WAITING) {
+    if (this.waiting.length > MAX_QUEUED) {
       this.waiting.shift();
-      this.leftOut += 1;
+      this.dropped += 1;
     }
-    this.begin();
+    this.startQueued();
   }
 
-  private begin(): void {
-    while (this.busy.size < AT_ONCE) {
-      const next = this.waiting.find((run) => !this.busy.has(nameOf(run)));
+  private startQueued(): void {
+    while (this.busy.size < MAX_CONCURRENT) {
+      const next = this.waiting.find((run) => !this.busy.has(formatAlert(run)));
       if (!next) return;
       this.waiting = this.waiting.filter((run) => run !== next);
-      this.busy.add(nameOf(next));
-      void this.carryOut(next).then(() => {
-        this.busy.delete(nameOf(next));
-        this.begin();
+      this.busy.add(formatAlert(next));
+      void this.execute(next).then(() => {
+        this.busy.delete(formatAlert(next));
+        this.startQueued();
       });
     }
   }
 
-  private async carryOut(run: AlertRun): Promise<void> {
-    const end = await alertEnd(run);
+  private async execute(run: AlertRun): Promise<void> {
+    const result = await runAlertAgent(run);
     const { alert, recipient, timeoutMs } = run;
-    if (end.kind !== "exited" || end.rc !== 0)
+    if (result.kind !== "exited" || result.rc !== 0)
       this.logger.warn(
         { alert, recipient },
-        `alert ${nameOf(run)} failed: ${exitReason(end, timeoutMs) || "no reason given"}`,
+        `alert ${formatAlert(run)} failed: ${exitReason(result, timeoutMs) || "no reason given"}`,
       );
-    if (this.leftOut === 0 || this.waiting.length > 0) return;
-    this.logger.warn(`${this.leftOut} alerts were left out: more happened than their programs could take`);
-    this.leftOut = 0;
+    if (this.dropped === 0 || this.waiting.length > 0) return;
+    this.logger.warn(`${this.dropped} alerts were left out: more happened than their programs could take`);
+    this.dropped = 0;
   }
 }
 
-function nameOf({ alert, recipient }: AlertRun): string {
+function formatAlert({ alert, recipient }: AlertRun): string {
   return recipient === "" ? alert : `${alert} to ${recipient}`;
 }
 
-async function alertEnd({ path, timeoutMs, time, timestampFormat, environment }: AlertRun): Promise<AgentEnd> {
+async function runAlertAgent({ path, timeoutMs, time, timestampFormat, environment }: AlertRun): Promise<AgentResult> {
   const timestamps = alertVariables({
-    timestamp: await formatted(time, timestampFormat),
+    timestamp: await formatTimestamp(time, timestampFormat),
     timestamp_epoch: String(Math.floor(time / 1000)),
     timestamp_usec: String(Math.round((time % 1000) * 1000)),
   });
@@ -74,21 +74,21 @@ async function alertEnd({ path, timeoutMs, time, timestampFormat, environment }:
   const run = { path, args: [], environment: variables, input: "", timeoutMs };
   const user = process.getuid?.() === 0 ? await userIds(USER).catch((error: Error) => error) : undefined;
   // A failed lookup must not make the program run as root.
-  if (user instanceof Error) return { kind: "not-run", code: "EAGAIN", why: user.message };
-  const end = await runAgent({ ...run, ...(user ? { user } : {}) });
+  if (user instanceof Error) return { kind: "not-run", code: "EAGAIN", reason: user.message };
+  const result = await runAgent({ ...run, ...(user ? { user } : {}) });
   // EINVAL means that the user is not mapped in this user namespace. Fall back to the daemon's user.
-  return user && end.kind === "not-run" && end.code === "EINVAL" ? runAgent(run) : end;
+  return user && result.kind === "not-run" && result.code === "EINVAL" ? runAgent(run) : result;
 }
 
 /** Formats with date(1), since `timestamp-format` uses its syntax. */
-async function formatted(time: number, format: string): Promise<string> {
+async function formatTimestamp(time: number, format: string): Promise<string> {
   const { TZ } = process.env;
-  const end = await runAgent({
+  const result = await runAgent({
     path: "date",
     args: [`--date=@${(time / 1000).toFixed(3)}`, `+${format}`],
     environment: { PATH: SEARCH_PATH, LC_ALL: "C", ...(TZ === undefined ? {} : { TZ }) },
     input: "",
     timeoutMs: DATE_TIMEOUT_MS,
   });
-  return end.kind === "exited" && end.rc === 0 ? end.stdout.replace(/\n$/, "") : "";
+  return result.kind === "exited" && result.rc === 0 ? result.stdout.replace(/\n$/, "") : "";
 }

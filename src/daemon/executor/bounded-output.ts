@@ -12,10 +12,10 @@ export class BoundedOutput {
     private readonly tailBytes = TAIL_BYTES,
   ) {}
 
-  add(piece: Buffer): void {
+  add(chunk: Buffer): void {
     const room = this.headBytes - this.head.length;
-    if (room > 0) this.head = Buffer.concat([this.head, piece.subarray(0, room)]);
-    const rest = piece.subarray(Math.max(0, room));
+    if (room > 0) this.head = Buffer.concat([this.head, chunk.subarray(0, room)]);
+    const rest = chunk.subarray(Math.max(0, room));
     if (rest.length === 0) return;
     // Copy only the end of a large chunk, to keep a flood of output cheap.
     const all = Buffer.concat([this.tail, rest.subarray(-this.tailBytes)]);

@@ -14,7 +14,7 @@ import type { Logger } from "../log.js";
 import { RestartingWorker } from "../workers/restarting-worker.js";
 import type { WorkerProcess } from "../workers/worker-process.js";
 import { isRepeatable } from "./agent-process.js";
-import type { ExecutorPlaces } from "./executor.js";
+import type { ExecutorPaths } from "./executor.js";
 import type { ExecutorEvents, ExecutorService } from "./executor-worker.js";
 
 type Worker = WorkerProcess<ExecutorService>;
@@ -25,7 +25,7 @@ export class ExecutorProxy {
   private readonly activeDevices = new Set<ResourceId>();
 
   constructor(
-    private readonly places: Omit<ExecutorPlaces, "tools">,
+    private readonly paths: Omit<ExecutorPaths, "tools">,
     events: ExecutorEvents,
     logger: Logger,
     onFatal: (error: unknown) => void,
@@ -69,7 +69,7 @@ export class ExecutorProxy {
     await this.worker.terminate();
   }
 
-  private readonly prepare = (worker: Worker) => worker.call("open", this.places, this.activeDevices);
+  private readonly prepare = (worker: Worker) => worker.call("open", this.paths, this.activeDevices);
 }
 
 /** Reported like an agent that was killed, because it may have done part of its work. */

@@ -30,45 +30,45 @@ import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import type { OperationResult, OperationRun } from "../../core/protocol/host-io.js";
 import { AddressWatch, type WatchedAddress } from "./address-watch.js";
-import { followEarlierAgents } from "./agent-launcher.js";
-import { type AgentEnd, terminateRunningAgents } from "./agent-process.js";
+import { setLauncherLockFile } from "./agent-launcher.js";
+import { type AgentResult, terminateRunningAgents } from "./agent-process.js";
 import { AgentSbin } from "./agent-sbin.js";
 import { exitReason } from "./exit-reason.js";
-import { fenceAgentEnd, runFenceAgent } from "./fence-agent.js";
-import { BequestFiles } from "./handover-files.js";
-import { initScriptEnd } from "./init-script.js";
+import { invokeFenceAgent, runFenceAgent } from "./fence-agent.js";
+import { HandoverFiles } from "./handover-files.js";
+import { runInitScript } from "./init-script.js";
 import { type AgentDirectories, ocfEnvironment, watchFile } from "./ocf-environment.js";
-import { outcome } from "./outcome.js";
+import { toOutcome } from "./outcome.js";
 import { ProcessWatch } from "./process-watch.js";
 import { RunTraces } from "./run-traces.js";
 import { SystemdExecutor } from "./systemd-unit.js";
-import { AgentTurns } from "./throttle.js";
+import { AgentThrottle } from "./throttle.js";
 import type { ToolProcess } from "./tool-process.js";
 import { readWatchFile } from "./watch-file.js";
 
 /** Operations after which the resource does not run here. */
-const ENDING = ["stop", "migrate_to"];
+const STOPPING_OPERATIONS = ["stop", "migrate_to"];
 
-const ONLY_LOOKING: ReadonlySet<string> = new Set(["monitor", "notify", "validate-all", "announce"]);
-const RUNNING: ReadonlySet<number> = new Set([
+const READ_ONLY_OPERATIONS: ReadonlySet<string> = new Set(["monitor", "notify", "validate-all", "announce"]);
+const RUNNING_CODES: ReadonlySet<number> = new Set([
   ...[OcfRc.ok, OcfRc.promoted],
   ...[OcfRc.degraded, OcfRc.degradedPromoted],
 ]);
 /** Operations after which a resource runs with the parameters that they were given. */
-const BEGINNING: ReadonlySet<string> = new Set(["start", "promote", "migrate_from", "reload-agent"]);
+const STARTING_OPERATIONS: ReadonlySet<string> = new Set(["start", "promote", "migrate_from", "reload-agent"]);
 
-export interface ExecutorNews {
+export interface ExecutorCallbacks {
   readonly processGone: (resource: ResourceId) => void;
-  readonly addressGone: (resource: ResourceId, what: string) => void;
+  readonly addressGone: (resource: ResourceId, description: string) => void;
   /** The agent has written handover data, which must be sent to the other nodes. */
-  readonly bequest: (resource: ResourceId, text: string) => void;
+  readonly handoverData: (resource: ResourceId, text: string) => void;
   /** The addresses whose leases may be renewed. Resolves once no others will be. */
   readonly addressesChanged?: (resource: ResourceId, addresses: readonly WatchedAddress[]) => Promise<void>;
   /** A trace or another auxiliary file could not be written. */
-  readonly untraced: (why: string) => void;
+  readonly warn: (message: string) => void;
 }
 
-export interface ExecutorPlaces {
+export interface ExecutorPaths {
   /** Cleared on reboot. */
   readonly runDirectory: string;
   readonly stateDirectory: string;
@@ -87,41 +87,44 @@ export class Executor {
   /** For each resource with watched addresses: the addresses, and the operation that reported them. */
   private readonly announced = new Map<ResourceId, { spec: OperationSpec; addresses: readonly WatchedAddress[] }>();
   private readonly restartParameters = new RestartParameters();
-  private readonly bequests: BequestFiles;
+  private readonly handoverFiles: HandoverFiles;
   private readonly traces: RunTraces;
-  private readonly turns = new AgentTurns();
+  private readonly throttle = new AgentThrottle();
   private readonly systemd = new SystemdExecutor();
   /** For each busy resource, the completion of its last queued operation. */
   private readonly queues = new Map<ResourceId, Promise<unknown>>();
 
   constructor(
-    { runDirectory, stateDirectory, socket, tools }: ExecutorPlaces,
-    private readonly news: ExecutorNews,
+    { runDirectory, stateDirectory, socket, tools }: ExecutorPaths,
+    private readonly callbacks: ExecutorCallbacks,
     private readonly activeDevices = new Set<ResourceId>(),
   ) {
     this.directories = {
       temporary: join(runDirectory, "agents"),
       watch: join(runDirectory, "watch"),
-      bequests: join(runDirectory, "handover-data"),
-      kept: join(stateDirectory, "agents"),
+      handoverData: join(runDirectory, "handover-data"),
+      persistent: join(stateDirectory, "agents"),
       socket,
       ...(tools ? { tools: tools.path } : {}),
     };
     this.tools = tools;
-    this.bequests = new BequestFiles(this.directories.bequests);
-    this.traces = new RunTraces(join(stateDirectory, "trace"), news.untraced);
-    this.processes = new ProcessWatch(news.processGone);
-    this.addresses = new AddressWatch({ gone: news.addressGone, linkUp: (resource) => this.announce(resource) });
+    this.handoverFiles = new HandoverFiles(this.directories.handoverData);
+    this.traces = new RunTraces(join(stateDirectory, "trace"), callbacks.warn);
+    this.processes = new ProcessWatch(callbacks.processGone);
+    this.addresses = new AddressWatch({
+      removed: callbacks.addressGone,
+      linkUp: (resource) => this.announce(resource),
+    });
     this.createDirectories();
     this.sbin = new AgentSbin(join(runDirectory, "sbin"));
-    followEarlierAgents(join(runDirectory, "launcher.lock"));
+    setLauncherLockFile(join(runDirectory, "launcher.lock"));
   }
 
   /** Never rejects. */
   runOperation(spec: OperationRun): Promise<OperationResult> {
-    const asked = performance.now();
+    const queuedAt = performance.now();
     const before = this.queues.get(spec.resource) ?? Promise.resolve();
-    const done = before.then(() => this.inTurn(spec, asked));
+    const done = before.then(() => this.runThrottled(spec, queuedAt));
     this.queues.set(spec.resource, done);
     void done.then(() => {
       if (this.queues.get(spec.resource) === done) this.queues.delete(spec.resource);
@@ -140,8 +143,8 @@ export class Executor {
   }
 
   /** Stores handover data received from the node that last ran the resource. */
-  keepBequest(resource: ResourceId, text: string): void {
-    if (isFileName(resource)) this.bequests.keep(resource, text);
+  storeHandoverData(resource: ResourceId, text: string): void {
+    if (isFileName(resource)) this.handoverFiles.write(resource, text);
   }
 
   /** Sends SIGTERM to running agents and does not wait for them. */
@@ -155,36 +158,36 @@ export class Executor {
   private createDirectories(): void {
     // Services that third-party agents start as other users read their files from HA_RSCTMP.
     mkdirSync(this.directories.temporary, { recursive: true, mode: 0o755 });
-    for (const directory of [this.directories.watch, this.directories.kept, this.directories.bequests]) {
+    for (const directory of [this.directories.watch, this.directories.persistent, this.directories.handoverData]) {
       mkdirSync(directory, { recursive: true, mode: 0o700 });
     }
   }
 
   /** Housekeeping must not fail an operation: a failed stop gets the node fenced. */
-  private bestEffort(what: string, action: () => void): void {
+  private bestEffort(description: string, action: () => void): void {
     try {
       action();
     } catch (error) {
-      this.news.untraced(`could not ${what}: ${errorSummary(error)}`);
+      this.callbacks.warn(`could not ${description}: ${errorSummary(error)}`);
     }
   }
 
-  private async inTurn(spec: OperationRun, asked: number): Promise<OperationResult> {
-    const end = isProgram(spec.agent)
-      ? await this.turns.take(spec.operation === "monitor" ? "monitors" : "actions")
+  private async runThrottled(spec: OperationRun, queuedAt: number): Promise<OperationResult> {
+    const release = isProgram(spec.agent)
+      ? await this.throttle.acquire(spec.operation === "monitor" ? "monitors" : "actions")
       : undefined;
-    return this.carryOut(spec, Math.round(performance.now() - asked)).finally(end);
+    return this.execute(spec, Math.round(performance.now() - queuedAt)).finally(release);
   }
 
-  private async carryOut(spec: OperationRun, queueMs: number): Promise<OperationResult> {
-    const began = performance.now();
-    if (!ONLY_LOOKING.has(spec.operation)) await this.forget(spec.resource);
+  private async execute(spec: OperationRun, queueMs: number): Promise<OperationResult> {
+    const startedAt = performance.now();
+    if (!READ_ONLY_OPERATIONS.has(spec.operation)) await this.unwatch(spec.resource);
     // Read the metadata concurrently with the operation, which usually takes longer.
-    const restartNames = BEGINNING.has(spec.operation) ? this.restartNames(spec) : undefined;
-    const end = await this.agentEnd(spec).catch((error) => notRun(errorSummary(error)));
-    this.bestEffort(`update the watch on ${spec.resource}`, () => this.rewatch(spec, end));
-    const execMs = Math.round(performance.now() - began);
-    const result = { ...outcome(end), exitReason: exitReason(end, spec.timeoutMs), execMs, queueMs };
+    const restartNames = STARTING_OPERATIONS.has(spec.operation) ? this.restartNames(spec) : undefined;
+    const agentResult = await this.runByClass(spec).catch((error) => notRun(errorSummary(error)));
+    this.bestEffort(`update the watch on ${spec.resource}`, () => this.updateWatches(spec, agentResult));
+    const execMs = Math.round(performance.now() - startedAt);
+    const result = { ...toOutcome(agentResult), exitReason: exitReason(agentResult, spec.timeoutMs), execMs, queueMs };
     const names = isRunningAfter(spec, result.rc) ? await (restartNames ?? this.restartNames(spec)) : undefined;
     return { ...result, ...(names ? { restartNames: names } : {}) };
   }
@@ -193,72 +196,74 @@ export class Executor {
     return agent.class === "ocf" ? this.restartParameters.namesOf(agent) : undefined;
   }
 
-  private agentEnd(spec: OperationRun): Promise<AgentEnd> {
+  private runByClass(spec: OperationRun): Promise<AgentResult> {
     switch (spec.agent.class) {
       case "ocf":
-        return this.ocfEnd(spec);
+        return this.runOcfAgent(spec);
       case "stonith":
-        return this.deviceEnd(spec);
+        return this.runDeviceOperation(spec);
       case "lsb":
-        return this.scriptEnd(spec);
+        return this.runScript(spec);
       case "service":
-        return isProgram(spec.agent) ? this.scriptEnd(spec) : this.unitEnd(spec);
+        return isProgram(spec.agent) ? this.runScript(spec) : this.runUnitOperation(spec);
       case "systemd":
-        return this.unitEnd(spec);
+        return this.runUnitOperation(spec);
       default:
         return assertNever(spec.agent.class);
     }
   }
 
-  private async ocfEnd(spec: OperationRun): Promise<AgentEnd> {
+  private async runOcfAgent(spec: OperationRun): Promise<AgentResult> {
     const path = ocfAgentPath(spec.agent);
     if (path === undefined) return notRun(`${JSON.stringify(spec.agent.type)} cannot be the name of an agent`);
     if (!isFileName(spec.resource)) return notRun(`${JSON.stringify(spec.resource)} cannot be the id of a resource`);
     this.bestEffort("recreate the agents' directories", () => this.createDirectories());
     const environment = ocfEnvironment(spec, { ...this.directories, sbin: this.sbin.path() });
-    if (!environment.ok) return notRun(environment.why);
-    this.tools?.begin();
+    if (!environment.ok) return notRun(environment.reason);
+    this.tools?.ensureListening();
     const { timeoutMs, operation } = spec;
     const run = { path, args: [operation], environment: environment.variables, input: "", timeoutMs };
-    const end = await this.traces.run(run, spec);
-    const bequest = this.bequests.news(spec.resource);
-    if (bequest !== undefined) this.news.bequest(spec.resource, bequest);
-    return end.kind === "not-run" && end.code === "ENOENT" ? { ...end, why: `there is no agent ${path}` } : end;
+    const result = await this.traces.run(run, spec);
+    const handoverData = this.handoverFiles.readIfChanged(spec.resource);
+    if (handoverData !== undefined) this.callbacks.handoverData(spec.resource, handoverData);
+    return result.kind === "not-run" && result.code === "ENOENT"
+      ? { ...result, reason: `there is no agent ${path}` }
+      : result;
   }
 
-  private scriptEnd(spec: OperationRun): Promise<AgentEnd> {
-    return initScriptEnd(spec, (run) => this.traces.run(run, spec));
+  private runScript(spec: OperationRun): Promise<AgentResult> {
+    return runInitScript(spec, (run) => this.traces.run(run, spec));
   }
 
-  private async unitEnd(spec: OperationSpec): Promise<AgentEnd> {
-    const { end, pids } = await this.systemd.unitEnd(spec);
+  private async runUnitOperation(spec: OperationSpec): Promise<AgentResult> {
+    const { result: end, pids } = await this.systemd.run(spec);
     this.processes.watch(spec.resource, pids);
     return end;
   }
 
-  private async deviceEnd(spec: OperationSpec): Promise<AgentEnd> {
+  private async runDeviceOperation(spec: OperationSpec): Promise<AgentResult> {
     const device = spec.resource;
     switch (spec.operation) {
       case "stop":
         this.activeDevices.delete(device);
-        return answer(OcfRc.ok);
+        return syntheticResult(OcfRc.ok);
       case "monitor":
-        return this.activeDevices.has(device) ? reachDevice(spec) : answer(OcfRc.notRunning);
+        return this.activeDevices.has(device) ? monitorDevice(spec) : syntheticResult(OcfRc.notRunning);
       case "start": {
-        const end = await reachDevice(spec);
-        if (end.kind === "exited" && end.rc === OcfRc.ok) this.activeDevices.add(device);
-        return end;
+        const result = await monitorDevice(spec);
+        if (result.kind === "exited" && result.rc === OcfRc.ok) this.activeDevices.add(device);
+        return result;
       }
       default:
-        return answer(OcfRc.unimplemented, `a fence device has no ${spec.operation}`);
+        return syntheticResult(OcfRc.unimplemented, `a fence device has no ${spec.operation}`);
     }
   }
 
-  private rewatch(spec: OperationSpec, end: AgentEnd): void {
+  private updateWatches(spec: OperationSpec, result: AgentResult): void {
     if (spec.agent.class !== "ocf" || !isFileName(spec.resource)) return;
     const file = watchFile(spec.resource, this.directories);
-    const succeeded = end.kind === "exited" && RUNNING.has(end.rc);
-    if (ENDING.includes(spec.operation)) rmSync(file, { force: true });
+    const succeeded = result.kind === "exited" && RUNNING_CODES.has(result.rc);
+    if (STOPPING_OPERATIONS.includes(spec.operation)) rmSync(file, { force: true });
     else if (succeeded) this.watchAll(spec, file);
   }
 
@@ -268,15 +273,15 @@ export class Executor {
     this.addresses.watch(spec.resource, addresses);
     if (addresses.length === 0) return;
     this.announced.set(spec.resource, { spec, addresses });
-    void this.news.addressesChanged?.(spec.resource, addresses);
+    void this.callbacks.addressesChanged?.(spec.resource, addresses);
   }
 
-  private async forget(resource: ResourceId): Promise<void> {
-    this.processes.forget(resource);
-    this.addresses.forget(resource);
+  private async unwatch(resource: ResourceId): Promise<void> {
+    this.processes.unwatch(resource);
+    this.addresses.unwatch(resource);
     this.announced.delete(resource);
     // A renewal after the agent has removed an address would add it again. An earlier worker may have reported one.
-    await this.news.addressesChanged?.(resource, []);
+    await this.callbacks.addressesChanged?.(resource, []);
   }
 
   private announce(resource: ResourceId): void {
@@ -288,11 +293,11 @@ export class Executor {
 /** Whether the result of a start or probe shows that the resource is active with the operation's parameters. */
 function isRunningAfter({ operation, interval }: OperationSpec, rc: number): boolean {
   if (operation === "monitor") return interval === 0 && rc !== OcfRc.notRunning && rc !== OcfRc.notInstalled;
-  return rc === OcfRc.ok && BEGINNING.has(operation);
+  return rc === OcfRc.ok && STARTING_OPERATIONS.has(operation);
 }
 
 /** A result for an operation that needs no process. */
-function answer(rc: number, stderr = ""): AgentEnd {
+function syntheticResult(rc: number, stderr = ""): AgentResult {
   return { kind: "exited", rc, stdout: "", stderr };
 }
 
@@ -300,24 +305,24 @@ function answer(rc: number, stderr = ""): AgentEnd {
  * Runs the fence agent's monitor action. Its exit codes are not OCF codes, so every failure maps to a generic error.
  * Busy devices often fail, so the action is retried within the timeout (`pcmk_monitor_retries`).
  */
-async function reachDevice(spec: OperationSpec): Promise<AgentEnd> {
+async function monitorDevice(spec: OperationSpec): Promise<AgentResult> {
   const { run, tries } = monitorRun(spec);
-  const began = performance.now();
-  let end = await fenceAgentEnd(run);
-  for (let tried = 1; tried < tries && end.kind === "exited" && end.rc !== OcfRc.ok; tried++) {
-    const timeoutMs = run.timeoutMs - Math.round(performance.now() - began);
+  const startedAt = performance.now();
+  let result = await invokeFenceAgent(run);
+  for (let tried = 1; tried < tries && result.kind === "exited" && result.rc !== OcfRc.ok; tried++) {
+    const timeoutMs = run.timeoutMs - Math.round(performance.now() - startedAt);
     if (timeoutMs <= 0) break;
-    end = await fenceAgentEnd({ ...run, timeoutMs });
+    result = await invokeFenceAgent({ ...run, timeoutMs });
   }
-  return end.kind === "exited" && end.rc !== OcfRc.ok ? { ...end, rc: OcfRc.error } : end;
+  return result.kind === "exited" && result.rc !== OcfRc.ok ? { ...result, rc: OcfRc.error } : result;
 }
 
 function isFileName(id: ResourceId): boolean {
   return id !== "" && id !== "." && id !== ".." && !/[/\0]/.test(id);
 }
 
-function notRun(why: string): AgentEnd {
-  return { kind: "not-run", code: "EINVAL", why };
+function notRun(message: string): AgentResult {
+  return { kind: "not-run", code: "EINVAL", reason: message };
 }
 
 /** False for systemd units, which are controlled over D-Bus. */

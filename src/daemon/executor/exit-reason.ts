@@ -5,23 +5,25 @@
  * logged error (`Nov 22 00:50:41 ERROR: TEXT`), or the last line.
  */
 import { OcfRc } from "../../core/model/ocf.js";
-import type { AgentEnd } from "./agent-process.js";
+import type { AgentResult } from "./agent-process.js";
 
-const LONGEST = 300;
+const MAX_LENGTH = 300;
 /** Exit codes for which ordinary output is not an exit reason. */
 const EXPECTED: readonly number[] = [OcfRc.ok, OcfRc.notRunning, OcfRc.promoted];
 
-export function exitReason(end: AgentEnd, timeoutMs: number): string {
-  switch (end.kind) {
+export function exitReason(result: AgentResult, timeoutMs: number): string {
+  switch (result.kind) {
     case "not-run":
-      return oneLine(end.why);
+      return oneLine(result.reason);
     case "timed-out":
-      return oneLine(end.why ?? `killed after ${timeoutMs} ms${and(saidReason(end))}`);
+      return oneLine(result.reason ?? `killed after ${timeoutMs} ms${reasonSuffix(reportedReason(result))}`);
     case "signalled":
-      return oneLine(`killed by ${end.signal}${and(saidReason(end))}`);
+      return oneLine(`killed by ${result.signal}${reasonSuffix(reportedReason(result))}`);
     case "exited": {
-      const said = saidReason(end);
-      return oneLine(said ?? (EXPECTED.includes(end.rc) ? "" : (lastError(end.stderr) ?? lastLine(end.stderr) ?? "")));
+      const reported = reportedReason(result);
+      return oneLine(
+        reported ?? (EXPECTED.includes(result.rc) ? "" : (lastError(result.stderr) ?? lastLine(result.stderr) ?? "")),
+      );
     }
   }
 }
@@ -29,11 +31,17 @@ export function exitReason(end: AgentEnd, timeoutMs: number): string {
 /** Truncates text to one line and removes control characters. */
 export function oneLine(text: string): string {
   const line = text.replace(/[\s\p{Cc}\p{Cf}]+/gu, " ").trim();
-  return line.length > LONGEST ? `${line.slice(0, LONGEST - 1)}…` : line;
+  return line.length > MAX_LENGTH ? `${line.slice(0, MAX_LENGTH - 1)}…` : line;
 }
 
 /** Also searches the shell trace, which includes standard error under dash (run-traces.ts). */
-function saidReason({ stderr, third = "" }: { readonly stderr: string; readonly third?: string }): string | undefined {
+function reportedReason({
+  stderr,
+  third = "",
+}: {
+  readonly stderr: string;
+  readonly third?: string;
+}): string | undefined {
   return [...`${third}\n${stderr}`.matchAll(/^ocf[-_]exit[-_]reason:(.*)$/gm)].at(-1)?.[1]?.trim();
 }
 
@@ -45,6 +53,6 @@ function lastLine(text: string): string | undefined {
   return text.trimEnd().split("\n").at(-1);
 }
 
-function and(reason: string | undefined): string {
+function reasonSuffix(reason: string | undefined): string {
   return reason ? `: ${reason}` : "";
 }

@@ -6,45 +6,45 @@
 import { fenceAgentPath, SEARCH_PATH } from "../../agents/agent-files.js";
 import type { Values } from "../../core/cib/configuration.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
-import { type AgentEnd, runAgent } from "./agent-process.js";
+import { type AgentResult, runAgent } from "./agent-process.js";
 import { exitReason } from "./exit-reason.js";
-import { outcome } from "./outcome.js";
+import { toOutcome } from "./outcome.js";
 
 /** A device may list every machine in a data centre, and truncation must not drop the target. */
-const LONGEST_LIST = 512 * 1024;
+const MAX_OUTPUT_BYTES = 512 * 1024;
 
 const ENVIRONMENT = { PATH: SEARCH_PATH, LC_ALL: "C" };
 
 export async function runFenceAgent(spec: FenceAgentSpec): Promise<FenceAgentResult> {
-  return timedResult(spec, fenceAgentEnd);
+  return runTimed(spec, invokeFenceAgent);
 }
 
 /** Like `runFenceAgent`, with an explicit path to the agent. */
 export async function runFenceProgram(path: string, spec: FenceAgentSpec): Promise<FenceAgentResult> {
-  return timedResult(spec, (run) => programEnd(path, run));
+  return runTimed(spec, (run) => invokeProgram(path, run));
 }
 
-async function timedResult(
+async function runTimed(
   spec: FenceAgentSpec,
-  run: (spec: FenceAgentSpec) => Promise<AgentEnd>,
+  run: (spec: FenceAgentSpec) => Promise<AgentResult>,
 ): Promise<FenceAgentResult> {
-  const began = performance.now();
-  const end = await run(spec);
-  const output = end.kind === "not-run" ? "" : end.stdout;
-  const execMs = Math.round(performance.now() - began);
-  return { ...outcome(end), output, exitReason: exitReason(end, spec.timeoutMs), execMs };
+  const startedAt = performance.now();
+  const result = await run(spec);
+  const output = result.kind === "not-run" ? "" : result.stdout;
+  const execMs = Math.round(performance.now() - startedAt);
+  return { ...toOutcome(result), output, exitReason: exitReason(result, spec.timeoutMs), execMs };
 }
 
-export async function fenceAgentEnd(spec: Omit<FenceAgentSpec, "device">): Promise<AgentEnd> {
+export async function invokeFenceAgent(spec: Omit<FenceAgentSpec, "device">): Promise<AgentResult> {
   const path = fenceAgentPath(spec.agent);
   if (path === undefined) return notRun(`${JSON.stringify(spec.agent)} cannot be the name of a fence agent`);
-  return programEnd(path, spec);
+  return invokeProgram(path, spec);
 }
 
-async function programEnd(path: string, spec: Omit<FenceAgentSpec, "device">): Promise<AgentEnd> {
+async function invokeProgram(path: string, spec: Omit<FenceAgentSpec, "device">): Promise<AgentResult> {
   const input = fenceInput(spec);
   if (input === undefined) return notRun(`a parameter of ${spec.agent} contains a line end`);
-  const keptBytes = LONGEST_LIST;
+  const keptBytes = MAX_OUTPUT_BYTES;
   return runAgent({ path, args: [], environment: ENVIRONMENT, input, timeoutMs: spec.timeoutMs, keptBytes });
 }
 
@@ -54,6 +54,6 @@ function fenceInput(spec: { readonly action: string; readonly params: Values }):
   return lines.some((line) => /[\n\r\0]/.test(line)) ? undefined : `${lines.join("\n")}\n`;
 }
 
-function notRun(why: string): AgentEnd {
-  return { kind: "not-run", code: "EINVAL", why };
+function notRun(why: string): AgentResult {
+  return { kind: "not-run", code: "EINVAL", reason: why };
 }

@@ -7,9 +7,9 @@ import { join } from "node:path";
 import type { ResourceId } from "../../core/model/names.js";
 
 /** Longer data is truncated. */
-const LONGEST = 100_000;
+const MAX_LENGTH = 100_000;
 
-export class BequestFiles {
+export class HandoverFiles {
   private readonly known = new Map<ResourceId, string>();
 
   constructor(private readonly directory: string) {
@@ -17,14 +17,14 @@ export class BequestFiles {
   }
 
   /** Returns the file's content if it has changed since the last read or write. */
-  news(resource: ResourceId): string | undefined {
+  readIfChanged(resource: ResourceId): string | undefined {
     const text = this.read(resource);
     if (text === (this.known.get(resource) ?? "")) return undefined;
     this.known.set(resource, text);
     return text;
   }
 
-  keep(resource: ResourceId, text: string): void {
+  write(resource: ResourceId, text: string): void {
     this.known.set(resource, text);
     try {
       writeFileSync(join(this.directory, resource), text, { mode: 0o600 });
@@ -35,7 +35,7 @@ export class BequestFiles {
 
   private read(resource: ResourceId): string {
     try {
-      return readFileSync(join(this.directory, resource), "utf8").slice(0, LONGEST);
+      return readFileSync(join(this.directory, resource), "utf8").slice(0, MAX_LENGTH);
     } catch (error) {
       return (error as NodeJS.ErrnoException).code === "ENOENT" ? "" : (this.known.get(resource) ?? "");
     }

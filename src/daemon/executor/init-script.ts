@@ -7,7 +7,7 @@
 import { initScriptPath, SEARCH_PATH } from "../../agents/agent-files.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import type { AgentEnd, AgentRun } from "./agent-process.js";
+import type { AgentResult, AgentRun } from "./agent-process.js";
 
 const ENVIRONMENT = { PATH: SEARCH_PATH, LC_ALL: "C" };
 
@@ -15,21 +15,24 @@ const ACTIONS: Readonly<Record<string, string>> = { start: "start", stop: "stop"
 
 /** Dead with a pid file, dead with a lock file, not running. */
 const NOT_RUNNING: readonly number[] = [1, 2, 3];
-const HIGHEST_OF_OCF = OcfRc.notRunning;
+const MAX_SHARED_RC = OcfRc.notRunning;
 
-export async function initScriptEnd(
+export async function runInitScript(
   { agent, operation, timeoutMs }: OperationSpec,
-  run: (run: AgentRun) => Promise<AgentEnd>,
-): Promise<AgentEnd> {
+  run: (run: AgentRun) => Promise<AgentResult>,
+): Promise<AgentResult> {
   const path = initScriptPath(agent.type);
   const action = ACTIONS[operation];
   if (path === undefined) return notRun(`${JSON.stringify(agent.type)} cannot be the name of an init script`);
   if (action === undefined) {
     return { kind: "exited", rc: OcfRc.unimplemented, stdout: "", stderr: `an init script has no ${operation}` };
   }
-  const end = await run({ path, args: [action], environment: ENVIRONMENT, input: "", timeoutMs });
-  if (end.kind === "exited") return { ...end, rc: action === "status" ? statusRc(end.rc) : actionRc(end.rc) };
-  return end.kind === "not-run" && end.code === "ENOENT" ? { ...end, why: `there is no init script ${path}` } : end;
+  const result = await run({ path, args: [action], environment: ENVIRONMENT, input: "", timeoutMs });
+  if (result.kind === "exited")
+    return { ...result, rc: action === "status" ? statusRc(result.rc) : actionRc(result.rc) };
+  return result.kind === "not-run" && result.code === "ENOENT"
+    ? { ...result, reason: `there is no init script ${path}` }
+    : result;
 }
 
 function statusRc(rc: number): number {
@@ -38,9 +41,9 @@ function statusRc(rc: number): number {
 }
 
 function actionRc(rc: number): number {
-  return rc <= HIGHEST_OF_OCF ? rc : OcfRc.error;
+  return rc <= MAX_SHARED_RC ? rc : OcfRc.error;
 }
 
-function notRun(why: string): AgentEnd {
-  return { kind: "not-run", code: "EINVAL", why };
+function notRun(why: string): AgentResult {
+  return { kind: "not-run", code: "EINVAL", reason: why };
 }

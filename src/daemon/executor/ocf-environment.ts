@@ -12,14 +12,14 @@ export interface AgentDirectories {
   /** One watch file per resource (watch-file.ts). */
   readonly watch: string;
   /** One handover data file per resource (handover-files.ts). */
-  readonly bequests: string;
+  readonly handoverData: string;
   /** HA_SBIN_DIR: see agent-sbin.ts. */
   readonly sbin: string;
   readonly socket: string;
   /** QUORATE_TOOLS: the socket that bin/agent-call connects to. */
   readonly tools?: string;
   /** QUORATE_KEEP: agents' files that survive a reboot, such as the last good configuration. */
-  readonly kept: string;
+  readonly persistent: string;
 }
 
 /** The Pacemaker feature set, which agents use to detect cluster capabilities. */
@@ -32,22 +32,22 @@ const CHECK_LEVEL = "OCF_CHECK_LEVEL";
 
 export type Environment =
   | { readonly ok: true; readonly variables: Readonly<Record<string, string>> }
-  | { readonly ok: false; readonly why: string };
+  | { readonly ok: false; readonly reason: string };
 
 export function ocfEnvironment(spec: OperationSpec, directories: AgentDirectories): Environment {
-  const wrong = Object.entries(spec.params).find(([name, value]) => !PARAMETER.test(name) || value.includes("\0"));
-  if (wrong) return { ok: false, why: `parameter ${JSON.stringify(wrong[0])} cannot be handed to an agent` };
+  const invalid = Object.entries(spec.params).find(([name, value]) => !PARAMETER.test(name) || value.includes("\0"));
+  if (invalid) return { ok: false, reason: `parameter ${JSON.stringify(invalid[0])} cannot be handed to an agent` };
   const params = Object.entries(spec.params).map(([name, value]) => {
     return [name === CHECK_LEVEL ? name : `OCF_RESKEY_${name}`, value] as const;
   });
-  return { ok: true, variables: { ...Object.fromEntries(params), ...fixed(spec, directories) } };
+  return { ok: true, variables: { ...Object.fromEntries(params), ...standardVariables(spec, directories) } };
 }
 
 export function watchFile(resource: string, directories: Pick<AgentDirectories, "watch">): string {
   return join(directories.watch, resource);
 }
 
-function fixed(spec: OperationSpec, directories: AgentDirectories): Record<string, string> {
+function standardVariables(spec: OperationSpec, directories: AgentDirectories): Record<string, string> {
   return {
     ...agentEnvironment(spec.agent, spec.resource),
     OCF_RESOURCE_PROVIDER: spec.agent.provider ?? "heartbeat",
@@ -57,9 +57,9 @@ function fixed(spec: OperationSpec, directories: AgentDirectories): Record<strin
     HA_SBIN_DIR: directories.sbin,
     HA_debug: "0",
     QUORATE_WATCH: watchFile(spec.resource, directories),
-    QUORATE_HANDOVER_DATA: join(directories.bequests, spec.resource),
+    QUORATE_HANDOVER_DATA: join(directories.handoverData, spec.resource),
     QUORATE_SOCKET: directories.socket,
-    QUORATE_KEEP: directories.kept,
+    QUORATE_KEEP: directories.persistent,
     ...(directories.tools === undefined ? {} : { QUORATE_TOOLS: directories.tools }),
   };
 }

@@ -1,18 +1,18 @@
 /** Converts an agent's result to the core's operation outcome. */
 import { OcfRc } from "../../core/model/ocf.js";
 import type { OperationResult } from "../../core/protocol/host-io.js";
-import type { AgentEnd } from "./agent-process.js";
+import type { AgentResult } from "./agent-process.js";
 
-export function outcome(end: AgentEnd): Pick<OperationResult, "kind" | "rc"> {
-  switch (end.kind) {
+export function toOutcome(result: AgentResult): Pick<OperationResult, "kind" | "rc"> {
+  switch (result.kind) {
     case "exited":
-      return { kind: "exited", rc: end.rc };
+      return { kind: "exited", rc: result.rc };
     case "signalled":
     case "timed-out":
       // A signal from outside is a generic error. Only our own timeout counts as timed out.
-      return { kind: end.kind === "timed-out" ? "timed-out" : "exited", rc: OcfRc.error };
+      return { kind: result.kind === "timed-out" ? "timed-out" : "exited", rc: OcfRc.error };
     case "not-run":
-      return { kind: "not-run", rc: notRunRc(end.code) };
+      return { kind: "not-run", rc: notRunRc(result.code) };
   }
 }
 

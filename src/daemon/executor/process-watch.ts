@@ -13,82 +13,82 @@ import type { ResourceId } from "../../core/model/names.js";
 import { processStartTime } from "../process-start-time.js";
 import { watchProcess } from "./agent-launcher.js";
 
-const LOOK_MS: Millis = 10_000;
-const LOOK_UNTOLD_MS: Millis = 100;
+const SLOW_POLL_MS: Millis = 10_000;
+const FAST_POLL_MS: Millis = 100;
 
-interface Watched {
+interface WatchedProcess {
   readonly pid: number;
   readonly startTime: string;
   /** The kernel will report the exit, so fast polling is not needed. */
-  isTold: boolean;
+  hasPidfd: boolean;
   readonly stop: () => void;
 }
 
 export class ProcessWatch {
-  private readonly watched = new Map<ResourceId, readonly Watched[]>();
+  private readonly watched = new Map<ResourceId, readonly WatchedProcess[]>();
   private timer: { readonly everyMs: Millis; readonly interval: NodeJS.Timeout } | undefined;
 
-  constructor(private readonly gone: (resource: ResourceId) => void) {}
+  constructor(private readonly onExit: (resource: ResourceId) => void) {}
 
   /** Replaces the watched processes of a resource. */
   watch(resource: ResourceId, pids: readonly number[]): void {
     const before = this.watched.get(resource) ?? [];
     // The process exited during or after the agent's check. Report that after the agent's own result.
-    if (before.some((each) => pids.includes(each.pid) && isGone(each))) {
-      this.forget(resource);
-      setImmediate(() => this.gone(resource));
+    if (before.some((each) => pids.includes(each.pid) && hasExited(each))) {
+      this.unwatch(resource);
+      setImmediate(() => this.onExit(resource));
       return;
     }
-    const alive = pids.flatMap((pid) => before.find((each) => each.pid === pid) ?? this.begin(pid) ?? []);
+    const alive = pids.flatMap((pid) => before.find((each) => each.pid === pid) ?? this.startWatching(pid) ?? []);
     for (const each of before) if (!alive.includes(each)) each.stop();
     if (alive.length === 0) this.watched.delete(resource);
     else this.watched.set(resource, alive);
-    this.arm();
+    this.updateTimer();
   }
 
-  forget(resource: ResourceId): void {
+  unwatch(resource: ResourceId): void {
     for (const { stop } of this.watched.get(resource) ?? []) stop();
     this.watched.delete(resource);
-    this.arm();
+    this.updateTimer();
   }
 
   close(): void {
-    for (const resource of [...this.watched.keys()]) this.forget(resource);
+    for (const resource of [...this.watched.keys()]) this.unwatch(resource);
   }
 
-  private begin(pid: number): Watched | undefined {
+  private startWatching(pid: number): WatchedProcess | undefined {
     const startTime = processStartTime(pid);
     if (startTime === undefined) return undefined;
     const failed = () => {
-      watched.isTold = false;
-      this.arm();
+      watched.hasPidfd = false;
+      this.updateTimer();
     };
-    const watched: Watched = {
+    const watched: WatchedProcess = {
       pid,
       startTime,
-      isTold: true,
-      stop: watchProcess(pid, { ended: () => this.look(), failed }),
+      hasPidfd: true,
+      stop: watchProcess(pid, { exited: () => this.poll(), failed }),
     };
     return watched;
   }
 
-  private arm(): void {
+  private updateTimer(): void {
     const all = [...this.watched.values()].flat();
-    const everyMs = all.every(({ isTold }) => isTold) ? LOOK_MS : LOOK_UNTOLD_MS;
+    const everyMs = all.every(({ hasPidfd: isTold }) => isTold) ? SLOW_POLL_MS : FAST_POLL_MS;
     if (all.length > 0 && this.timer?.everyMs === everyMs) return;
     clearInterval(this.timer?.interval);
-    this.timer = all.length === 0 ? undefined : { everyMs, interval: setInterval(() => this.look(), everyMs) };
+    this.timer = all.length === 0 ? undefined : { everyMs, interval: setInterval(() => this.poll(), everyMs) };
   }
 
-  private look(): void {
+  private poll(): void {
     for (const [resource, processes] of [...this.watched]) {
-      if (!processes.some(isGone)) continue;
-      this.forget(resource);
-      this.gone(resource);
+      if (!processes.some(hasExited)) continue;
+      this.unwatch(resource);
+      this.onExit(resource);
     }
   }
 }
 
-function isGone({ pid, startTime }: Watched): boolean {
+function hasExited({ pid, startTime }: WatchedProcess): boolean {
   return processStartTime(pid) !== startTime;
 }

@@ -14,31 +14,35 @@ import { isSecretName, OBSCURED } from "../../core/cib/secrets.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { ocfWord } from "../../core/model/ocf.js";
 import type { OperationRun } from "../../core/protocol/host-io.js";
-import { type AgentEnd, type AgentRun, runAgent } from "./agent-process.js";
+import { type AgentResult, type AgentRun, runAgent } from "./agent-process.js";
 
 /** Per resource and operation. */
-export const MOST_TRACES = 100;
+export const MAX_TRACES = 100;
 
 const SHELL_TRACE = { OCF_TRACE_RA: "1", OCF_TRACE_FILE: "3" };
 
 export class RunTraces {
   constructor(
     private readonly directory: string,
-    private readonly failed: (why: string) => void,
+    private readonly onError: (message: string) => void,
   ) {}
 
   /** Like `runAgent`, but writes a trace if the operation asks for one. */
-  async run(run: AgentRun, spec: OperationRun): Promise<AgentEnd> {
+  async run(run: AgentRun, spec: OperationRun): Promise<AgentResult> {
     if (!spec.trace) return runAgent(run);
-    const began = new Date();
-    const traced: AgentRun = { ...run, environment: { ...run.environment, ...SHELL_TRACE }, withThird: true };
-    const end = await runAgent(traced);
-    const text = withoutSecrets(traceText(run, spec, end, began, new Date()), run.environment, spec.trace.hidden);
-    const directory = spec.trace.directory ?? join(this.directory, spec.resource);
-    void keep(directory, runName(spec), began, text).catch((error: Error) =>
-      this.failed(`${spec.resource}: no trace of its ${spec.operation}: ${error.message}`),
+    const startedAt = new Date();
+    const traced: AgentRun = { ...run, environment: { ...run.environment, ...SHELL_TRACE }, captureTrace: true };
+    const result = await runAgent(traced);
+    const text = withoutSecrets(
+      formatTrace(run, spec, result, startedAt, new Date()),
+      run.environment,
+      spec.trace.hidden,
     );
-    return end;
+    const directory = spec.trace.directory ?? join(this.directory, spec.resource);
+    void writeTrace(directory, runName(spec), startedAt, text).catch((error: Error) =>
+      this.onError(`${spec.resource}: no trace of its ${spec.operation}: ${error.message}`),
+    );
+    return result;
   }
 }
 
@@ -46,29 +50,29 @@ function runName({ resource, operation, interval }: OperationRun): string {
   return `${resource}.${operation}${interval > 0 ? `_${formatDuration(interval)}` : ""}`;
 }
 
-async function keep(directory: string, name: string, began: Date, text: string): Promise<void> {
+async function writeTrace(directory: string, name: string, startedAt: Date, text: string): Promise<void> {
   await mkdir(directory, { recursive: true, mode: 0o700 });
   const isTrace = (file: string) => file.startsWith(`${name}.`) && STAMP.test(file.slice(name.length + 1));
   const older = (await readdir(directory)).filter(isTrace).sort();
-  for (const file of older.slice(0, Math.max(0, older.length + 1 - MOST_TRACES)))
+  for (const file of older.slice(0, Math.max(0, older.length + 1 - MAX_TRACES)))
     await rm(join(directory, file), { force: true });
-  await writeFile(join(directory, `${name}.${stamp(began)}`), text, { mode: 0o600, flag: "wx" });
+  await writeFile(join(directory, `${name}.${formatStamp(startedAt)}`), text, { mode: 0o600, flag: "wx" });
 }
 
 /** Sorts chronologically. Contains no colon, which scp would take for a host separator. */
-function stamp(time: Date): string {
+function formatStamp(time: Date): string {
   return time.toISOString().replace(/[-:]/g, "");
 }
 
 const STAMP = /^\d{8}T\d{6}\.\d{3}Z$/;
 
-function traceText(run: AgentRun, spec: OperationRun, end: AgentEnd, began: Date, ended: Date): string {
+function formatTrace(run: AgentRun, spec: OperationRun, result: AgentResult, startedAt: Date, ended: Date): string {
   const environment = Object.entries(run.environment).map(([name, value]) => `${name}=${value}`);
-  const { stdout = "", stderr = "", third = "" } = end.kind === "not-run" ? {} : end;
+  const { stdout = "", stderr = "", trace: third = "" } = result.kind === "not-run" ? {} : result;
   return [
     `command: ${[run.path, ...run.args].join(" ")}`,
-    `began:   ${began.toISOString()}`,
-    `ended:   ${ended.toISOString()}, ${endWords(end, spec)}`,
+    `began:   ${startedAt.toISOString()}`,
+    `ended:   ${ended.toISOString()}, ${formatResult(result, spec)}`,
     ...section("environment", environment.sort().join("\n")),
     ...section("standard output", stdout),
     ...section("standard error", stderr),
@@ -77,16 +81,16 @@ function traceText(run: AgentRun, spec: OperationRun, end: AgentEnd, began: Date
   ].join("\n");
 }
 
-function endWords(end: AgentEnd, { timeoutMs }: OperationRun): string {
-  switch (end.kind) {
+function formatResult(result: AgentResult, { timeoutMs }: OperationRun): string {
+  switch (result.kind) {
     case "exited":
-      return `exit code ${end.rc} (${ocfWord(end.rc)})`;
+      return `exit code ${result.rc} (${ocfWord(result.rc)})`;
     case "signalled":
-      return `killed by ${end.signal}`;
+      return `killed by ${result.signal}`;
     case "timed-out":
       return `killed after ${formatDuration(timeoutMs)}, its timeout`;
     case "not-run":
-      return `not run: ${end.why}`;
+      return `not run: ${result.reason}`;
   }
 }
 

@@ -15,45 +15,45 @@ import { isDone, isSteady, type JobOutcome, SystemdUnits, type UnitState } from 
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import { processStartTime } from "../process-start-time.js";
-import type { AgentEnd } from "./agent-process.js";
+import type { AgentResult } from "./agent-process.js";
 import { addDropIn, removeDropIn } from "./unit-drop-in.js";
 
 /** With thousands of units, `systemctl daemon-reexec` takes seconds. */
-const LOOK_AGAIN_FOR_MS = 10_000;
-const LOOK_AGAIN_EVERY_MS = 100;
+const RETRY_WINDOW_MS = 10_000;
+const RETRY_INTERVAL_MS = 100;
 /** How long systemd may take to notice a process exit that the kernel has already reported to us. */
-const HEARS_WITHIN_MS = 2000;
+const EXIT_NOTICE_MS = 2000;
 const RUNNING: readonly string[] = ["active", "reloading", "refreshing"];
 const NOT_RUNNING: readonly string[] = ["inactive", "failed", "maintenance"];
 
-export interface UnitEnd {
-  readonly end: AgentEnd;
+export interface UnitResult {
+  readonly result: AgentResult;
   /** The main process of a running unit, to be watched. */
   readonly pids: readonly number[];
 }
 
-type Work = (unit: string, deadline: number) => Promise<UnitEnd>;
+type UnitAction = (unit: string, deadline: number) => Promise<UnitResult>;
 
 export class SystemdExecutor {
   private readonly units = new SystemdUnits();
-  private readonly work: Readonly<Record<string, Work>> = {
+  private readonly actions: Readonly<Record<string, UnitAction>> = {
     start: (unit, deadline) => this.start(unit, deadline),
     stop: (unit, deadline) => this.stop(unit, deadline),
     monitor: (unit, deadline) => this.monitor(unit, deadline),
   };
 
   /** Never rejects. */
-  async unitEnd({ agent, operation, timeoutMs }: OperationSpec): Promise<UnitEnd> {
+  async run({ agent, operation, timeoutMs }: OperationSpec): Promise<UnitResult> {
     const unit = unitName(agent.type);
     if (unit === undefined) return notRun("EINVAL", `${JSON.stringify(agent.type)} cannot be the name of a unit`);
-    const work = Object.hasOwn(this.work, operation) ? this.work[operation] : undefined;
-    if (work === undefined) return ended(OcfRc.unimplemented, `a unit of systemd has no ${operation}`);
+    const action = Object.hasOwn(this.actions, operation) ? this.actions[operation] : undefined;
+    if (action === undefined) return exited(OcfRc.unimplemented, `a unit of systemd has no ${operation}`);
     if (!systemdRuns()) return missing(operation, "systemd does not run on this machine");
     const deadline = performance.now() + timeoutMs;
     try {
-      return await persistent(() => work(unit, deadline), deadline);
+      return await withReconnect(() => action(unit, deadline), deadline);
     } catch (error) {
-      return failed(unit, error, timeoutMs);
+      return errorResult(unit, error, timeoutMs);
     }
   }
 
@@ -61,56 +61,56 @@ export class SystemdExecutor {
     this.units.close();
   }
 
-  private async monitor(unit: string, deadline: number): Promise<UnitEnd> {
-    const { state, pids } = await this.look(unit, deadline);
-    if (!isSteady(state)) return overTime(unit, state);
-    if (RUNNING.includes(state.active)) return { ...ended(OcfRc.ok), pids };
+  private async monitor(unit: string, deadline: number): Promise<UnitResult> {
+    const { state, pids } = await this.readState(unit, deadline);
+    if (!isSteady(state)) return stillPending(unit, state);
+    if (RUNNING.includes(state.active)) return { ...exited(OcfRc.ok), pids };
     if (state.load === "not-found") return missing("monitor", `there is no unit ${unit}`);
-    if (!NOT_RUNNING.includes(state.active)) return ended(OcfRc.error, `${unit} is ${state.active}`);
-    const why = state.active === "inactive" ? "" : await this.describe(unit, state, deadline);
-    return ended(OcfRc.notRunning, why);
+    if (!NOT_RUNNING.includes(state.active)) return exited(OcfRc.error, `${unit} is ${state.active}`);
+    const reason = state.active === "inactive" ? "" : await this.describe(unit, state, deadline);
+    return exited(OcfRc.notRunning, reason);
   }
 
   /** Reads the unit's state and main pid. Reads again if that process has exited, possibly between the two calls. */
-  private async look(unit: string, deadline: number): Promise<{ state: UnitState; pids: readonly number[] }> {
-    const until = Math.min(deadline, performance.now() + HEARS_WITHIN_MS);
-    for (let asked = 1; ; asked++) {
+  private async readState(unit: string, deadline: number): Promise<{ state: UnitState; pids: readonly number[] }> {
+    const until = Math.min(deadline, performance.now() + EXIT_NOTICE_MS);
+    for (let attempt = 1; ; attempt++) {
       const state = await this.units.steadyState(unit, deadline);
       if (!RUNNING.includes(state.active)) return { state, pids: [] };
       const { mainPid } = await this.units.service(state, deadline);
       if (mainPid > 0 && processStartTime(mainPid) !== undefined) return { state, pids: [mainPid] };
-      if ((mainPid === 0 && asked > 1) || performance.now() >= until) return { state, pids: [] };
-      if (mainPid > 0) await delay(LOOK_AGAIN_EVERY_MS);
+      if ((mainPid === 0 && attempt > 1) || performance.now() >= until) return { state, pids: [] };
+      if (mainPid > 0) await delay(RETRY_INTERVAL_MS);
     }
   }
 
-  private async start(unit: string, deadline: number): Promise<UnitEnd> {
+  private async start(unit: string, deadline: number): Promise<UnitResult> {
     const { load } = await this.units.state(unit, deadline);
     if (load === "not-found") return missing("start", `there is no unit ${unit}`);
     addDropIn(unit);
     await this.units.reloadIfNeeded(unit, deadline);
     const outcome = await this.units.start(unit, deadline);
-    if (!isDone(outcome.state)) return overTime(unit, outcome.state);
-    if (RUNNING.includes(outcome.state.active)) return this.running(outcome.state, deadline);
-    return ended(
+    if (!isDone(outcome.state)) return stillPending(unit, outcome.state);
+    if (RUNNING.includes(outcome.state.active)) return this.runningResult(outcome.state, deadline);
+    return exited(
       OcfRc.error,
-      `${await this.describe(unit, outcome.state, deadline)} after its start${jobWord(outcome)}`,
+      `${await this.describe(unit, outcome.state, deadline)} after its start${formatJobResult(outcome)}`,
     );
   }
 
-  private async stop(unit: string, deadline: number): Promise<UnitEnd> {
+  private async stop(unit: string, deadline: number): Promise<UnitResult> {
     const before = await this.units.state(unit, deadline);
-    const atRest = isDone(before) && NOT_RUNNING.includes(before.active);
-    const outcome = atRest ? { state: before, result: undefined } : await this.units.stop(unit, deadline);
-    if (!isDone(outcome.state)) return overTime(unit, outcome.state);
+    const isStopped = isDone(before) && NOT_RUNNING.includes(before.active);
+    const outcome = isStopped ? { state: before, result: undefined } : await this.units.stop(unit, deadline);
+    if (!isDone(outcome.state)) return stillPending(unit, outcome.state);
     if (!NOT_RUNNING.includes(outcome.state.active))
-      return ended(OcfRc.error, `${unit} is ${outcome.state.active} after its stop${jobWord(outcome)}`);
-    await this.handBack(unit, deadline);
-    return ended(OcfRc.ok);
+      return exited(OcfRc.error, `${unit} is ${outcome.state.active} after its stop${formatJobResult(outcome)}`);
+    await this.releaseUnit(unit, deadline);
+    return exited(OcfRc.ok);
   }
 
   /** Removes the drop-in. Errors are ignored, because the stop itself has succeeded. */
-  private async handBack(unit: string, deadline: number): Promise<void> {
+  private async releaseUnit(unit: string, deadline: number): Promise<void> {
     try {
       if (removeDropIn(unit)) await this.units.reloadIfNeeded(unit, deadline);
     } catch {
@@ -118,9 +118,9 @@ export class SystemdExecutor {
     }
   }
 
-  private async running(state: UnitState, deadline: number): Promise<UnitEnd> {
+  private async runningResult(state: UnitState, deadline: number): Promise<UnitResult> {
     const { mainPid } = await this.units.service(state, deadline);
-    return { ...ended(OcfRc.ok), pids: mainPid > 0 ? [mainPid] : [] };
+    return { ...exited(OcfRc.ok), pids: mainPid > 0 ? [mainPid] : [] };
   }
 
   private async describe(unit: string, state: UnitState, deadline: number): Promise<string> {
@@ -129,48 +129,48 @@ export class SystemdExecutor {
   }
 }
 
-function jobWord({ result }: JobOutcome): string {
+function formatJobResult({ result }: JobOutcome): string {
   return result === undefined || result === "done" ? "" : `, whose job ended with ${result}`;
 }
 
-async function persistent(work: () => Promise<UnitEnd>, deadline: number): Promise<UnitEnd> {
+async function withReconnect(action: () => Promise<UnitResult>, deadline: number): Promise<UnitResult> {
   for (let until: number | undefined; ; ) {
     try {
-      return await work();
+      return await action();
     } catch (error) {
       const now = performance.now();
-      until ??= Math.min(now + LOOK_AGAIN_FOR_MS, deadline);
-      if (!(error instanceof BusFailure && error.kind === "unreachable") || now + LOOK_AGAIN_EVERY_MS >= until)
+      until ??= Math.min(now + RETRY_WINDOW_MS, deadline);
+      if (!(error instanceof BusFailure && error.kind === "unreachable") || now + RETRY_INTERVAL_MS >= until)
         throw error;
-      await delay(LOOK_AGAIN_EVERY_MS);
+      await delay(RETRY_INTERVAL_MS);
     }
   }
 }
 
-function failed(unit: string, error: unknown, timeoutMs: number): UnitEnd {
+function errorResult(unit: string, error: unknown, timeoutMs: number): UnitResult {
   const { message } = error as Error;
-  if (!(error instanceof BusFailure) || error.kind !== "silent") return ended(OcfRc.error, `${unit}: ${message}`);
+  if (!(error instanceof BusFailure) || error.kind !== "silent") return exited(OcfRc.error, `${unit}: ${message}`);
   return timedOut(`${unit}: ${message}, for ${timeoutMs} ms`);
 }
 
-function overTime(unit: string, { active, sub, hasJob }: UnitState): UnitEnd {
+function stillPending(unit: string, { active, sub, hasJob }: UnitState): UnitResult {
   return timedOut(`${unit} is still ${active} (${sub})${hasJob ? ", its job goes on" : ""}`);
 }
 
-function timedOut(why: string): UnitEnd {
-  return { end: { kind: "timed-out", stdout: "", stderr: "", why }, pids: [] };
+function timedOut(reason: string): UnitResult {
+  return { result: { kind: "timed-out", stdout: "", stderr: "", reason }, pids: [] };
 }
 
 /** A unit that does not exist is already stopped. */
-function missing(operation: string, why: string): UnitEnd {
-  return operation === "stop" ? ended(OcfRc.ok) : notRun("ENOENT", why);
+function missing(operation: string, reason: string): UnitResult {
+  return operation === "stop" ? exited(OcfRc.ok) : notRun("ENOENT", reason);
 }
 
-function ended(rc: number, why = ""): UnitEnd {
-  const stderr = why && `ocf-exit-reason:${why.replace(/\s+/g, " ")}`;
-  return { end: { kind: "exited", rc, stdout: "", stderr }, pids: [] };
+function exited(rc: number, reason = ""): UnitResult {
+  const stderr = reason && `ocf-exit-reason:${reason.replace(/\s+/g, " ")}`;
+  return { result: { kind: "exited", rc, stdout: "", stderr }, pids: [] };
 }
 
-function notRun(code: string, why: string): UnitEnd {
-  return { end: { kind: "not-run", code, why }, pids: [] };
+function notRun(code: string, reason: string): UnitResult {
+  return { result: { kind: "not-run", code, reason }, pids: [] };
 }

@@ -7,31 +7,31 @@
 import { availableParallelism } from "node:os";
 import type { Millis } from "../../core/model/duration.js";
 
-const LONG_MS: Millis = 200;
+const MAX_HOLD_MS: Millis = 200;
 
-export class AgentTurns {
+export class AgentThrottle {
   private running = 0;
   private readonly waiting: Readonly<Record<"actions" | "monitors", (() => void)[]>> = { actions: [], monitors: [] };
 
-  constructor(private readonly atOnce = 2 * availableParallelism()) {}
+  constructor(private readonly limit = 2 * availableParallelism()) {}
 
   /** Waits for a slot and resolves with a function that releases it. Monitors wait behind all other actions. */
-  async take(kind: "actions" | "monitors"): Promise<() => void> {
-    if (this.running < this.atOnce) this.running++;
-    else await new Promise<void>((begin) => this.waiting[kind].push(begin));
-    let isOver = false;
-    const end = () => {
+  async acquire(kind: "actions" | "monitors"): Promise<() => void> {
+    if (this.running < this.limit) this.running++;
+    else await new Promise<void>((resume) => this.waiting[kind].push(resume));
+    let released = false;
+    const release = () => {
       clearTimeout(timer);
-      if (!isOver) this.next();
-      isOver = true;
+      if (!released) this.next();
+      released = true;
     };
-    const timer = setTimeout(end, LONG_MS);
-    return end;
+    const timer = setTimeout(release, MAX_HOLD_MS);
+    return release;
   }
 
   private next(): void {
-    const begin = this.waiting.actions.shift() ?? this.waiting.monitors.shift();
-    if (begin) begin();
+    const resume = this.waiting.actions.shift() ?? this.waiting.monitors.shift();
+    if (resume) resume();
     else this.running--;
   }
 }

@@ -30,7 +30,7 @@ export class ToolProcess {
   }
 
   /** Starts listening, unless it does already. Never throws: without the socket, each tool runs as its own process. */
-  begin(): void {
+  ensureListening(): void {
     if (this.server?.listening && existsSync(this.path)) return;
     this.server?.close();
     try {

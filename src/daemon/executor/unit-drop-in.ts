@@ -15,16 +15,16 @@ Restart=no
 /** Throws file system errors. */
 export function addDropIn(unit: string): void {
   if (!unit.endsWith(".service")) return;
-  const file = dropIn(unit);
-  if (contentOf(file) === CONTENT) return;
+  const file = dropInPath(unit);
+  if (readIfExists(file) === CONTENT) return;
   mkdirSync(dirname(file), { recursive: true, mode: 0o755 });
   writeFileSync(file, CONTENT, { mode: 0o644 });
 }
 
 /** Returns whether the drop-in existed. Throws file system errors. */
 export function removeDropIn(unit: string): boolean {
-  const file = dropIn(unit);
-  if (contentOf(file) === undefined) return false;
+  const file = dropInPath(unit);
+  if (readIfExists(file) === undefined) return false;
   rmSync(file, { force: true });
   try {
     rmdirSync(dirname(file));
@@ -34,11 +34,11 @@ export function removeDropIn(unit: string): boolean {
   return true;
 }
 
-function dropIn(unit: string): string {
+function dropInPath(unit: string): string {
   return join(runtimeUnits(), `${unit}.d`, "50-quorate.conf");
 }
 
-function contentOf(file: string): string | undefined {
+function readIfExists(file: string): string | undefined {
   try {
     return readFileSync(file, "utf8");
   } catch {

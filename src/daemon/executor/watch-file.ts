@@ -8,7 +8,7 @@ import { readFileSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import type { WatchedAddress } from "./address-watch.js";
 
-const LONGEST = 10_000;
+const MAX_LENGTH = 10_000;
 
 export interface WatchList {
   readonly pids: readonly number[];
@@ -16,7 +16,7 @@ export interface WatchList {
 }
 
 export function readWatchFile(file: string): WatchList {
-  const lines = contentOf(file)
+  const lines = readOrEmpty(file)
     .split("\n")
     .map((line) => line.split(/\s+/).filter(Boolean));
   return {
@@ -27,19 +27,19 @@ export function readWatchFile(file: string): WatchList {
       .map(Number),
     addresses: lines.flatMap(([first, nic, address, prefix = ""]) =>
       first === "address" && nic && address
-        ? [{ nic, address, ...(isPrefixOf(address, prefix) ? { prefix: Number(prefix) } : {}) }]
+        ? [{ nic, address, ...(isValidPrefixLength(address, prefix) ? { prefix: Number(prefix) } : {}) }]
         : [],
     ),
   };
 }
 
-function isPrefixOf(address: string, length: string): boolean {
+function isValidPrefixLength(address: string, length: string): boolean {
   return /^\d{1,3}$/.test(length) && Number(length) <= (isIPv6(address) ? 128 : 32);
 }
 
-function contentOf(file: string): string {
+function readOrEmpty(file: string): string {
   try {
-    return readFileSync(file, "latin1").slice(0, LONGEST);
+    return readFileSync(file, "latin1").slice(0, MAX_LENGTH);
   } catch {
     return "";
   }

@@ -35,74 +35,75 @@ import { childOf, element, type XmlElement } from "../../formats/cib-xml/xml-ele
 import type { Caller } from "./peer-credentials.js";
 
 /** For an allowed request, `message` replaces the text of the success response. */
-export type Judgement =
+export type AccessDecision =
   | { readonly kind: "allowed"; readonly request: Request; readonly message?: string }
   | Extract<Response, { readonly kind: "done" | "refused" }>;
 
 type Refused = Extract<Response, { readonly kind: "refused" }>;
 
-const UNKNOWN =
+const UNAUTHENTICATED =
   "access is controlled here (enable-acl), and nobody can see who you are: be a member of the group haclient, or haclient-ro";
 
 export class AccessControl {
   /** The visible part of the current configuration, by user. Cached because every status update includes it. */
-  private readonly shown = new WeakMap<Configuration, Map<string, Configuration>>();
+  private readonly visibleCache = new WeakMap<Configuration, Map<string, Configuration>>();
 
   constructor(private readonly state: () => ClusterState) {}
 
-  judged(caller: Caller, asked: Request): Judgement {
-    const request = "comment" in asked ? { ...asked, comment: truncate(asked.comment, PERMITTED_LIMITS.text) } : asked;
-    const user = this.userOf(caller);
+  authorize(caller: Caller, original: Request): AccessDecision {
+    const request =
+      "comment" in original ? { ...original, comment: truncate(original.comment, PERMITTED_LIMITS.text) } : original;
+    const user = this.resolveUser(caller);
     if (user.kind === "refused") return user;
     const { name, permissions } = user;
     if (
       request.kind === "replace-configuration" &&
       isRedacted(request.configuration) &&
-      !isRedacted(this.now().configuration)
+      !isRedacted(this.currentRevision().configuration)
     )
       return refused(`the configuration contains a hidden value (${OBSCURED}): write the real one`, "invalid");
     if (!permissions) return { kind: "allowed", request };
     const writes = request.kind === "replace-configuration" || request.kind === "edit";
-    const judgement = this.restricted(name, permissions, request);
+    const decision = this.checkRestricted(name, permissions, request);
     // Also if nothing would change: a reader must not add revisions to the history.
-    if (writes && judgement.kind !== "refused" && !permissions.some(({ kind }) => kind === "write"))
+    if (writes && decision.kind !== "refused" && !permissions.some(({ kind }) => kind === "write"))
       return denied(name, "change the configuration", "write");
-    return judgement;
+    return decision;
   }
 
-  private restricted(name: string, permissions: readonly Permission[], request: Request): Judgement {
+  private checkRestricted(name: string, permissions: readonly Permission[], request: Request): AccessDecision {
     switch (request.kind) {
       case "replace-configuration":
-        return this.replacement(name, permissions, request);
+        return this.authorizeReplacement(name, permissions, request);
       case "edit":
-        return this.edited(name, permissions, request);
+        return this.authorizeEdit(name, permissions, request);
       default: {
-        const refusal =
-          this.refusal(name, permissions, neededFor(request)) ??
-          this.refusal(name, permissions, alsoNeededFor(request)) ??
-          this.hiddenTarget(name, permissions, request);
-        return refusal ?? { kind: "allowed", request };
+        const denial =
+          this.checkPermission(name, permissions, neededFor(request)) ??
+          this.checkPermission(name, permissions, alsoNeededFor(request)) ??
+          this.checkTargetVisible(name, permissions, request);
+        return denial ?? { kind: "allowed", request };
       }
     }
   }
 
   /** Checks permission to create a join token, which lets its holder add a node. Returns undefined if allowed. */
-  inviting(caller: Caller): Refused | undefined {
-    const user = this.userOf(caller);
+  authorizeInvite(caller: Caller): Refused | undefined {
+    const user = this.resolveUser(caller);
     if (user.kind === "refused") return user;
-    return user.permissions && this.refusal(user.name, user.permissions, "whole");
+    return user.permissions && this.checkPermission(user.name, user.permissions, "whole");
   }
 
   /** The part of a response that the caller may see. */
-  visible(caller: Caller, full: Response): Response {
+  filterResponse(caller: Caller, full: Response): Response {
     if (!["state", "history", "journal"].includes(full.kind)) return full;
-    const user = this.userOf(caller);
+    const user = this.resolveUser(caller);
     if (user.kind === "refused") return user;
     const { name, permissions } = user;
     const response = withoutStashedValues(full, this.state().revision);
     if (!permissions || (writesCib(permissions) && readsAll(permissions))) return response;
     if (accessAt(permissions, "cib", "status") === "deny") return denied(name, "see the status", "read status");
-    if (response.kind === "journal" && this.hidden(name, permissions).size > 0)
+    if (response.kind === "journal" && this.hiddenResourceIds(name, permissions).size > 0)
       return denied(name, "read the journal, which speaks of all resources", "read cib");
     const seen = project(response, this.projection(name, permissions));
     if (seen.kind !== "state" || response.kind !== "state") return seen;
@@ -122,7 +123,7 @@ export class AccessControl {
     const current = this.state().revision;
     const { secrets = {} } = current;
     const configuration = (whole: Configuration) => {
-      const visible = this.configuration(whole, name, permissions);
+      const visible = this.filterConfiguration(whole, name, permissions);
       if (whole === current.configuration) return visible;
       return withParams(visible, (owner, param, value) => {
         if (secretOf(secrets, owner, param) !== undefined) return SECRET_MARK;
@@ -137,30 +138,30 @@ export class AccessControl {
     return { configuration, attributes: (attributes) => attributes, comment, output };
   }
 
-  private hidden(name: string, permissions: readonly Permission[]): ReadonlySet<string> {
-    const { configuration } = this.now();
-    return hiddenResources(configuration, this.configuration(configuration, name, permissions));
+  private hiddenResourceIds(name: string, permissions: readonly Permission[]): ReadonlySet<string> {
+    const { configuration } = this.currentRevision();
+    return hiddenResources(configuration, this.filterConfiguration(configuration, name, permissions));
   }
 
   /** `write status` and `write cib` do not extend to a resource that the user may not see. */
-  private hiddenTarget(name: string, permissions: readonly Permission[], request: Request): Refused | undefined {
+  private checkTargetVisible(name: string, permissions: readonly Permission[], request: Request): Refused | undefined {
     const id = request.kind === "ask-device" ? request.device : "resource" in request ? request.resource : undefined;
-    if (id === undefined || !this.hidden(name, permissions).has(id.replace(/:\d+$/, ""))) return undefined;
+    if (id === undefined || !this.hiddenResourceIds(name, permissions).has(id.replace(/:\d+$/, ""))) return undefined;
     return denied(name, `act on ${id}`, `read ref:${id}`);
   }
 
-  private userOf({
+  private resolveUser({
     name,
     isProven,
   }: Caller): { kind: "user"; name: string; permissions?: readonly Permission[] } | Refused {
     const { configuration } = this.state().revision;
     if (!isControlled(configuration)) return { kind: "user", name };
-    if (!isProven) return refused(UNKNOWN);
+    if (!isProven) return refused(UNAUTHENTICATED);
     const permissions = permissionsOf(name, configuration);
     return { kind: "user", name, ...(permissions ? { permissions } : {}) };
   }
 
-  private refusal(name: string, permissions: readonly Permission[], needed: Needed): Refused | undefined {
+  private checkPermission(name: string, permissions: readonly Permission[], needed: Needed): Refused | undefined {
     switch (needed) {
       case "look":
         return undefined;
@@ -171,111 +172,112 @@ export class AccessControl {
       case "whole":
         return writesCib(permissions) ? undefined : denied(name, "do that", "write cib");
       default:
-        return this.deniedEdit(name, permissions, needed);
+        return this.checkEditTargets(name, permissions, needed);
     }
   }
 
   /** Checks the elements that an edit addresses, whether or not it would change them. */
-  private deniedEdit(name: string, permissions: readonly Permission[], edit: Edit): Refused | undefined {
-    const { configuration, nodes } = this.now();
+  private checkEditTargets(name: string, permissions: readonly Permission[], edit: Edit): Refused | undefined {
+    const { configuration, nodes } = this.currentRevision();
     const before = edit.kind === "pin" ? { ...configuration, constraints: [] } : configuration;
     const edited = applyEdit(before, edit, nodes);
-    return edited.kind === "refused" ? edited : deniedElement(name, permissions, before, edited.configuration);
+    return edited.kind === "refused" ? edited : checkElements(name, permissions, before, edited.configuration);
   }
 
-  private edited(
+  private authorizeEdit(
     name: string,
     permissions: readonly Permission[],
     request: Extract<Request, { kind: "edit" }>,
-  ): Judgement {
-    const { configuration, nodes, version: base } = this.now();
+  ): AccessDecision {
+    const { configuration, nodes, version: base } = this.currentRevision();
     const edited = applyEdit(configuration, request.edit, nodes);
     if (edited.kind === "refused") return edited;
     const { message } = edited;
     // A user who can read every value has nothing to guess, and may be limited to certain values by an XPath.
-    const probed = !readsAll(permissions) && this.deniedEdit(name, permissions, withOtherValues(request.edit));
+    const probed = !readsAll(permissions) && this.checkEditTargets(name, permissions, withOtherValues(request.edit));
     if (probed) return probed;
-    if (edited.configuration === configuration) return { kind: "allowed", request: confirmation(this.state()), message };
-    const refusal = this.change(name, permissions, edited.configuration);
-    if (refusal) return refusal;
+    if (edited.configuration === configuration)
+      return { kind: "allowed", request: confirmation(this.state()), message };
+    const denial = this.checkChange(name, permissions, edited.configuration);
+    if (denial) return denial;
     const { comment } = request;
     const replaced = { kind: "replace-configuration", configuration: edited.configuration, base, comment } as const;
     return { kind: "allowed", request: { ...replaced, ...(request.attempt && { attempt: request.attempt }) }, message };
   }
 
   /** Merges a configuration that the user edited, based on the visible part, into the complete one. */
-  private replacement(
+  private authorizeReplacement(
     name: string,
     permissions: readonly Permission[],
     request: Extract<Request, { kind: "replace-configuration" }>,
-  ): Judgement {
-    const { configuration: now, version } = this.now();
+  ): AccessDecision {
+    const { configuration: now, version } = this.currentRevision();
     if (request.base && compareVersions(request.base, version) !== 0)
       return refused("the configuration has changed since: load it again", "conflict");
-    const shown = this.configuration(now, name, permissions);
+    const shown = this.filterConfiguration(now, name, permissions);
     // Checked first, because the outcome of merging would reveal whether a guess at a hidden value is right.
-    const visibly = shown !== now && deniedElement(name, permissions, shown, request.configuration);
-    if (visibly) return visibly;
-    const { xmlNotes: _, ...wanted } = request.configuration;
-    const whole = reconcile(shown, wanted, now);
+    const visibleDenial = shown !== now && checkElements(name, permissions, shown, request.configuration);
+    if (visibleDenial) return visibleDenial;
+    const { xmlNotes: _, ...submitted } = request.configuration;
+    const whole = reconcile(shown, submitted, now);
     if (whole.kind === "conflict")
       return refused(`${whole.paths.map(formatPath).join(", ")}: ${name} may not see all of it`);
     const { configuration } = whole;
-    const refusal = this.change(name, permissions, configuration);
-    return refusal ?? { kind: "allowed", request: { ...request, configuration, base: version } };
+    const denial = this.checkChange(name, permissions, configuration);
+    return denial ?? { kind: "allowed", request: { ...request, configuration, base: version } };
   }
 
-  private change(name: string, permissions: readonly Permission[], after: Configuration): Refused | undefined {
-    const before = this.now().configuration;
-    const refusal = deniedElement(name, permissions, before, after);
-    if (refusal) return refusal;
+  private checkChange(name: string, permissions: readonly Permission[], after: Configuration): Refused | undefined {
+    const before = this.currentRevision().configuration;
+    const denial = checkElements(name, permissions, before, after);
+    if (denial) return denial;
     const privileged = !writesCib(permissions) && privilegedChange(before, after);
     if (privileged) return denied(name, privileged, "write cib");
     if (writesCib(permissions) && permissions.every(({ kind }) => kind === "write")) return undefined;
-    const [was, is] = [unjudged(before), unjudged(after)];
-    const path = [...is.keys(), ...was.keys()].find(
-      (at) => was.has(at) !== is.has(at) || !sameData(was.get(at), is.get(at)),
+    const [oldValues, newValues] = [valuesOutsideCib(before), valuesOutsideCib(after)];
+    const path = [...newValues.keys(), ...oldValues.keys()].find(
+      (at) => oldValues.has(at) !== newValues.has(at) || !sameData(oldValues.get(at), newValues.get(at)),
     );
     return path === undefined
       ? undefined
       : refused(`${name} may not change ${path}: ACLs cannot judge it, because the CIB does not show it; ask root`);
   }
 
-  private now() {
+  private currentRevision() {
     const { revision, layout } = this.state();
     return { ...revision, nodes: Object.keys(layout.nodes) };
   }
 
-  private configuration(whole: Configuration, name: string, permissions: readonly Permission[]): Configuration {
-    const { configuration: inForce, nodes } = this.now();
-    const known = whole === inForce ? this.shown.get(whole)?.get(name) : undefined;
+  private filterConfiguration(whole: Configuration, name: string, permissions: readonly Permission[]): Configuration {
+    const { configuration: active, nodes } = this.currentRevision();
+    const known = whole === active ? this.visibleCache.get(whole)?.get(name) : undefined;
     if (known) return known;
-    const visible = visibleConfiguration(whole, cibOf(whole), nodes, permissions);
-    if (whole === inForce) {
-      const others = this.shown.get(whole) ?? new Map<string, Configuration>();
-      this.shown.set(whole, others.set(name, visible));
+    const visible = visibleConfiguration(whole, toCib(whole), nodes, permissions);
+    if (whole === active) {
+      const others = this.visibleCache.get(whole) ?? new Map<string, Configuration>();
+      this.visibleCache.set(whole, others.set(name, visible));
     }
     return visible;
   }
 }
 
-function cibOf(configuration: Configuration): XmlElement {
+function toCib(configuration: Configuration): XmlElement {
   return element("cib", {}, [configurationElement(configuration, {})]);
 }
 
-function unjudged(configuration: Configuration): ReadonlyMap<string, unknown> {
+function valuesOutsideCib(configuration: Configuration): ReadonlyMap<string, unknown> {
   return unjudgedValues(configuration, configurationOf(configurationElement(configuration, {})));
 }
 
-function deniedElement(
+function checkElements(
   name: string,
   permissions: readonly Permission[],
   before: Configuration,
   after: Configuration,
 ): Refused | undefined {
-  const cib = cibOf(before);
-  const chain = deniedChange(permissions, cib, cibOf(after));
-  return chain && denied(name, `change ${words(chain)}`, `write ${subjectFor(chain, cib)}`);
+  const cib = toCib(before);
+  const chain = deniedChange(permissions, cib, toCib(after));
+  return chain && denied(name, `change ${describeElement(chain)}`, `write ${subjectFor(chain, cib)}`);
 }
 
 function writesCib(permissions: readonly Permission[]): boolean {
@@ -323,13 +325,13 @@ function hiddenResources(whole: Configuration, visible: Configuration): Readonly
 }
 
 /** For example `nvpair target-role` or `primitive vip`. */
-function words(chain: readonly CibElement[]): string {
+function describeElement(chain: readonly CibElement[]): string {
   const { tag = "", attributes = {} } = chain.at(-1) ?? {};
   return [tag, attributes.name ?? attributes.uname ?? attributes.id].filter(Boolean).join(" ");
 }
 
-function denied(name: string, what: string, permission: string): Refused {
-  return refused(`${name} may not ${what}: none of his roles has \`${permission}\``);
+function denied(name: string, action: string, permission: string): Refused {
+  return refused(`${name} may not ${action}: none of his roles has \`${permission}\``);
 }
 
 function refused(message: string, code: RefusalCode = "not-permitted"): Refused {

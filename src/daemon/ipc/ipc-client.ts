@@ -17,12 +17,12 @@ import { limitsFor } from "./quota.js";
 const HELLO_TIMEOUT_MS = 5000;
 const MAX_OPEN_REQUESTS = 64;
 const MAX_WATCHES = 8;
-export const LOOKING: ReadonlySet<Request["kind"]> = new Set(["get-state", "get-history", "get-journal"] as const);
+export const QUERY_KINDS: ReadonlySet<Request["kind"]> = new Set(["get-state", "get-history", "get-journal"] as const);
 /** Time for the client to read the goodbye frame before the socket is destroyed. */
-const LAST_WORDS_MS = 1000;
+const GOODBYE_TIMEOUT_MS = 1000;
 
 export interface ClientEvents {
-  readonly callerOf: (hello: { readonly user: string; readonly proof: string }) => Caller | Promise<Caller>;
+  readonly authenticate: (hello: { readonly user: string; readonly proof: string }) => Caller | Promise<Caller>;
   /** A request was denied because the socket is read-only. */
   readonly onRefused: (caller: Caller, request: Request, message: string) => void;
   readonly onRequest: (client: IpcClient, id: number, caller: Caller, request: Request) => void;
@@ -39,9 +39,9 @@ export interface ClientEvents {
 
 export class IpcClient {
   private readonly reader: FrameReader;
-  private readonly open = new Set<number>();
+  private readonly openRequests = new Set<number>();
   private readonly watches = new Set<number>();
-  private known: Caller | undefined;
+  private identity: Caller | undefined;
   /** No frame is read while the user's name is being looked up. */
   private identifying = false;
   private closed = false;
@@ -61,9 +61,9 @@ export class IpcClient {
   ) {
     this.reader = new FrameReader(limitsFor(readOnly, undefined).frameBytes);
     // A daemon that was paused must first read what has arrived in the meantime.
-    const expire = () => setImmediate(() => this.known ?? this.hangUp(`no hello within ${HELLO_TIMEOUT_MS} ms`));
+    const expire = () => setImmediate(() => this.identity ?? this.disconnect(`no hello within ${HELLO_TIMEOUT_MS} ms`));
     this.helloTimer = setTimeout(expire, HELLO_TIMEOUT_MS).unref();
-    socket.on("data", (piece: Buffer) => this.read(piece));
+    socket.on("data", (chunk: Buffer) => this.read(chunk));
     // The `close` event that follows handles errors too.
     socket.on("error", () => undefined);
     socket.on("close", () => this.end());
@@ -71,7 +71,7 @@ export class IpcClient {
 
   /** Anonymous until the client has sent its hello. */
   get caller(): Caller {
-    return this.known ?? { name: "", isProven: false };
+    return this.identity ?? { name: "", isProven: false };
   }
 
   get bufferedBytes(): number {
@@ -88,7 +88,7 @@ export class IpcClient {
 
   /** `payload` is an encoded ServerFrame. */
   answerEncoded(id: number, payload: Uint8Array): void {
-    this.open.delete(id);
+    this.openRequests.delete(id);
     if (this.awaitedId === id) this.awaitedId = undefined;
     this.send(payload);
   }
@@ -100,14 +100,14 @@ export class IpcClient {
   }
 
   evict(reason: string): void {
-    this.hangUp(reason);
+    this.disconnect(reason);
     this.socket.destroy();
   }
 
-  hangUp(reason: string): void {
+  disconnect(reason: string): void {
     if (this.closed) return;
     this.socket.end(frame(serverFrameCodec.encode({ kind: "goodbye", reason })));
-    const timer = setTimeout(() => this.socket.destroy(), LAST_WORDS_MS).unref();
+    const timer = setTimeout(() => this.socket.destroy(), GOODBYE_TIMEOUT_MS).unref();
     this.socket.once("close", () => clearTimeout(timer)).resume();
     this.end();
   }
@@ -119,9 +119,9 @@ export class IpcClient {
     this.events.onClosed(this);
   }
 
-  private read(piece: Buffer): void {
+  private read(chunk: Buffer): void {
     if (this.closed) return;
-    this.reader.push(piece);
+    this.reader.push(chunk);
     this.events.onBuffered();
     this.advance();
   }
@@ -137,8 +137,8 @@ export class IpcClient {
     if (!this.nextFrame && this.stale.size === 0) return;
     this.scheduled = true;
     // The hello decides whose queue the client belongs in, so it does not wait in one.
-    if (this.known) this.events.schedule(() => this.takeTurn());
-    else this.takeTurn();
+    if (this.identity) this.events.schedule(() => this.processNext());
+    else this.processNext();
   }
 
   private takeFrame(): Buffer | undefined {
@@ -146,13 +146,13 @@ export class IpcClient {
       return this.reader.next();
     } catch (error) {
       if (!(error instanceof FrameTooLarge)) throw error;
-      this.hangUp(error.message);
+      this.disconnect(error.message);
       return undefined;
     }
   }
 
   /** Alternates between requests and subscriptions, so that neither starves the other. */
-  private takeTurn(): void {
+  private processNext(): void {
     if (this.closed) return;
     const [watch] = this.stale;
     const bytes = this.nextFrame;
@@ -172,22 +172,22 @@ export class IpcClient {
 
   private receive(bytes: Buffer): void {
     const decoded = clientFrameCodec.decode(bytes);
-    if (!decoded.ok) this.hangUp(`not understood: ${decoded.reason}`);
-    else if (decoded.value.kind === "hello") this.meet(decoded.value);
-    else if (this.known === undefined) this.hangUp("a conversation begins with a hello");
+    if (!decoded.ok) this.disconnect(`not understood: ${decoded.reason}`);
+    else if (decoded.value.kind === "hello") this.handleHello(decoded.value);
+    else if (this.identity === undefined) this.disconnect("a conversation begins with a hello");
     else if (decoded.value.kind === "watch") this.watch(decoded.value.id);
-    else if (decoded.value.kind === "invite") this.invite(decoded.value.id, this.known);
-    else this.ask(decoded.value.id, this.known, decoded.value.request);
+    else if (decoded.value.kind === "invite") this.invite(decoded.value.id, this.identity);
+    else this.handleRequest(decoded.value.id, this.identity, decoded.value.request);
   }
 
-  private meet(hello: Extract<ClientFrame, { kind: "hello" }>): void {
-    const refusal = this.known ? "duplicate hello" : versionRefusal(hello);
-    if (refusal) {
-      this.hangUp(refusal);
+  private handleHello(hello: Extract<ClientFrame, { kind: "hello" }>): void {
+    const rejection = this.identity ? "duplicate hello" : versionRefusal(hello);
+    if (rejection) {
+      this.disconnect(rejection);
       return;
     }
     clearTimeout(this.helloTimer);
-    const caller = this.events.callerOf(hello);
+    const caller = this.events.authenticate(hello);
     if (!(caller instanceof Promise)) {
       this.identify(caller);
       return;
@@ -202,43 +202,44 @@ export class IpcClient {
   }
 
   private identify(caller: Caller): void {
-    this.known = caller;
-    this.reader.setLimit(limitsFor(this.readOnly, this.known).frameBytes);
+    this.identity = caller;
+    this.reader.setLimit(limitsFor(this.readOnly, this.identity).frameBytes);
   }
 
-  private ask(id: number, caller: Caller, request: Request): void {
-    const refusal = this.refusal(id, caller, request);
-    if (refusal) {
-      this.write({ kind: "response", id, response: refusal });
+  private handleRequest(id: number, caller: Caller, request: Request): void {
+    const rejection = this.checkRequest(id, caller, request);
+    if (rejection) {
+      this.write({ kind: "response", id, response: rejection });
       return;
     }
-    this.open.add(id);
+    this.openRequests.add(id);
     this.events.onRequest(this, id, caller, request);
   }
 
-  private refusal(id: number, caller: Caller, request: Request): Response | undefined {
-    if (this.open.has(id)) return { kind: "refused", code: "invalid", message: `request ${id} is not answered yet` };
-    if (this.open.size >= MAX_OPEN_REQUESTS) {
+  private checkRequest(id: number, caller: Caller, request: Request): Response | undefined {
+    if (this.openRequests.has(id))
+      return { kind: "refused", code: "invalid", message: `request ${id} is not answered yet` };
+    if (this.openRequests.size >= MAX_OPEN_REQUESTS) {
       return {
         kind: "refused",
         code: "try-again",
         message: `${MAX_OPEN_REQUESTS} requests wait for an answer already`,
       };
     }
-    if (!this.readOnly || LOOKING.has(request.kind)) return undefined;
-    const refusal = onlyLooking(request.kind);
-    this.events.onRefused(caller, request, refusal.message);
-    return refusal;
+    if (!this.readOnly || QUERY_KINDS.has(request.kind)) return undefined;
+    const rejection = readOnlyError(request.kind);
+    this.events.onRefused(caller, request, rejection.message);
+    return rejection;
   }
 
   private invite(id: number, caller: Caller): void {
-    if (this.readOnly) this.write({ kind: "response", id, response: onlyLooking("invite a node") });
+    if (this.readOnly) this.write({ kind: "response", id, response: readOnlyError("invite a node") });
     else this.events.onInvite(this, id, caller);
   }
 
   private watch(id: number): void {
     if (this.watches.size >= MAX_WATCHES) {
-      this.hangUp(`more than ${MAX_WATCHES} watches on one connection`);
+      this.disconnect(`more than ${MAX_WATCHES} watches on one connection`);
       return;
     }
     this.watches.add(id);
@@ -256,7 +257,7 @@ export class IpcClient {
   }
 }
 
-function onlyLooking(wish: string): Extract<Response, { kind: "refused" }> {
-  const message = `this socket is for looking only: be root or a member of the group haclient to ${wish}`;
+function readOnlyError(action: string): Extract<Response, { kind: "refused" }> {
+  const message = `this socket is for looking only: be root or a member of the group haclient to ${action}`;
   return { kind: "refused", code: "not-permitted", message };
 }

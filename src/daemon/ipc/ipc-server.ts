@@ -18,12 +18,12 @@ import type { ClusterState, Request, Response } from "../../core/protocol/client
 import { HistoryFrameEncoder } from "../../wire/history-frame.js";
 import { AccessControl } from "./access-control.js";
 import { FairQueue, Lane } from "./fair-queue.js";
-import { IpcClient, LOOKING } from "./ipc-client.js";
+import { IpcClient, QUERY_KINDS } from "./ipc-client.js";
 import { ADMINISTRATORS, listenAt, READERS } from "./ipc-sockets.js";
-import { type Caller, ClientNames } from "./peer-credentials.js";
+import { type Caller, ClientAuthenticator } from "./peer-credentials.js";
 import { limitsFor, Quota, quotaKey } from "./quota.js";
 
-const SETTLE_MS = 50;
+const NOTIFY_INTERVAL_MS = 50;
 
 /** The node's interface to the IPC server. */
 export interface IpcHost {
@@ -41,17 +41,17 @@ export class IpcServer {
   private readonly clients = new Map<IpcClient, Quota>();
   private readonly quotas = new Map<string, Quota>();
   private readonly queue = new FairQueue(() => this.host.refresh?.());
-  private readonly askers = new Map<number, (response: Response) => void>();
+  private readonly pendingReplies = new Map<number, (response: Response) => void>();
   private readonly servers: Server[] = [];
   private lastId = 0;
-  private settling: NodeJS.Timeout | undefined;
-  private changedSince = false;
+  private notifyTimer: NodeJS.Timeout | undefined;
+  private dirty = false;
   private readonly refusals = new RefusalBudget();
   private readonly access: AccessControl;
 
   private constructor(
     private readonly host: IpcHost,
-    private readonly names: ClientNames,
+    private readonly authenticator: ClientAuthenticator,
   ) {
     this.access = new AccessControl(host.state);
   }
@@ -62,7 +62,7 @@ export class IpcServer {
 
   /** Rejects if a socket cannot be created. */
   static async open(runDirectory: string, host: IpcHost): Promise<IpcServer> {
-    const ipc = new IpcServer(host, await ClientNames.open(runDirectory));
+    const ipc = new IpcServer(host, await ClientAuthenticator.open(runDirectory));
     try {
       const path = IpcServer.socketPath(runDirectory);
       ipc.servers.push(await listenAt(path, ADMINISTRATORS, (socket) => ipc.accept(socket, false)));
@@ -77,37 +77,37 @@ export class IpcServer {
 
   /** Delivers the node's response. Does nothing if the client has disconnected. */
   reply(id: number, response: Response): void {
-    const asker = this.askers.get(id);
-    this.askers.delete(id);
-    asker?.(response);
+    const callback = this.pendingReplies.get(id);
+    this.pendingReplies.delete(id);
+    callback?.(response);
   }
 
   /** Notifies subscribers of a state change, immediately unless they were notified in the last 50 ms. */
   changed(): void {
-    this.changedSince = true;
-    if (!this.settling) this.tell();
+    this.dirty = true;
+    if (!this.notifyTimer) this.notifySubscribers();
   }
 
   close(): void {
-    clearTimeout(this.settling);
+    clearTimeout(this.notifyTimer);
     for (const server of this.servers) server.close();
-    for (const client of [...this.clients.keys()]) client.hangUp("the daemon ends");
+    for (const client of [...this.clients.keys()]) client.disconnect("the daemon ends");
   }
 
   private accept(socket: Socket, readOnly: boolean): void {
     const client: IpcClient = new IpcClient(socket, readOnly, {
-      callerOf: async (hello) => {
-        const caller = await this.names.callerOf(hello);
+      authenticate: async (hello) => {
+        const caller = await this.authenticator.authenticate(hello);
         if (this.clients.has(client)) this.assignQuota(client, caller);
         return caller;
       },
-      onRefused: (caller, request, message) => this.tellRefused(caller, request, message),
-      onRequest: (asking, id, caller, request) => this.askFor(asking, id, caller, request),
-      onInvite: async (asking, id, caller) => {
-        const refusal = this.access.inviting(caller);
-        asking.answer(id, refusal ?? { kind: "done", message: await this.host.invite(caller.name) });
+      onRefused: (caller, request, message) => this.recordDenial(caller, request, message),
+      onRequest: (requester, id, caller, request) => this.handleRequest(requester, id, caller, request),
+      onInvite: async (requester, id, caller) => {
+        const denial = this.access.authorizeInvite(caller);
+        requester.answer(id, denial ?? { kind: "done", message: await this.host.invite(caller.name) });
       },
-      stateFor: (watching) => this.stateFor(watching),
+      stateFor: (subscriber) => this.stateFor(subscriber),
       schedule: (job) => this.clients.get(client)?.lane.add(client, job),
       onBuffered: () => this.clients.get(client)?.enforceBufferLimit(client),
       onClosed: () => {
@@ -131,13 +131,13 @@ export class IpcServer {
     quota.admit(client);
   }
 
-  private tellRefused(caller: Caller, request: Request, message: string): void {
+  private recordDenial(caller: Caller, request: Request, message: string): void {
     const admitted = this.refusals.admit(caller, message, performance.now());
     if (admitted !== undefined) this.host.refused(caller.name, request, admitted);
   }
 
   /** Checks quota and permissions, then forwards the request to the node. */
-  private askFor(client: IpcClient, id: number, caller: Caller, request: Request): void {
+  private handleRequest(client: IpcClient, id: number, caller: Caller, request: Request): void {
     const quota = this.clients.get(client);
     if (!quota) return;
     if (quota.openRequests >= quota.limits.openRequests) {
@@ -145,57 +145,57 @@ export class IpcServer {
       client.answer(id, { kind: "refused", code: "try-again", message });
       return;
     }
-    const judged = this.access.judged(caller, request);
-    if (judged.kind !== "allowed") {
-      if (judged.kind === "refused") this.tellRefused(caller, request, judged.message);
-      client.answer(id, judged);
+    const decision = this.access.authorize(caller, request);
+    if (decision.kind !== "allowed") {
+      if (decision.kind === "refused") this.recordDenial(caller, request, decision.message);
+      client.answer(id, decision);
       return;
     }
-    const { message } = judged;
-    const isQuery = LOOKING.has(request.kind);
+    const { message } = decision;
+    const isQuery = QUERY_KINDS.has(request.kind);
     if (isQuery) client.pauseUntilAnswered(id);
     quota.openRequests += 1;
-    this.askers.set(++this.lastId, (response) => {
+    this.pendingReplies.set(++this.lastId, (response) => {
       quota.openRequests -= 1;
       if (!this.clients.has(client)) return;
-      const said = message !== undefined && response.kind === "done" ? { ...response, message } : response;
-      const answer = () => client.answer(id, this.visible(client, said));
-      if (said.kind === "history") quota.addBulkJob(client, this.sendHistory(client, id, said.revisions));
+      const reply = message !== undefined && response.kind === "done" ? { ...response, message } : response;
+      const answer = () => client.answer(id, this.filterResponse(client, reply));
+      if (reply.kind === "history") quota.addBulkJob(client, this.sendHistory(client, id, reply.revisions));
       else if (isQuery) quota.lane.add(client, answer);
       else answer();
     });
-    this.host.request(this.lastId, caller.name, judged.request);
+    this.host.request(this.lastId, caller.name, decision.request);
   }
 
   /** Filters and encodes one revision per step. The oldest are left out if they do not fit into a frame. */
   private *sendHistory(client: IpcClient, id: number, revisions: readonly Revision[]): Generator<void> {
     const encoder = new HistoryFrameEncoder();
     for (const revision of [...revisions].reverse()) {
-      const seen = this.visible(client, { kind: "history", revisions: [revision] });
-      if (seen.kind !== "history") return client.answer(id, seen);
-      if (!encoder.prepend(seen.revisions)) break;
+      const filtered = this.filterResponse(client, { kind: "history", revisions: [revision] });
+      if (filtered.kind !== "history") return client.answer(id, filtered);
+      if (!encoder.prepend(filtered.revisions)) break;
       yield;
     }
     client.answerEncoded(id, encoder.finish(id));
   }
 
-  private visible(client: IpcClient, response: Response): Response {
-    const seen = this.access.visible(client.caller, response);
-    return client.readOnly ? project(seen, PUBLIC) : seen;
+  private filterResponse(client: IpcClient, response: Response): Response {
+    const filtered = this.access.filterResponse(client.caller, response);
+    return client.readOnly ? project(filtered, PUBLIC) : filtered;
   }
 
-  private tell(): void {
-    this.changedSince = false;
-    this.settling = setTimeout(() => {
-      this.settling = undefined;
-      if (this.changedSince) this.tell();
-    }, SETTLE_MS);
+  private notifySubscribers(): void {
+    this.dirty = false;
+    this.notifyTimer = setTimeout(() => {
+      this.notifyTimer = undefined;
+      if (this.dirty) this.notifySubscribers();
+    }, NOTIFY_INTERVAL_MS);
     for (const client of this.clients.keys()) client.stateChanged();
   }
 
   private stateFor(client: IpcClient): ClusterState | undefined {
-    const seen = this.visible(client, { kind: "state", state: this.host.state() });
-    if (seen.kind === "refused") client.hangUp(seen.message);
-    return seen.kind === "state" ? seen.state : undefined;
+    const filtered = this.filterResponse(client, { kind: "state", state: this.host.state() });
+    if (filtered.kind === "refused") client.disconnect(filtered.message);
+    return filtered.kind === "state" ? filtered.state : undefined;
   }
 }

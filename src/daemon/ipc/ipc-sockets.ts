@@ -9,21 +9,19 @@ import { groupId } from "../accounts.js";
 export const ADMINISTRATORS = "haclient";
 export const READERS = "haclient-ro";
 /** The size of sun_path in unix(7), minus the terminating zero. */
-const LONGEST_PATH_BYTES = 107;
+const MAX_PATH_BYTES = 107;
 
 /** Replaces any existing file at `path`. The caller must hold the state lock, which proves that the file is stale. */
 export async function listenAt(path: string, group: string, accept: (socket: Socket) => void): Promise<Server> {
-  if (Buffer.byteLength(path) > LONGEST_PATH_BYTES) {
-    throw new Error(
-      `${path} is longer than a socket's path may be (${LONGEST_PATH_BYTES} bytes): choose a shorter "run"`,
-    );
+  if (Buffer.byteLength(path) > MAX_PATH_BYTES) {
+    throw new Error(`${path} is longer than a socket's path may be (${MAX_PATH_BYTES} bytes): choose a shorter "run"`);
   }
   await rm(path, { force: true });
   const server = createServer(accept);
   await listen(server, path);
   // A failed accept, as when descriptors run out, affects only that client.
   server.on("error", () => undefined);
-  await giveTo(group, path);
+  await changeGroup(group, path);
   const isPublic = group === READERS && (await groupId(READERS).catch(() => "unknown")) === undefined;
   await chmod(path, isPublic ? 0o666 : 0o660);
   return server;
@@ -40,7 +38,7 @@ function listen(server: Server, path: string): Promise<void> {
   });
 }
 
-export async function giveTo(name: string, path: string): Promise<void> {
+export async function changeGroup(name: string, path: string): Promise<void> {
   // The cluster must keep working if the directory service (such as LDAP) is down.
   const group = await groupId(name).catch((error: Error) => {
     process.emitWarning(`${error.message}; only root can use ${path} until the daemon is restarted`);

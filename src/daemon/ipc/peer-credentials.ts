@@ -14,9 +14,9 @@ import { join } from "node:path";
 import { PROOFS_DIRECTORIES } from "../../wire/frames.js";
 import { userName } from "../accounts.js";
 import { oneLine } from "../executor/exit-reason.js";
-import { ADMINISTRATORS, giveTo, READERS } from "./ipc-sockets.js";
+import { ADMINISTRATORS, changeGroup, READERS } from "./ipc-sockets.js";
 
-const LONGEST_USER = 64;
+const MAX_USER_LENGTH = 64;
 /** The group can create entries, only root can list them, and the sticky bit protects them from other users. */
 const MODE = 0o1730;
 /** The proof directory of each group. */
@@ -28,37 +28,37 @@ export interface Caller {
   readonly isProven: boolean;
 }
 
-export class ClientNames {
+export class ClientAuthenticator {
   private constructor(private readonly directories: readonly string[]) {}
 
-  static async open(runDirectory: string): Promise<ClientNames> {
+  static async open(runDirectory: string): Promise<ClientAuthenticator> {
     const directories: string[] = [];
     for (const [group, name] of Object.entries(GROUPS)) {
       const directory = join(runDirectory, name);
       await rm(directory, { recursive: true, force: true });
       await mkdir(directory, { mode: 0o700 });
-      await giveTo(group, directory);
+      await changeGroup(group, directory);
       await chmod(directory, MODE);
       directories.push(directory);
     }
-    return new ClientNames(directories);
+    return new ClientAuthenticator(directories);
   }
 
   /** Never rejects. */
-  async callerOf({ user, proof }: { readonly user: string; readonly proof: string }): Promise<Caller> {
+  async authenticate({ user, proof }: { readonly user: string; readonly proof: string }): Promise<Caller> {
     const uid = this.provenUid(proof);
     if (uid !== undefined) return { name: await userName(uid), isProven: true };
-    return { name: `${oneLine(user).slice(0, LONGEST_USER) || "unknown"} (not proven)`, isProven: false };
+    return { name: `${oneLine(user).slice(0, MAX_USER_LENGTH) || "unknown"} (not proven)`, isProven: false };
   }
 
   private provenUid(proof: string): number | undefined {
     if (!/^[0-9a-f-]{36}$/.test(proof)) return undefined;
-    return this.directories.map((directory) => ownerOf(join(directory, proof))).find((uid) => uid !== undefined);
+    return this.directories.map((directory) => consumeProof(join(directory, proof))).find((uid) => uid !== undefined);
   }
 }
 
 /** A file could be a hard link to another user's, and a directory that others can write to could have been moved here. */
-function ownerOf(path: string): number | undefined {
+function consumeProof(path: string): number | undefined {
   try {
     const proof = lstatSync(path);
     rmdirSync(path);

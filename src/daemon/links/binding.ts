@@ -14,37 +14,36 @@ export interface Bound {
 
 export type Bind<T extends Bound> = (address: string, link: number) => Promise<T>;
 
-interface Place<T> {
+interface Slot<T> {
   readonly address: string;
   bound?: T;
 }
 
 export class Bindings<T extends Bound> {
-  private places: Place<T>[] = [];
+  private slots: Slot<T>[] = [];
   private retry: NodeJS.Timeout | undefined;
   private closed = false;
 
   private constructor(
     private readonly bind: Bind<T>,
     /** The kind of traffic, for the log. */
-    private readonly what: string,
+    private readonly purpose: string,
     private readonly logger: Logger,
   ) {}
 
   /** Rejects if an address is in use, or if none of the addresses is local. */
   static async open<T extends Bound>(
     addresses: readonly string[],
-    what: string,
+    purpose: string,
     logger: Logger,
     bind: Bind<T>,
   ): Promise<Bindings<T>> {
-    const bindings = new Bindings(bind, what, logger);
-    const places = addresses.map((address): Place<T> => ({ address }));
-    bindings.places = places;
-    const results = await Promise.allSettled(places.map((place, link) => bindings.occupy(place, link)));
+    const bindings = new Bindings(bind, purpose, logger);
+    const slots = addresses.map((address): Slot<T> => ({ address }));
+    bindings.slots = slots;
+    const results = await Promise.allSettled(slots.map((slot, link) => bindings.bindSlot(slot, link)));
     const errors = results.flatMap((result) => (result.status === "rejected" ? [result.reason] : []));
-    const fatal =
-      errors.find((error) => !isMissing(error)) ?? (errors.length === places.length ? errors[0] : undefined);
+    const fatal = errors.find((error) => !isMissing(error)) ?? (errors.length === slots.length ? errors[0] : undefined);
     if (fatal !== undefined) {
       bindings.close();
       throw fatal;
@@ -55,58 +54,61 @@ export class Bindings<T extends Bound> {
 
   /** Undefined while the machine does not have that link's address. */
   at(link: number): T | undefined {
-    return this.places[link]?.bound;
+    return this.slots[link]?.bound;
   }
 
   /** Switches to new addresses. Listeners whose address and link are unchanged stay open. */
-  follow(addresses: readonly string[]): void {
-    const before = this.places;
-    this.places = addresses.map((address, link) => {
-      const place = before[link];
-      return place?.address === address ? place : { address };
+  setAddresses(addresses: readonly string[]): void {
+    const before = this.slots;
+    this.slots = addresses.map((address, link) => {
+      const slot = before[link];
+      return slot?.address === address ? slot : { address };
     });
-    for (const place of before) if (!this.places.includes(place)) place.bound?.close();
+    for (const slot of before) if (!this.slots.includes(slot)) slot.bound?.close();
     this.retryNow();
   }
 
   close(): void {
     this.closed = true;
     clearTimeout(this.retry);
-    for (const { bound } of this.places) bound?.close();
-    this.places = [];
+    for (const { bound } of this.slots) bound?.close();
+    this.slots = [];
   }
 
-  private async occupy(place: Place<T>, link: number): Promise<void> {
-    const bound = await this.bind(place.address, link);
-    if (this.places[link] === place && !this.closed) place.bound = bound;
+  private async bindSlot(slot: Slot<T>, link: number): Promise<void> {
+    const bound = await this.bind(slot.address, link);
+    if (this.slots[link] === slot && !this.closed) slot.bound = bound;
     else bound.close();
   }
 
   private retryMissing(): void {
-    const missing = this.places.flatMap(({ bound, address }, link) => (bound ? [] : [{ address, link }]));
+    const missing = this.slots.flatMap(({ bound, address }, link) => (bound ? [] : [{ address, link }]));
     if (missing.length === 0 || this.closed) return;
     for (const { address, link } of missing) {
-      this.logger.warn({ link, address }, `link ${link}: ${address} is not on this machine yet: no ${this.what} there`);
+      this.logger.warn(
+        { link, address },
+        `link ${link}: ${address} is not on this machine yet: no ${this.purpose} there`,
+      );
     }
     this.retry = setTimeout(() => this.retryNow(), RETRY_MS);
   }
 
   private retryNow(): void {
     clearTimeout(this.retry);
-    const missing = this.places.flatMap((place, link) => (place.bound ? [] : [{ place, link }]));
-    void Promise.allSettled(missing.map((each) => this.reoccupy(each.place, each.link))).then(() => {
-      if (this.places.every(({ bound }) => bound) || this.closed) return;
+    const missing = this.slots.flatMap((slot, link) => (slot.bound ? [] : [{ place: slot, link }]));
+    void Promise.allSettled(missing.map((each) => this.retrySlot(each.place, each.link))).then(() => {
+      if (this.slots.every(({ bound }) => bound) || this.closed) return;
       this.retry = setTimeout(() => this.retryNow(), RETRY_MS);
     });
   }
 
-  private async reoccupy(place: Place<T>, link: number): Promise<void> {
+  private async retrySlot(slot: Slot<T>, link: number): Promise<void> {
     try {
-      await this.occupy(place, link);
-      this.logger.info({ link, address: place.address }, `link ${link}: ${this.what} on ${place.address} from now on`);
+      await this.bindSlot(slot, link);
+      this.logger.info({ link, address: slot.address }, `link ${link}: ${this.purpose} on ${slot.address} from now on`);
     } catch (error) {
-      const facts = { link, address: place.address, error: (error as Error).message };
-      this.logger.debug(facts, `link ${link}: still no ${this.what} on ${place.address}`);
+      const fields = { link, address: slot.address, error: (error as Error).message };
+      this.logger.debug(fields, `link ${link}: still no ${this.purpose} on ${slot.address}`);
     }
   }
 }

@@ -5,27 +5,27 @@
 import { networkInterfaces } from "node:os";
 import type { NodeName } from "../../core/model/names.js";
 import { NetworkMonitor } from "../network-monitor.js";
-import type { Places } from "./places.js";
+import type { NodeAddresses } from "./places.js";
 
 const INTERVAL_MS = 2000;
 
 export class CarrierWatch {
   private readonly timer: NodeJS.Timeout;
-  private readonly monitor = new NetworkMonitor(() => this.look());
-  private lostOn: readonly number[] = [];
+  private readonly monitor = new NetworkMonitor(() => this.check());
+  private downLinks: readonly number[] = [];
 
   /** `onChange` receives the links without carrier whenever that set changes. */
   constructor(
     private readonly self: NodeName,
-    private places: Places,
-    private readonly tell: (lostOn: readonly number[]) => void,
+    private nodes: NodeAddresses,
+    private readonly onChange: (downLinks: readonly number[]) => void,
   ) {
-    this.timer = setInterval(() => this.look(), INTERVAL_MS).unref();
+    this.timer = setInterval(() => this.check(), INTERVAL_MS).unref();
     this.monitor.open();
   }
 
-  follow(places: Places): void {
-    this.places = places;
+  setNodes(nodes: NodeAddresses): void {
+    this.nodes = nodes;
   }
 
   close(): void {
@@ -33,14 +33,14 @@ export class CarrierWatch {
     this.monitor.close();
   }
 
-  private look(): void {
-    const there = localAddresses();
-    if (!there) return;
-    const own = this.places[this.self]?.addresses ?? [];
-    const lostOn = own.flatMap((address, link) => (there.has(address) ? [] : [link]));
-    if (lostOn.join() === this.lostOn.join()) return;
-    this.lostOn = lostOn;
-    this.tell(lostOn);
+  private check(): void {
+    const local = localAddresses();
+    if (!local) return;
+    const own = this.nodes[this.self]?.addresses ?? [];
+    const downLinks = own.flatMap((address, link) => (local.has(address) ? [] : [link]));
+    if (downLinks.join() === this.downLinks.join()) return;
+    this.downLinks = downLinks;
+    this.onChange(downLinks);
   }
 }
 

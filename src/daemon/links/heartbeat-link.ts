@@ -36,7 +36,7 @@ export class HeartbeatLink {
   private readonly sources = new Map<NodeName, Source>();
   private readonly sealer: HeartbeatSealer;
   private readonly opener: HeartbeatOpener;
-  private readonly rare: RateLimitedLog;
+  private readonly limitedLog: RateLimitedLog;
   private readonly budget = new FailureBudget(MAX_DROPS_PER_SECOND, 1000);
 
   constructor(
@@ -48,7 +48,7 @@ export class HeartbeatLink {
   ) {
     this.sealer = new HeartbeatSealer(settings, link);
     this.opener = new HeartbeatOpener(settings, link);
-    this.rare = new RateLimitedLog(logger);
+    this.limitedLog = new RateLimitedLog(logger);
   }
 
   /** Rejects if the address is in use or is not local. */
@@ -56,7 +56,7 @@ export class HeartbeatLink {
     const family = isIPv6(address) ? 6 : 4;
     // Peers are configured by IP address, so bypass the resolver.
     const socket = createSocket({ type: `udp${family}`, lookup: (ip, _, found) => found(null, ip, family) });
-    await bound(socket, port, address);
+    await bindSocket(socket, port, address);
     socket.on("message", (datagram, source) => {
       if (
         !this.budget.isExhausted ||
@@ -65,7 +65,9 @@ export class HeartbeatLink {
       )
         this.receive(datagram, source);
     });
-    socket.on("error", (error) => this.rare.warn("socket", { error: error.message }, "the heartbeat socket failed"));
+    socket.on("error", (error) =>
+      this.limitedLog.warn("socket", { error: error.message }, "the heartbeat socket failed"),
+    );
     return socket;
   }
 
@@ -74,8 +76,8 @@ export class HeartbeatLink {
     this.opener.setKeys(keys);
   }
 
-  follow(nodeIds: SealSettings["nodeIds"]): void {
-    this.opener.follow(nodeIds);
+  setNodeIds(nodeIds: SealSettings["nodeIds"]): void {
+    this.opener.setNodeIds(nodeIds);
   }
 
   /** `payload` is an encoded heartbeat. */
@@ -84,8 +86,8 @@ export class HeartbeatLink {
     for (const { peer, address } of to) {
       socket.send(datagram, port, address, (error) => {
         if (!error) return;
-        const facts = { peer, link: this.link, address, error: error.message };
-        this.rare.warn(`send ${peer}`, facts, `a heartbeat cannot be sent to ${peer} over link ${this.link}`);
+        const fields = { peer, link: this.link, address, error: error.message };
+        this.limitedLog.warn(`send ${peer}`, fields, `a heartbeat cannot be sent to ${peer} over link ${this.link}`);
       });
     }
   }
@@ -93,7 +95,7 @@ export class HeartbeatLink {
   receive(datagram: Buffer, source: Source): void {
     const opened = this.opener.open(datagram);
     if (!opened.ok) {
-      this.drop(source, opened.why);
+      this.drop(source, opened.reason);
       return;
     }
     const { from, incarnation, payload } = opened;
@@ -110,16 +112,16 @@ export class HeartbeatLink {
     return false;
   }
 
-  private drop(source: Source, why: string, detail?: string): void {
+  private drop(source: Source, reason: string, detail?: string): void {
     this.budget.recordFailure();
-    const dropped = (this.dropped.get(why) ?? 0) + 1;
-    this.dropped.set(why, dropped);
-    const facts = { link: this.link, address: source.address, port: source.port, dropped, detail };
-    this.rare.warn(`${why} ${source.address}`, facts, `dropped a datagram of ${source.address}: ${why}`);
+    const dropped = (this.dropped.get(reason) ?? 0) + 1;
+    this.dropped.set(reason, dropped);
+    const fields = { link: this.link, address: source.address, port: source.port, dropped, detail };
+    this.limitedLog.warn(`${reason} ${source.address}`, fields, `dropped a datagram of ${source.address}: ${reason}`);
   }
 }
 
-function bound(socket: Socket, port: number, address: string): Promise<void> {
+function bindSocket(socket: Socket, port: number, address: string): Promise<void> {
   return new Promise((resolve, reject) => {
     socket.once("error", (error) => {
       socket.close();

@@ -8,14 +8,14 @@ import type { Logger } from "../log.js";
 import { Bindings } from "./binding.js";
 import { HeartbeatLink } from "./heartbeat-link.js";
 import { HeartbeatReader } from "./heartbeat-reader.js";
-import { nodeIdsIn, type Places } from "./places.js";
+import { type NodeAddresses, nodeIdsByName } from "./places.js";
 
 export interface HeartbeatLinksSettings extends LinkKeys {
   readonly cluster: string;
   readonly self: NodeName;
   readonly incarnation: number;
   readonly port: number;
-  readonly places: Places;
+  readonly nodes: NodeAddresses;
 }
 
 export type DeliverHeartbeat = (from: NodeName, link: number, heartbeat: Heartbeat) => void;
@@ -24,7 +24,7 @@ export class HeartbeatLinks {
   /** Indexed by link number. Removed links are kept, so that their nonce counters continue if they return. */
   private readonly links: HeartbeatLink[] = [];
   private readonly reader = new HeartbeatReader();
-  private places: Places;
+  private nodes: NodeAddresses;
   private bindings: Bindings<Socket> | undefined;
 
   private constructor(
@@ -32,7 +32,7 @@ export class HeartbeatLinks {
     private readonly logger: Logger,
     private readonly deliver: DeliverHeartbeat,
   ) {
-    this.places = settings.places;
+    this.nodes = settings.nodes;
   }
 
   /** Rejects if one of this node's addresses is in use, or if none of them is local. */
@@ -42,9 +42,9 @@ export class HeartbeatLinks {
     deliver: DeliverHeartbeat,
   ): Promise<HeartbeatLinks> {
     const all = new HeartbeatLinks(settings, logger, deliver);
-    const own = settings.places[settings.self]?.addresses ?? [];
+    const own = settings.nodes[settings.self]?.addresses ?? [];
     all.bindings = await Bindings.open(own, "heartbeats", logger, (address, link) => {
-      const isPeer = (source: string) => Object.values(all.places).some(({ addresses }) => addresses[link] === source);
+      const isPeer = (source: string) => Object.values(all.nodes).some(({ addresses }) => addresses[link] === source);
       return all.linkAt(link).bind(address, settings.port, isPeer);
     });
     return all;
@@ -56,7 +56,7 @@ export class HeartbeatLinks {
       const socket = this.bindings?.at(link);
       if (!socket) continue;
       const destinations = to.flatMap((peer) => {
-        const address = this.places[peer]?.addresses[link];
+        const address = this.nodes[peer]?.addresses[link];
         return address === undefined ? [] : [{ peer, address }];
       });
       this.linkAt(link).send(socket, this.settings.port, destinations, payload);
@@ -64,11 +64,11 @@ export class HeartbeatLinks {
   }
 
   /** Applies a new list of nodes and addresses. */
-  follow(places: Places): void {
-    this.places = places;
-    for (const link of this.links) link.follow(nodeIdsIn(places));
-    const own = places[this.settings.self]?.addresses;
-    if (own) this.bindings?.follow(own);
+  setNodes(nodes: NodeAddresses): void {
+    this.nodes = nodes;
+    for (const link of this.links) link.setNodeIds(nodeIdsByName(nodes));
+    const own = nodes[this.settings.self]?.addresses;
+    if (own) this.bindings?.setAddresses(own);
   }
 
   setKeys({ clusterKey, alternateKey }: LinkKeys): void {
@@ -89,7 +89,7 @@ export class HeartbeatLinks {
   private linkAt(number: number): HeartbeatLink {
     while (this.links.length <= number) {
       const link = this.links.length;
-      const settings = { ...this.settings, nodeIds: nodeIdsIn(this.places) };
+      const settings = { ...this.settings, nodeIds: nodeIdsByName(this.nodes) };
       const deliver = (from: NodeName, heartbeat: Heartbeat) => this.deliver(from, link, heartbeat);
       this.links.push(new HeartbeatLink(link, settings, this.reader, this.logger, deliver));
     }

@@ -38,7 +38,7 @@ const INCARNATION_AT = 34;
 const HEADER_BYTES = 40;
 const WINDOW = 64n;
 
-export type SealRefusal =
+export type DropReason =
   | "not a heartbeat"
   | "another protocol version"
   | "another cluster"
@@ -47,9 +47,9 @@ export type SealRefusal =
   | "an old incarnation"
   | "a replay";
 
-export type Opened =
+export type OpenResult =
   | { readonly ok: true; readonly from: NodeName; readonly incarnation: number; readonly payload: Buffer }
-  | { readonly ok: false; readonly why: SealRefusal };
+  | { readonly ok: false; readonly reason: DropReason };
 
 export interface SealSettings extends LinkKeys {
   readonly cluster: string;
@@ -121,11 +121,11 @@ export class HeartbeatOpener {
     private readonly link: number,
   ) {
     this.tag = clusterTag(settings.cluster);
-    this.follow(settings.nodeIds);
+    this.setNodeIds(settings.nodeIds);
   }
 
   /** Applies a new node list. Remaining nodes keep their replay windows. */
-  follow(nodeIds: SealSettings["nodeIds"]): void {
+  setNodeIds(nodeIds: SealSettings["nodeIds"]): void {
     const known = new Map([...this.senders.values()].map((sender) => [sender.name, sender]));
     const peers = Object.entries(nodeIds).filter(([name]) => name !== this.settings.self);
     this.senders = new Map(peers.map(([name, id]) => [id, known.get(name) ?? this.newSender(name)]));
@@ -135,41 +135,41 @@ export class HeartbeatOpener {
   setKeys({ clusterKey, alternateKey }: LinkKeys): void {
     this.settings = { ...this.settings, clusterKey, alternateKey };
     for (const sender of this.senders.values()) {
-      sender.keys = this.keysOf(sender.name);
+      sender.keys = this.deriveKeys(sender.name);
       sender.salted = undefined;
     }
   }
 
-  private keysOf(name: NodeName): readonly Buffer[] {
+  private deriveKeys(name: NodeName): readonly Buffer[] {
     return acceptedKeys(this.settings).map((key) => senderKey(key, this.settings.cluster, name, this.link));
   }
 
   private newSender(name: NodeName): Sender {
-    const keys = this.keysOf(name);
+    const keys = this.deriveKeys(name);
     return { name, keys, salt: Buffer.alloc(0), salted: undefined, incarnation: 0, highest: 0n, seen: 0n };
   }
 
-  open(datagram: Buffer): Opened {
-    const strange = this.strangeHeader(datagram);
-    if (strange) return { ok: false, why: strange };
+  open(datagram: Buffer): OpenResult {
+    const headerError = this.checkHeader(datagram);
+    if (headerError) return { ok: false, reason: headerError };
     const sender = this.senders.get(datagram.readUInt32BE(8));
-    if (!sender) return { ok: false, why: "an unknown node" };
+    if (!sender) return { ok: false, reason: "an unknown node" };
     const salt = datagram.subarray(SALT_AT, INCARNATION_AT);
     const isKnownSalt = salt.equals(sender.salt);
     const keys = (isKnownSalt && sender.salted) || sender.keys.map((key) => saltedKey(key, salt));
     let payload: Buffer | undefined;
     for (const key of keys) payload ??= decrypt(key, datagram);
-    if (!payload) return { ok: false, why: "a wrong key" };
+    if (!payload) return { ok: false, reason: "a wrong key" };
     const incarnation = datagram.readUIntBE(INCARNATION_AT, 6);
-    if (incarnation === sender.incarnation && !isKnownSalt) return { ok: false, why: "an old incarnation" };
-    const stale = accept(sender, incarnation, BigInt(datagram.readUIntBE(COUNTER_AT, 6)));
-    if (stale) return { ok: false, why: stale };
+    if (incarnation === sender.incarnation && !isKnownSalt) return { ok: false, reason: "an old incarnation" };
+    const stale = checkReplay(sender, incarnation, BigInt(datagram.readUIntBE(COUNTER_AT, 6)));
+    if (stale) return { ok: false, reason: stale };
     if (!isKnownSalt) sender.salt = Buffer.from(salt);
     sender.salted = keys;
     return { ok: true, from: sender.name, incarnation, payload };
   }
 
-  private strangeHeader(datagram: Buffer): SealRefusal | undefined {
+  private checkHeader(datagram: Buffer): DropReason | undefined {
     if (datagram.length < HEADER_BYTES + TAG_BYTES || datagram.readUInt16BE(0) !== MAGIC) return "not a heartbeat";
     if (datagram.readUInt8(2) !== PROTOCOL.major) return "another protocol version";
     if (Math.abs(datagram.readUInt8(3) - PROTOCOL.minor) > 1) return "another protocol version";
@@ -194,7 +194,7 @@ function decrypt(key: KeyObject, datagram: Buffer): Buffer | undefined {
 }
 
 /** Updates the replay window. Call only after authentication: a forged counter must not move the window. */
-function accept(sender: Sender, incarnation: number, counter: bigint): SealRefusal | undefined {
+function checkReplay(sender: Sender, incarnation: number, counter: bigint): DropReason | undefined {
   if (incarnation < sender.incarnation) return "an old incarnation";
   if (incarnation > sender.incarnation) {
     Object.assign(sender, { incarnation, highest: counter, seen: 1n });

@@ -7,7 +7,7 @@
  */
 export const MAX_WAITING_BYTES = 32 * 1024 * 1024;
 
-export interface Numbered {
+export interface NumberedMessage {
   readonly number: number;
   readonly message: Uint8Array;
 }
@@ -15,7 +15,7 @@ export interface Numbered {
 export class OutgoingStream {
   /** The stream number. Incremented by `restart`, and never 0. */
   stream = 1;
-  private waiting: Numbered[] = [];
+  private waiting: NumberedMessage[] = [];
   private waitingBytes = 0;
   private lastNumber = 0;
 
@@ -34,7 +34,7 @@ export class OutgoingStream {
   }
 
   /** Releases all messages up to and including `number`. */
-  acknowledged(number: number): void {
+  acknowledge(number: number): void {
     let arrived = 0;
     for (const entry of this.waiting) {
       if (entry.number > number) break;
@@ -45,7 +45,7 @@ export class OutgoingStream {
   }
 
   /** The next message after that number, if there is one. */
-  after(number: number): Numbered | undefined {
+  after(number: number): NumberedMessage | undefined {
     const first = this.waiting[0];
     return first && this.waiting[Math.max(0, number + 1 - first.number)];
   }

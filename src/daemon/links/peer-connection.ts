@@ -15,7 +15,7 @@ import { FrameReader, FrameTooLarge, frame, MAX_FRAME_BYTES } from "../../wire/f
 import { isSliceUsedUp, startSlice } from "../time-slice.js";
 import type { PeerSession } from "./peer-session.js";
 
-const STRANGER_FRAME_BYTES = 16 * 1024;
+const MAX_HELLO_FRAME_BYTES = 16 * 1024;
 const MAX_UNSENT_BYTES = 1024 * 1024;
 const SILENT_TICKS = 3;
 /**
@@ -25,7 +25,7 @@ const SILENT_TICKS = 3;
 const HELLO_PADDING = new Uint8Array(9000);
 const KEEPALIVE_PADDING = new Uint8Array(1500);
 /** Time for the goodbye frame to be sent before the socket is destroyed. */
-const LAST_WORDS_MS = 200;
+const GOODBYE_TIMEOUT_MS = 200;
 /** Errors that follow a TCP reset from the peer. */
 const RESET: readonly string[] = ["ECONNRESET", "EPIPE"];
 
@@ -34,24 +34,24 @@ export interface ConnectionEvents {
   readonly onHello: (connection: PeerConnection, hello: PeerHello) => PeerSession | { readonly refused: string };
   readonly onMessage: (connection: PeerConnection, message: Uint8Array) => void;
   /** Called once. `reason` is for the log. */
-  readonly onClosed: (connection: PeerConnection, why: string) => void;
+  readonly onClosed: (connection: PeerConnection, reason: string) => void;
 }
 
 export class PeerConnection {
-  private readonly reader = new FrameReader(STRANGER_FRAME_BYTES);
+  private readonly reader = new FrameReader(MAX_HELLO_FRAME_BYTES);
   private session: PeerSession | undefined;
   private sentUpTo = 0;
   private acknowledgedUpTo = 0;
   private silentTicks = 0;
   private closed = false;
-  private ended = false;
+  private peerClosed = false;
   private confirmed = false;
 
   constructor(
     private readonly socket: Duplex & { readonly remoteAddress?: string | undefined },
     private readonly events: ConnectionEvents,
   ) {
-    socket.on("data", (piece: Buffer) => this.read(piece));
+    socket.on("data", (chunk: Buffer) => this.read(chunk));
     socket.on("drain", () => this.pump());
     socket.on("end", () => this.closeAfterPeer("the peer closed it"));
     socket.on("error", (error: NodeJS.ErrnoException) => {
@@ -63,7 +63,7 @@ export class PeerConnection {
 
   /** The peer closed the connection without a goodbye. This indicates a crashed daemon on a live machine. */
   get closedByPeer(): boolean {
-    return this.ended;
+    return this.peerClosed;
   }
 
   /** The peer has accepted our hello, so the connection works in both directions. */
@@ -101,11 +101,11 @@ export class PeerConnection {
   refuse(reason: string): void {
     this.write({ kind: "goodbye", reason });
     this.end(reason, () => this.socket.end());
-    setTimeout(() => this.socket.destroy(), LAST_WORDS_MS).unref();
+    setTimeout(() => this.socket.destroy(), GOODBYE_TIMEOUT_MS).unref();
   }
 
-  close(why: string): void {
-    this.end(why, () => this.socket.destroy());
+  close(reason: string): void {
+    this.end(reason, () => this.socket.destroy());
   }
 
   /** Says goodbye. Resolves when the socket has closed, after the remaining data was sent or a short timeout. */
@@ -116,22 +116,22 @@ export class PeerConnection {
     });
   }
 
-  private closeAfterPeer(why: string): void {
-    if (!this.closed) this.ended = true;
-    this.close(why);
+  private closeAfterPeer(reason: string): void {
+    if (!this.closed) this.peerClosed = true;
+    this.close(reason);
   }
 
-  private end(why: string, hangUp: () => void): void {
+  private end(reason: string, closeSocket: () => void): void {
     if (this.closed) return;
     this.closed = true;
-    hangUp();
-    this.events.onClosed(this, why);
+    closeSocket();
+    this.events.onClosed(this, reason);
   }
 
-  private read(piece: Buffer): void {
+  private read(chunk: Buffer): void {
     this.silentTicks = 0;
     startSlice();
-    this.reader.push(piece);
+    this.reader.push(chunk);
     try {
       for (let bytes = this.reader.next(); bytes && !this.closed; bytes = this.reader.next()) {
         this.receive(peerFrameCodec.decode(bytes));
@@ -140,7 +140,7 @@ export class PeerConnection {
       if (!(error instanceof FrameTooLarge)) throw error;
       this.close(error.message);
     }
-    if (this.session && this.confirmed && !this.closed) this.session.receivedBytes += piece.length;
+    if (this.session && this.confirmed && !this.closed) this.session.receivedBytes += chunk.length;
     if (this.session && this.session.receivedUpTo > this.acknowledgedUpTo) this.acknowledge();
     // Node.js would read megabytes from one socket in a single turn.
     if (isSliceUsedUp() && !this.socket.isPaused()) {
@@ -151,13 +151,13 @@ export class PeerConnection {
 
   private receive(decoded: Decoded<PeerFrame>): void {
     if (!decoded.ok) this.close(`an unreadable frame: ${decoded.reason}`);
-    else if (decoded.value.kind === "hello") this.meet(decoded.value);
+    else if (decoded.value.kind === "hello") this.handleHello(decoded.value);
     else if (decoded.value.kind === "goodbye") this.close(`the peer ended it: ${decoded.value.reason}`);
     else if (!this.session) this.close("the peer did not say who it is");
     else {
       this.confirm();
-      if (decoded.value.kind === "data") this.take(this.session, decoded.value.number, decoded.value.message);
-      else this.session.outgoing.acknowledged(decoded.value.number);
+      if (decoded.value.kind === "data") this.handleData(this.session, decoded.value.number, decoded.value.message);
+      else this.session.outgoing.acknowledge(decoded.value.number);
     }
   }
 
@@ -167,7 +167,7 @@ export class PeerConnection {
     this.pump();
   }
 
-  private meet(hello: PeerHello): void {
+  private handleHello(hello: PeerHello): void {
     const answer = this.session ? { refused: "a second hello" } : this.events.onHello(this, hello);
     if ("refused" in answer) {
       this.refuse(answer.refused);
@@ -179,8 +179,8 @@ export class PeerConnection {
     this.pump();
   }
 
-  private take(session: PeerSession, number: number, message: Uint8Array): void {
-    const arrival = session.arrived(number);
+  private handleData(session: PeerSession, number: number, message: Uint8Array): void {
+    const arrival = session.recordArrival(number);
     if (arrival === "gap") this.close(`message ${number} came before the one after ${session.receivedUpTo}`);
     else if (arrival === "new") this.events.onMessage(this, message);
   }

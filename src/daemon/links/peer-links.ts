@@ -22,7 +22,7 @@ import { type Logger, RateLimitedLog } from "../log.js";
 import { Bindings } from "./binding.js";
 import { type ConnectionEvents, PeerConnection } from "./peer-connection.js";
 import { PeerSession } from "./peer-session.js";
-import type { Places } from "./places.js";
+import type { NodeAddresses } from "./places.js";
 import { type ListenerHost, PskListener } from "./psk-listener.js";
 import { acceptedMessageKeys, clientKeyId, clientOptions, type PskSettings } from "./tls-psk.js";
 
@@ -30,11 +30,11 @@ const CONNECT_TIMEOUT_MS = 1000;
 /** Applies after the TCP connect if there is only one link. Generous, because either side may be short of CPU. */
 const HANDSHAKE_TIMEOUT_MS = 5000;
 /** The lower bound when there is another link to try. */
-const SHORTEST_CONNECT_TIMEOUT_MS = 100;
+const MIN_CONNECT_TIMEOUT_MS = 100;
 const REDIAL_MIN_MS = 50;
 const REDIAL_MAX_MS = 500;
 /** How often the preferred link is retried while connected over another one. */
-const REVISIT_MS = 5000;
+const FAILBACK_INTERVAL_MS = 5000;
 /** A dial that has been pending this long when a heartbeat arrives was probably lost, and is restarted. */
 const STALE_DIAL_MS = 200;
 
@@ -45,9 +45,9 @@ export interface PeerLinksSettings extends PskSettings {
   readonly tokenMs: number;
   readonly port: number;
   readonly mode: LinkMode;
-  readonly places: Places;
+  readonly nodes: NodeAddresses;
   /** Handles machines that connect with a join token. If absent, they are rejected. */
-  readonly guests?: ListenerHost;
+  readonly joinServer?: ListenerHost;
   /** The send buffer limit per peer. Overridden by tests. */
   readonly sessionBytes?: number;
 }
@@ -55,7 +55,7 @@ export interface PeerLinksSettings extends PskSettings {
 export type DeliverMessage = (from: NodeName, incarnation: number, message: PeerMessage) => void;
 
 /** The peer closed its last connection without a goodbye, which indicates that its daemon has died. */
-export type PeerEnded = (peer: NodeName, incarnation: number) => void;
+export type OnPeerExit = (peer: NodeName, incarnation: number) => void;
 
 interface Dial {
   readonly keyId: string;
@@ -80,7 +80,7 @@ interface Peer {
 }
 
 /** Metadata of a connection. `peer` and `incarnation` are set by the hello. */
-interface Line {
+interface ConnectionInfo {
   /** The key that its handshake proved. */
   readonly keyId: string;
   readonly link: number;
@@ -94,11 +94,11 @@ export class PeerLinks {
   private readonly peers = new Map<NodeName, Peer>();
   /** Kept for removed nodes too: if one is added back without restarting its daemon, its numbering continues. */
   private readonly sessions = new Map<NodeName, PeerSession>();
-  private places: Places;
+  private nodes: NodeAddresses;
   private listeners: Bindings<PskListener> | undefined;
   private accepted: ReadonlyMap<string, Buffer>;
-  private readonly rare: RateLimitedLog;
-  private readonly lines = new Map<PeerConnection, Line>();
+  private readonly limitedLog: RateLimitedLog;
+  private readonly connectionInfo = new Map<PeerConnection, ConnectionInfo>();
   private readonly ticker: NodeJS.Timeout;
   private closed = false;
 
@@ -106,10 +106,10 @@ export class PeerLinks {
     private settings: PeerLinksSettings,
     private readonly logger: Logger,
     private readonly deliver: DeliverMessage,
-    private readonly peerEnded: PeerEnded,
+    private readonly onPeerExit: OnPeerExit,
   ) {
-    this.rare = new RateLimitedLog(logger);
-    this.places = settings.places;
+    this.limitedLog = new RateLimitedLog(logger);
+    this.nodes = settings.nodes;
     this.accepted = acceptedMessageKeys(settings);
     this.ticker = setInterval(() => this.tick(), settings.tokenMs);
   }
@@ -119,16 +119,16 @@ export class PeerLinks {
     settings: PeerLinksSettings,
     logger: Logger,
     deliver: DeliverMessage,
-    peerEnded: PeerEnded,
+    onPeerExit: OnPeerExit,
   ): Promise<PeerLinks> {
-    const links = new PeerLinks(settings, logger, deliver, peerEnded);
+    const links = new PeerLinks(settings, logger, deliver, onPeerExit);
     try {
       await links.listen();
     } catch (error) {
       await links.close();
       throw error;
     }
-    links.meetPeers();
+    links.addNewPeers();
     return links;
   }
 
@@ -147,20 +147,20 @@ export class PeerLinks {
     if (!peer || this.closed) return;
     peer.route = links;
     peer.failures = 0;
-    this.steer(peer);
+    this.updateDials(peer);
   }
 
   /** Called for each authenticated heartbeat. Detects a restarted peer, and dials if there is no connection. */
-  notice(name: NodeName, incarnation: number): void {
+  onHeartbeat(name: NodeName, incarnation: number): void {
     const peer = this.peers.get(name);
     if (!peer || this.closed) return;
-    if (peer.session.noticeIncarnation(incarnation)) this.hangUp(peer, "the peer has started anew");
+    if (peer.session.observeIncarnation(incarnation)) this.disconnect(peer, "the peer has started anew");
     if (peer.connections.size > 0) return;
     const dials = [...peer.dials.values()];
     if (dials.some((dial) => !isStale(dial))) return;
     if (dials.length > 0) peer.failures += 1;
-    this.abandon(peer, dials);
-    this.steer(peer);
+    this.abortDials(peer, dials);
+    this.updateDials(peer);
   }
 
   /** Statistics from which the core determines whether the peer's messages arrive. Undefined for an unknown peer. */
@@ -175,32 +175,32 @@ export class PeerLinks {
   }
 
   /** Applies a new list of nodes and addresses. */
-  follow(places: Places): void {
-    const before = this.places;
-    this.places = places;
-    const own = places[this.settings.self]?.addresses;
-    if (own) this.listeners?.follow(own);
+  setNodes(nodes: NodeAddresses): void {
+    const before = this.nodes;
+    this.nodes = nodes;
+    const own = nodes[this.settings.self]?.addresses;
+    if (own) this.listeners?.setAddresses(own);
     for (const peer of this.peers.values()) {
-      if (!Object.hasOwn(places, peer.name)) this.forget(peer);
-      else this.followAddresses(peer, before);
+      if (!Object.hasOwn(nodes, peer.name)) this.removePeer(peer);
+      else this.updateAddresses(peer, before);
     }
-    this.meetPeers();
+    this.addNewPeers();
   }
 
   /** Closes the connections whose key is no longer accepted. Their sessions continue on new connections. */
   setKeys({ clusterKey, alternateKey }: LinkKeys): void {
     this.settings = { ...this.settings, clusterKey, alternateKey };
     this.accepted = acceptedMessageKeys(this.settings);
-    for (const [connection, { keyId }] of this.lines) {
+    for (const [connection, { keyId }] of this.connectionInfo) {
       if (!this.accepted.has(keyId)) connection.refuse("the cluster key was rotated");
     }
     for (const peer of this.peers.values()) {
       for (const dial of peer.dials.values()) {
         if (this.accepted.has(dial.keyId)) continue;
         if (dial.connection) peer.dials.delete(dial.link);
-        else this.abandon(peer, [dial]);
+        else this.abortDials(peer, [dial]);
       }
-      this.steer(peer);
+      this.updateDials(peer);
     }
   }
 
@@ -214,20 +214,24 @@ export class PeerLinks {
       clearTimeout(peer.redial);
       for (const dial of peer.dials.values()) if (!dial.connection) dial.socket.destroy();
     }
-    await Promise.all([...this.lines.keys()].map((connection) => connection.finish()));
+    await Promise.all([...this.connectionInfo.keys()].map((connection) => connection.finish()));
   }
 
   private enqueue(peer: Peer, bytes: Uint8Array): void {
     if (peer.session.outgoing.push(bytes)) {
-      for (const connection of this.carriers(peer)) connection.pump();
+      for (const connection of this.sendingConnections(peer)) connection.pump();
       return;
     }
-    this.rare.warn(`overflow ${peer.name}`, { peer: peer.name }, `${peer.name} takes no messages: dropped what waited`);
-    this.hangUp(peer, "it takes no messages");
+    this.limitedLog.warn(
+      `overflow ${peer.name}`,
+      { peer: peer.name },
+      `${peer.name} takes no messages: dropped what waited`,
+    );
+    this.disconnect(peer, "it takes no messages");
   }
 
   /** The connections to send on. In passive mode this is the newest confirmed one, which is the dialer's choice. */
-  private carriers(peer: Peer): readonly PeerConnection[] {
+  private sendingConnections(peer: Peer): readonly PeerConnection[] {
     const all = [...peer.connections.values()];
     if (this.settings.mode === "active") return all;
     const confirmed = all.filter((connection) => connection.isConfirmed);
@@ -235,14 +239,14 @@ export class PeerLinks {
   }
 
   private tick(): void {
-    for (const connection of this.lines.keys()) connection.tick();
+    for (const connection of this.connectionInfo.keys()) connection.tick();
   }
 
   // Nodes and addresses
 
-  private meetPeers(): void {
+  private addNewPeers(): void {
     const { self, incarnation, sessionBytes } = this.settings;
-    for (const [name, { addresses }] of Object.entries(this.places)) {
+    for (const [name, { addresses }] of Object.entries(this.nodes)) {
       if (name === self || this.peers.has(name)) continue;
       const peer: Peer = {
         name,
@@ -254,46 +258,46 @@ export class PeerLinks {
       };
       this.peers.set(name, peer);
       this.sessions.set(name, peer.session);
-      this.steer(peer);
+      this.updateDials(peer);
     }
   }
 
-  private forget(peer: Peer): void {
+  private removePeer(peer: Peer): void {
     this.peers.delete(peer.name);
     peer.session.outgoing.restart();
     clearTimeout(peer.redial);
-    this.abandon(
+    this.abortDials(
       peer,
       [...peer.dials.values()].filter((dial) => !dial.connection),
     );
     for (const connection of peer.connections.values()) connection.refuse(`${peer.name} is no longer in the node list`);
   }
 
-  private followAddresses(peer: Peer, before: Places): void {
+  private updateAddresses(peer: Peer, before: NodeAddresses): void {
     const { self } = this.settings;
-    const [mine, theirs] = [this.places[self]?.addresses, this.places[peer.name]?.addresses ?? []];
+    const [mine, theirs] = [this.nodes[self]?.addresses, this.nodes[peer.name]?.addresses ?? []];
     const [mineBefore, theirsBefore] = [before[self]?.addresses, before[peer.name]?.addresses ?? []];
     const links = Math.max(theirs.length, theirsBefore.length);
     for (let link = 0; link < links; link++) {
       if (theirs[link] === theirsBefore[link] && mine?.[link] === mineBefore?.[link]) continue;
       peer.connections.get(link)?.close("its address has changed");
       const dial = peer.dials.get(link);
-      if (dial) this.abandon(peer, [dial]);
+      if (dial) this.abortDials(peer, [dial]);
     }
     if (theirs.length !== theirsBefore.length) peer.route = theirs.map((_, link) => link);
-    this.steer(peer);
+    this.updateDials(peer);
   }
 
   // Incoming connections
 
   private async listen(): Promise<void> {
-    const { places, port, self } = this.settings;
-    const own = places[self]?.addresses ?? [];
+    const { nodes, port, self } = this.settings;
+    const own = nodes[self]?.addresses ?? [];
     this.listeners = await Bindings.open(own, "messages", this.logger, (address, link) => {
       const host: ListenerHost = {
         keyFor: (identity) => this.keyFor(identity),
         accept: (socket, identity) => {
-          if (identity.name === GUEST) this.settings.guests?.accept(socket, identity);
+          if (identity.name === GUEST) this.settings.joinServer?.accept(socket, identity);
           else this.accept(socket, link, identity.keyId);
         },
       };
@@ -303,21 +307,21 @@ export class PeerLinks {
 
   private keyFor(identity: PskIdentity): Buffer | undefined {
     if (identity.cluster !== this.settings.cluster) return undefined;
-    if (identity.name === GUEST) return this.settings.guests?.keyFor(identity);
-    return Object.hasOwn(this.places, identity.name) ? this.accepted.get(identity.keyId) : undefined;
+    if (identity.name === GUEST) return this.settings.joinServer?.keyFor(identity);
+    return Object.hasOwn(this.nodes, identity.name) ? this.accepted.get(identity.keyId) : undefined;
   }
 
   private accept(socket: TLSSocket, link: number, keyId: string): void {
     const connection = new PeerConnection(socket, {
       ...this.events(),
-      onHello: (self, hello) => this.greet(self, hello),
+      onHello: (self, hello) => this.answerHello(self, hello),
     });
-    this.lines.set(connection, { link, keyId });
+    this.connectionInfo.set(connection, { link, keyId });
   }
 
-  private greet(connection: PeerConnection, hello: PeerHello): PeerSession | { readonly refused: string } {
+  private answerHello(connection: PeerConnection, hello: PeerHello): PeerSession | { readonly refused: string } {
     const peer = this.peers.get(hello.node);
-    const refused = this.adopt(peer, connection, hello);
+    const refused = this.attachConnection(peer, connection, hello);
     if (refused !== undefined || !peer) return { refused: refused ?? "unknown" };
     connection.sendHello(this.hello(peer));
     return peer.session;
@@ -330,14 +334,14 @@ export class PeerLinks {
   }
 
   /** Dials the links that should be connected, and aborts dials on other links. */
-  private steer(peer: Peer): void {
+  private updateDials(peer: Peer): void {
     if (!this.isDialer(peer) || this.closed || this.peers.get(peer.name) !== peer) return;
     clearTimeout(peer.redial);
-    const wanted = this.settings.mode === "active" ? peer.route : this.bestLink(peer);
+    const links = this.settings.mode === "active" ? peer.route : this.bestLink(peer);
     const dials = [...peer.dials.values()];
-    const strays = dials.filter((dial) => !dial.connection && !wanted.includes(dial.link));
-    this.abandon(peer, strays);
-    for (const link of wanted) if (!peer.connections.has(link) && !peer.dials.has(link)) this.dial(peer, link);
+    const obsolete = dials.filter((dial) => !dial.connection && !links.includes(dial.link));
+    this.abortDials(peer, obsolete);
+    for (const link of links) if (!peer.connections.has(link) && !peer.dials.has(link)) this.dial(peer, link);
   }
 
   /** The preferred link. While there is no connection, each failure moves on to the next link. */
@@ -346,7 +350,7 @@ export class PeerLinks {
     return link === undefined ? [] : [link];
   }
 
-  private abandon(peer: Peer, dials: readonly Dial[]): void {
+  private abortDials(peer: Peer, dials: readonly Dial[]): void {
     for (const dial of dials) {
       peer.dials.delete(dial.link);
       dial.socket.destroy();
@@ -355,7 +359,7 @@ export class PeerLinks {
 
   private dial(peer: Peer, link: number): void {
     const { port, self } = this.settings;
-    const address = (name: NodeName) => this.places[name]?.addresses[link];
+    const address = (name: NodeName) => this.nodes[name]?.addresses[link];
     const [host, localAddress] = [address(peer.name), address(self)];
     if (host === undefined || localAddress === undefined) return;
     const route = { host, port, localAddress };
@@ -363,7 +367,7 @@ export class PeerLinks {
     socket.setNoDelay(true);
     const dial: Dial = { link, socket, keyId: clientKeyId(this.settings), sinceMs: performance.now() };
     peer.dials.set(link, dial);
-    let timeout = setTimeout(() => socket.destroy(new Error("no answer")), this.patience(peer));
+    let timeout = setTimeout(() => socket.destroy(new Error("no answer")), this.connectTimeout(peer));
     socket.once("connect", () => {
       if (peer.route.length > 1) return;
       clearTimeout(timeout);
@@ -371,85 +375,88 @@ export class PeerLinks {
     });
     socket.once("secureConnect", () => {
       clearTimeout(timeout);
-      dial.connection = this.introduce(peer, dial);
+      dial.connection = this.startDialledConnection(peer, dial);
       if (peer.route.length < 2) return;
       // A link that drops large packets completes the handshake but loses the hello.
       timeout = setTimeout(() => {
         if (peer.connections.get(link) !== dial.connection) socket.destroy(new Error("the hello was not answered"));
-      }, this.patience(peer));
+      }, this.connectTimeout(peer));
     });
-    let why = "closed";
+    let reason = "closed";
     socket.on("error", (error) => {
-      why = error.message;
+      reason = error.message;
     });
     socket.once("close", () => {
       clearTimeout(timeout);
-      if (peer.dials.get(link) === dial) this.hungUp(peer, dial, why);
+      if (peer.dials.get(link) === dial) this.handleDialClosed(peer, dial, reason);
     });
   }
 
   /** With several links, starts at a fraction of the token timeout and doubles each round, in case all are slow. */
-  private patience(peer: Peer): number {
+  private connectTimeout(peer: Peer): number {
     const { length } = peer.route;
     if (length < 2) return CONNECT_TIMEOUT_MS;
-    const first = Math.max(SHORTEST_CONNECT_TIMEOUT_MS, this.settings.tokenMs / 4);
+    const first = Math.max(MIN_CONNECT_TIMEOUT_MS, this.settings.tokenMs / 4);
     return Math.min(CONNECT_TIMEOUT_MS, first * 2 ** Math.floor(peer.failures / length));
   }
 
-  private introduce(peer: Peer, { link, socket, keyId }: Dial): PeerConnection {
+  private startDialledConnection(peer: Peer, { link, socket, keyId }: Dial): PeerConnection {
     const connection = new PeerConnection(socket, {
       ...this.events(),
       onHello: (self, hello) => {
-        const wrong = hello.node === peer.name ? undefined : `${peer.name} was dialled, ${hello.node} answered`;
-        const refused = wrong ?? this.adopt(peer, self, hello);
+        const mismatch = hello.node === peer.name ? undefined : `${peer.name} was dialled, ${hello.node} answered`;
+        const refused = mismatch ?? this.attachConnection(peer, self, hello);
         return refused === undefined ? peer.session : { refused };
       },
     });
-    this.lines.set(connection, { link, keyId, announced: peer.session.outgoing.stream });
+    this.connectionInfo.set(connection, { link, keyId, announced: peer.session.outgoing.stream });
     connection.sendHello(this.hello(peer));
     return connection;
   }
 
-  private hungUp(peer: Peer, { link }: Dial, why: string): void {
+  private handleDialClosed(peer: Peer, { link }: Dial, reason: string): void {
     peer.dials.delete(link);
     peer.failures += 1;
-    this.logger.debug({ peer: peer.name, link, why }, `no connection to ${peer.name} over link ${link}: ${why}`);
+    this.logger.debug(
+      { peer: peer.name, link, why: reason },
+      `no connection to ${peer.name} over link ${link}: ${reason}`,
+    );
     if (this.closed) return;
     clearTimeout(peer.redial);
-    peer.redial = setTimeout(() => this.steer(peer), redialAfter(peer));
+    peer.redial = setTimeout(() => this.updateDials(peer), redialDelay(peer));
   }
 
   // Both directions
 
   private hello(peer: Peer): PeerHello {
     const { cluster, self } = this.settings;
-    return { ...PROTOCOL, cluster, node: self, ...peer.session.memory() };
+    return { ...PROTOCOL, cluster, node: self, ...peer.session.position() };
   }
 
-  private refusal(hello: PeerHello, peer: Peer | undefined): string | undefined {
+  private checkHello(hello: PeerHello, peer: Peer | undefined): string | undefined {
     if (hello.cluster !== this.settings.cluster) return `this is a node of the cluster ${this.settings.cluster}`;
     if (!peer) return `${hello.node} is not in the node list of ${this.settings.self}`;
     return versionRefusal(hello);
   }
 
   /** Attaches a connection to its peer's session. Returns the reason if the hello is refused. */
-  private adopt(peer: Peer | undefined, connection: PeerConnection, hello: PeerHello): string | undefined {
-    const line = this.lines.get(connection);
-    const refused = this.refusal(hello, peer);
-    if (refused !== undefined || !peer || !line) return refused ?? "unknown";
-    const { conversation } = peer.session;
-    const old = peer.session.resume(hello, line.announced ?? peer.session.outgoing.stream);
+  private attachConnection(peer: Peer | undefined, connection: PeerConnection, hello: PeerHello): string | undefined {
+    const info = this.connectionInfo.get(connection);
+    const refused = this.checkHello(hello, peer);
+    if (refused !== undefined || !peer || !info) return refused ?? "unknown";
+    const { streamKey: conversation } = peer.session;
+    const resumeError = peer.session.resume(hello, info.announced ?? peer.session.outgoing.stream);
     // Frames of the previous streams may still be in flight and must not be mistaken for new ones.
-    if (peer.session.conversation !== conversation) this.hangUp(peer, "the peer has started anew");
-    if (old !== undefined) return old;
-    peer.connections.get(line.link)?.close("replaced by a newer connection");
-    line.peer = peer;
-    line.incarnation = hello.incarnation;
+    if (peer.session.streamKey !== conversation) this.disconnect(peer, "the peer has started anew");
+    if (resumeError !== undefined) return resumeError;
+    peer.connections.get(info.link)?.close("replaced by a newer connection");
+    info.peer = peer;
+    info.incarnation = hello.incarnation;
     peer.failures = 0;
-    peer.connections.set(line.link, connection);
-    const facts = { peer: peer.name, link: line.link, address: connection.remoteAddress };
-    this.logger.info(facts, `connected with ${peer.name} over link ${line.link}`);
-    if (this.isDialer(peer) && this.settings.mode === "passive") this.closeOthers(peer, line.link);
+    peer.connections.set(info.link, connection);
+    const fields = { peer: peer.name, link: info.link, address: connection.remoteAddress };
+    this.logger.info(fields, `connected with ${peer.name} over link ${info.link}`);
+    if (this.isDialer(peer) && this.settings.mode === "passive") this.closeOthers(peer, info.link);
     return undefined;
   }
 
@@ -457,48 +464,48 @@ export class PeerLinks {
     for (const [other, connection] of peer.connections) {
       if (other !== link) connection.close(`messages go over link ${link}`);
     }
-    this.abandon(
+    this.abortDials(
       peer,
       [...peer.dials.values()].filter((dial) => dial.link !== link && !dial.connection && link === peer.route[0]),
     );
     if (link === peer.route[0]) return;
     clearTimeout(peer.redial);
-    peer.redial = setTimeout(() => this.steer(peer), REVISIT_MS);
+    peer.redial = setTimeout(() => this.updateDials(peer), FAILBACK_INTERVAL_MS);
   }
 
-  private hangUp(peer: Peer, why: string): void {
-    for (const connection of peer.connections.values()) connection.close(why);
+  private disconnect(peer: Peer, reason: string): void {
+    for (const connection of peer.connections.values()) connection.close(reason);
   }
 
   private events(): Pick<ConnectionEvents, "onMessage" | "onClosed"> {
     return {
       onMessage: (connection, message) => this.receive(connection, message),
-      onClosed: (connection, why) => this.lost(connection, why),
+      onClosed: (connection, reason) => this.handleClosed(connection, reason),
     };
   }
 
   private receive(connection: PeerConnection, bytes: Uint8Array): void {
-    const peer = this.lines.get(connection)?.peer;
+    const peer = this.connectionInfo.get(connection)?.peer;
     if (!peer) return;
     const message = peerMessageCodec.decode(bytes);
     if (message.ok) this.deliver(peer.name, peer.session.peerIncarnation, message.value);
-    else this.rare.warn(`unreadable ${peer.name}`, { peer: peer.name }, `a message of no use: ${message.reason}`);
+    else this.limitedLog.warn(`unreadable ${peer.name}`, { peer: peer.name }, `a message of no use: ${message.reason}`);
   }
 
-  private lost(connection: PeerConnection, why: string): void {
-    const line = this.lines.get(connection);
-    this.lines.delete(connection);
-    const peer = line?.peer;
-    if (!line || !peer) {
-      this.rare.warn(`lost ${connection.remoteAddress}`, { why }, `a connection was not used: ${why}`);
+  private handleClosed(connection: PeerConnection, reason: string): void {
+    const info = this.connectionInfo.get(connection);
+    this.connectionInfo.delete(connection);
+    const peer = info?.peer;
+    if (!info || !peer) {
+      this.limitedLog.warn(`lost ${connection.remoteAddress}`, { why: reason }, `a connection was not used: ${reason}`);
       return;
     }
-    if (peer.connections.get(line.link) === connection) peer.connections.delete(line.link);
-    this.logger.info({ peer: peer.name, link: line.link, why }, `connection with ${peer.name} lost: ${why}`);
+    if (peer.connections.get(info.link) === connection) peer.connections.delete(info.link);
+    this.logger.info({ peer: peer.name, link: info.link, why: reason }, `connection with ${peer.name} lost: ${reason}`);
     const last = peer.connections.size === 0;
-    if (connection.closedByPeer && last && !this.closed) this.peerEnded(peer.name, line.incarnation ?? 0);
+    if (connection.closedByPeer && last && !this.closed) this.onPeerExit(peer.name, info.incarnation ?? 0);
     // Continue sending on the remaining connections.
-    for (const carrier of this.carriers(peer)) carrier.pump();
+    for (const carrier of this.sendingConnections(peer)) carrier.pump();
   }
 }
 
@@ -507,8 +514,8 @@ function isStale({ socket, sinceMs }: Dial): boolean {
   return socket.connecting && performance.now() - sinceMs >= STALE_DIAL_MS;
 }
 
-function redialAfter({ connections, failures, route }: Peer): number {
-  if (connections.size > 0) return REVISIT_MS;
+function redialDelay({ connections, failures, route }: Peer): number {
+  if (connections.size > 0) return FAILBACK_INTERVAL_MS;
   if (failures < route.length) return 0;
   return REDIAL_MIN_MS + Math.random() * (REDIAL_MAX_MS - REDIAL_MIN_MS);
 }

@@ -8,7 +8,7 @@
 import { OutgoingStream } from "./outgoing-stream.js";
 
 /** One side's position in the session, as sent in its hello. */
-export interface Memory {
+export interface SessionPosition {
   readonly incarnation: number;
   readonly stream: number;
   readonly peerIncarnation: number;
@@ -32,7 +32,7 @@ export class PeerSession {
     this.outgoing = new OutgoingStream(limitBytes);
   }
 
-  memory(): Memory {
+  position(): SessionPosition {
     return {
       incarnation: this.ownIncarnation,
       stream: this.outgoing.stream,
@@ -43,7 +43,7 @@ export class PeerSession {
   }
 
   /** Identifies the peer's incarnation and both streams. Changes when any of them restarts. */
-  get conversation(): string {
+  get streamKey(): string {
     return `${this.peerIncarnation} ${this.peerStream} ${this.outgoing.stream}`;
   }
 
@@ -52,7 +52,7 @@ export class PeerSession {
   }
 
   /** Records the peer's incarnation. Returns true if it is new, in which case the session starts over. */
-  noticeIncarnation(incarnation: number): boolean {
+  observeIncarnation(incarnation: number): boolean {
     if (incarnation <= this.peerIncarnation) return false;
     if (this.peerIncarnation !== 0) this.outgoing.restart();
     this.peerIncarnation = incarnation;
@@ -66,22 +66,22 @@ export class PeerSession {
    * Resumes from the peer's position, or returns the reason why that is impossible. `announced` is the stream number
    * that we sent on this connection; no other stream may use the connection.
    */
-  resume(theirs: Memory, announced: number): string | undefined {
+  resume(theirs: SessionPosition, announced: number): string | undefined {
     if (theirs.incarnation < this.peerIncarnation) return "a newer daemon of this node has been heard";
-    this.noticeIncarnation(theirs.incarnation);
+    this.observeIncarnation(theirs.incarnation);
     if (theirs.stream < this.peerStream) return "a newer stream of this daemon has been heard";
     if (announced !== this.outgoing.stream) return "another stream was announced";
     if (theirs.stream !== this.peerStream) {
       this.peerStream = theirs.stream;
       this.received = 0;
     }
-    const remembers = theirs.peerIncarnation === this.ownIncarnation && theirs.peerStream === this.outgoing.stream;
-    if (remembers) this.outgoing.acknowledged(theirs.received);
+    const isSameStream = theirs.peerIncarnation === this.ownIncarnation && theirs.peerStream === this.outgoing.stream;
+    if (isSameStream) this.outgoing.acknowledge(theirs.received);
     return undefined;
   }
 
   /** Records an incoming message number. `repeated` is a duplicate; `gap` means that an earlier one is missing. */
-  arrived(number: number): "new" | "repeated" | "gap" {
+  recordArrival(number: number): "new" | "repeated" | "gap" {
     if (number <= this.received) return "repeated";
     if (number > this.received + 1) return "gap";
     this.received = number;

@@ -2,8 +2,8 @@
 import type { MembershipNode } from "../../core/cib/membership-config.js";
 import type { NodeName } from "../../core/model/names.js";
 
-export type Places = Readonly<Record<NodeName, Pick<MembershipNode, "id" | "addresses">>>;
+export type NodeAddresses = Readonly<Record<NodeName, Pick<MembershipNode, "id" | "addresses">>>;
 
-export function nodeIdsIn(places: Places): Readonly<Record<NodeName, number>> {
-  return Object.fromEntries(Object.entries(places).map(([name, { id }]) => [name, id]));
+export function nodeIdsByName(nodes: NodeAddresses): Readonly<Record<NodeName, number>> {
+  return Object.fromEntries(Object.entries(nodes).map(([name, { id }]) => [name, id]));
 }

@@ -33,13 +33,13 @@ export class PskListener {
   /** By origin, oldest first. */
   private readonly handshakes = new Map<string, Handshake>();
   private readonly server: Server;
-  private readonly rare: RateLimitedLog;
+  private readonly limitedLog: RateLimitedLog;
 
   private constructor(
     private readonly host: ListenerHost,
     private readonly logger: Logger,
   ) {
-    this.rare = new RateLimitedLog(logger);
+    this.limitedLog = new RateLimitedLog(logger);
     this.server = createServer({
       ...PSK_TLS,
       // A resumed session would not prove a key.
@@ -61,7 +61,9 @@ export class PskListener {
   ): Promise<PskListener> {
     const listener = new PskListener(host, logger);
     await once(listener.server.listen(port, address), "listening");
-    listener.server.on("error", (error) => listener.rare.warn("server", { error: error.message }, "accepting failed"));
+    listener.server.on("error", (error) =>
+      listener.limitedLog.warn("server", { error: error.message }, "accepting failed"),
+    );
     return listener;
   }
 
@@ -78,7 +80,7 @@ export class PskListener {
       return;
     }
     if (this.handshakes.size >= MAX_HANDSHAKES) this.evict();
-    const handshake = { origin: originOf(socket), address, socket };
+    const handshake = { origin: endpointKey(socket), address, socket };
     this.handshakes.set(handshake.origin, handshake);
     const deadline = setTimeout(() => this.abort(handshake), HANDSHAKE_TIMEOUT_MS);
     socket.once("close", () => {
@@ -96,7 +98,7 @@ export class PskListener {
     const candidates = all.filter(({ address }) => counts.get(address) === most);
     const victim = candidates.find(({ identity }) => !identity) ?? candidates[0];
     if (!victim) return;
-    this.rare.warn("handshakes", { address: victim.address }, "too many unfinished connections: dropped one");
+    this.limitedLog.warn("handshakes", { address: victim.address }, "too many unfinished connections: dropped one");
     this.abort(victim);
   }
 
@@ -108,7 +110,7 @@ export class PskListener {
   }
 
   private findKey(socket: TLSSocket, offered: string): Buffer | null {
-    const handshake = this.handshakes.get(originOf(socket));
+    const handshake = this.handshakes.get(endpointKey(socket));
     // A ClientHello can list thousands of identities. Only the first is looked up.
     if (!handshake || handshake.isLookedUp) return null;
     handshake.isLookedUp = true;
@@ -121,21 +123,21 @@ export class PskListener {
 
   private reject(error: NodeJS.ErrnoException, socket: TLSSocket): void {
     const address = socket.remoteAddress ?? "an unknown address";
-    const facts = { address, error: error.message };
+    const fields = { address, error: error.message };
     // This is normal after a pause of this process: the peers have abandoned their earlier attempts.
-    if (error.code === "ECONNRESET") this.logger.debug(facts, `${address} hung up during the handshake`);
+    if (error.code === "ECONNRESET") this.logger.debug(fields, `${address} hung up during the handshake`);
     else
-      this.rare.warn(
+      this.limitedLog.warn(
         `tls ${address}`,
-        facts,
+        fields,
         `refused a connection from ${address}: unknown node, or wrong or outdated key`,
       );
     socket.destroy();
   }
 
   private accept(socket: TLSSocket): void {
-    const identity = this.handshakes.get(originOf(socket))?.identity;
-    this.handshakes.delete(originOf(socket));
+    const identity = this.handshakes.get(endpointKey(socket))?.identity;
+    this.handshakes.delete(endpointKey(socket));
     // The key may have been revoked during the handshake.
     if (identity && this.host.keyFor(identity)) this.host.accept(socket, identity);
     else socket.destroy();
@@ -143,6 +145,6 @@ export class PskListener {
 }
 
 /** Node.js has no public link from a TLS socket to its TCP socket, so they are matched by their endpoints. */
-function originOf(socket: Socket): string {
+function endpointKey(socket: Socket): string {
   return `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress}`;
 }

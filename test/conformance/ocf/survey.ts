@@ -45,7 +45,7 @@ export function agentsOfOthers(): readonly AgentName[] {
 export function privateExecutor(): Executor {
   const [runDirectory, stateDirectory] = ["/run/quorate", "/var/lib/quorate"];
   const nothing = () => undefined;
-  const nobody = { processGone: nothing, addressGone: nothing, bequest: nothing, untraced: nothing };
+  const nobody = { processGone: nothing, addressGone: nothing, handoverData: nothing, warn: nothing };
   return new Executor({ runDirectory, stateDirectory, socket: `${runDirectory}/quorated.sock` }, nobody);
 }
 

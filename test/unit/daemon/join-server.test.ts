@@ -58,7 +58,7 @@ async function member(context: TestContext, response: Response = { kind: "done",
     clusterKey: KEY,
     incarnation: 1,
     mode: "passive",
-    places: layout.nodes,
+    nodes: layout.nodes,
     guests,
   } as const;
   const links = await PeerLinks.open(

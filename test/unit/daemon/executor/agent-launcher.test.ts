@@ -92,7 +92,7 @@ test("the end of somebody else's process is told, and that there is none, and no
   const [dies, stays] = [sleeper(), sleeper()];
   const told: string[] = [];
   const news = (name: string) => ({
-    ended: () => told.push(`${name} ended`),
+    exited: () => told.push(`${name} ended`),
     failed: () => told.push(`${name} failed`),
   });
   const stop = watchProcess(stays.pid, news("stays"));

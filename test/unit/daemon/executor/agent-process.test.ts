@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { type AgentEnd, runAgent } from "../../../../src/daemon/executor/agent-process.js";
+import { type AgentResult, runAgent } from "../../../../src/daemon/executor/agent-process.js";
 import { BoundedOutput, HEAD_BYTES, TAIL_BYTES } from "../../../../src/daemon/executor/bounded-output.js";
 import { exitReason } from "../../../../src/daemon/executor/exit-reason.js";
-import { outcome } from "../../../../src/daemon/executor/outcome.js";
+import { toOutcome } from "../../../../src/daemon/executor/outcome.js";
 import { processStartTime } from "../../../../src/daemon/process-start-time.js";
 import { holdTimeout } from "../../../hold-timeout.js";
 import { eventually, lineWritten } from "../../../lab/support/eventually.js";
@@ -19,17 +19,17 @@ interface Options {
   readonly timeoutMs?: number;
 }
 
-function run(name: string, { args = [], input = "", timeoutMs = 20_000 }: Options = {}): Promise<AgentEnd> {
+function run(name: string, { args = [], input = "", timeoutMs = 20_000 }: Options = {}): Promise<AgentResult> {
   const environment = { PATH: "/usr/bin:/bin" };
   return runAgent({ path: agentFixture(name), args, environment, input, timeoutMs });
 }
 
-function said(end: AgentEnd): string {
-  const { kind, rc } = outcome(end);
+function said(end: AgentResult): string {
+  const { kind, rc } = toOutcome(end);
   return `${kind} ${rc}: ${exitReason(end, 300)}`;
 }
 
-function stdout(end: AgentEnd): string {
+function stdout(end: AgentResult): string {
   return end.kind === "not-run" ? "" : end.stdout;
 }
 
@@ -89,7 +89,7 @@ test("an agent reads its input, leads its own process group, and sees nothing of
 
 test("an agent that does not read a large input harms nobody", async () => {
   const end = await run("exits", { args: ["0"], input: "x".repeat(1_000_000) });
-  assert.equal(outcome(end).rc, 0);
+  assert.equal(toOutcome(end).rc, 0);
 });
 
 test("output in small and large pieces keeps its beginning and its end", () => {
@@ -104,7 +104,12 @@ test("output in small and large pieces keeps its beginning and its end", () => {
 });
 
 test("a reason is one line, bounded, without control characters", () => {
-  const end: AgentEnd = { kind: "exited", rc: 1, stdout: "", stderr: `a\nbad \u001b[31m${"x".repeat(999)}\t\u202e\n` };
+  const end: AgentResult = {
+    kind: "exited",
+    rc: 1,
+    stdout: "",
+    stderr: `a\nbad \u001b[31m${"x".repeat(999)}\t\u202e\n`,
+  };
   const reason = exitReason(end, 0);
   assert.equal(reason.length, 300);
   assert.ok(reason.startsWith("bad [31mxxx"));

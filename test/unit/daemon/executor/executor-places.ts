@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import type { ExecutorNews, ExecutorPlaces } from "../../../../src/daemon/executor/executor.js";
+import type { ExecutorCallbacks, ExecutorPaths } from "../../../../src/daemon/executor/executor.js";
 
 /** All below one directory, as nothing but a test has it. */
-export function places(directory: string): ExecutorPlaces {
+export function places(directory: string): ExecutorPaths {
   return {
     runDirectory: directory,
     stateDirectory: join(directory, "state"),
@@ -10,9 +10,9 @@ export function places(directory: string): ExecutorPlaces {
   };
 }
 
-export const NO_NEWS: ExecutorNews = {
+export const NO_NEWS: ExecutorCallbacks = {
   processGone: () => undefined,
   addressGone: () => undefined,
-  bequest: () => undefined,
-  untraced: () => undefined,
+  handoverData: () => undefined,
+  warn: () => undefined,
 };

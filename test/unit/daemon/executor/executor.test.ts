@@ -20,7 +20,7 @@ const HEARTBEAT_DUMMY: AgentName = { class: "ocf", provider: "heartbeat", type: 
 function executor(context: TestContext) {
   const run = temporaryDirectory(context);
   const gone = new Inbox<string>();
-  const news = { processGone: gone.put, addressGone: gone.put, bequest: gone.put, untraced: gone.put };
+  const news = { processGone: gone.put, addressGone: gone.put, handoverData: gone.put, warn: gone.put };
   const subject = new Executor(places(run), news);
   context.after(() => subject.close());
   const operate = async (agent: AgentName, operation: string, change: Partial<OperationSpec> = {}) => {
@@ -99,10 +99,10 @@ test("the environment of an agent", () => {
   const directories = {
     temporary: "/run/q/agents",
     watch: "/run/q/watch",
-    bequests: "/run/q/handover-data",
+    handoverData: "/run/q/handover-data",
     sbin: "/run/q/sbin",
     socket: "/run/q/quorated.sock",
-    kept: "/var/lib/q/agents",
+    persistent: "/var/lib/q/agents",
   };
   const params = { ip: "192.0.2.1", CRM_meta_timeout: "20000", OCF_CHECK_LEVEL: "10" };
   const spec = { resource: "vip", agent: HEARTBEAT_DUMMY, operation: "start", interval: 0, timeoutMs: 1, params };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { AgentEnd } from "../../../../src/daemon/executor/agent-process.js";
+import type { AgentResult } from "../../../../src/daemon/executor/agent-process.js";
 import { exitReason } from "../../../../src/daemon/executor/exit-reason.js";
 
 const LOGGED = "Nov 22 00:50:41 ERROR: no disk sda\nNov  2 00:50:42 WARNING: this agent is deprecated\n";
@@ -16,7 +16,7 @@ const CASES: readonly (readonly [rc: number, stderr: string, reason: string])[] 
 
 for (const [rc, stderr, reason] of CASES) {
   test(`exit status ${rc} with ${JSON.stringify(stderr)} is explained by '${reason}'`, () => {
-    const end: AgentEnd = { kind: "exited", rc, stdout: "", stderr };
+    const end: AgentResult = { kind: "exited", rc, stdout: "", stderr };
     assert.equal(exitReason(end, 1000), reason);
   });
 }

@@ -58,7 +58,7 @@ test("a process that was dead already, or is forgotten, is no event", async () =
   await new Promise((resolve) => dead.once("exit", resolve));
   watch.watch("dead", [dead.pid]);
   watch.watch("stopped", [stopped.pid]);
-  watch.forget("stopped");
+  watch.unwatch("stopped");
   stopped.kill("SIGKILL");
   await new Promise((resolve) => stopped.once("exit", resolve));
   watch.watch("marker", [marker.pid]);

@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { AgentName } from "../../../../src/core/cib/configuration.js";
-import { MOST_TRACES } from "../../../../src/daemon/executor/run-traces.js";
+import { MAX_TRACES } from "../../../../src/daemon/executor/run-traces.js";
 import { trace, tracing } from "./tracing.js";
 
 const DUMMY: AgentName = { class: "ocf", provider: "quorate", type: "Dummy" };
@@ -22,7 +22,7 @@ test("a trace says what was run, with what, and what came of it", async (context
 test("the newest traces of each operation are kept, and what else is there", async (context) => {
   const { run, traces } = tracing(context);
   mkdirSync(traces, { recursive: true });
-  const old = Array.from({ length: MOST_TRACES }, (_, n) => `vip.start.20200101T000000.${String(n).padStart(3, "0")}Z`);
+  const old = Array.from({ length: MAX_TRACES }, (_, n) => `vip.start.20200101T000000.${String(n).padStart(3, "0")}Z`);
   for (const file of [...old, "vip.start.notes", "vip.stop.20200101T000000.000Z"])
     writeFileSync(join(traces, file), "");
   await run(DUMMY, { params: { state: join(traces, "state") } });
@@ -32,7 +32,7 @@ test("the newest traces of each operation are kept, and what else is there", asy
     [old[0], old[1], "vip.start.notes"].map((file) => files.includes(file ?? "")),
     [false, true, true],
   );
-  assert.equal(files.filter((file) => file.startsWith("vip.start.2")).length, MOST_TRACES);
+  assert.equal(files.filter((file) => file.startsWith("vip.start.2")).length, MAX_TRACES);
   assert.ok(files.includes("vip.stop.20200101T000000.000Z"));
 });
 

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
-import { AgentTurns } from "../../../../src/daemon/executor/throttle.js";
+import { AgentThrottle } from "../../../../src/daemon/executor/throttle.js";
 
 test("a few agents at once: actions before monitors, and one that hangs keeps nobody waiting", async () => {
   mock.timers.enable({ apis: ["setTimeout"] });
   try {
-    const turns = new AgentTurns(2);
+    const turns = new AgentThrottle(2);
     const begun: string[] = [];
     const take = (name: string, kind: "actions" | "monitors") =>
-      turns.take(kind).then((end) => {
+      turns.acquire(kind).then((end) => {
         begun.push(name);
         return end;
       });

@@ -12,7 +12,7 @@ import { NO_NEWS, places } from "./executor-places.js";
 export function tracing(context: TestContext) {
   const directory = temporaryDirectory(context);
   const complaints = new Inbox<string>();
-  const subject = new Executor(places(directory), { ...NO_NEWS, untraced: complaints.put });
+  const subject = new Executor(places(directory), { ...NO_NEWS, warn: complaints.put });
   context.after(() => subject.close());
   const run = (agent: AgentName, change: Partial<OperationRun> = {}) => {
     const common = { resource: "vip", agent, operation: "start", interval: 0, timeoutMs: 20_000, params: {} };

@@ -33,7 +33,7 @@ const access = new AccessControl(() => STATE);
 const joe = { name: "joe", isProven: true };
 
 function judged(request: Request, caller = joe): string {
-  const judgement = access.judged(caller, request);
+  const judgement = access.authorize(caller, request);
   return judgement.kind === "allowed" ? judgement.request.kind : judgement.message;
 }
 
@@ -57,11 +57,11 @@ test("a user may do what his roles let him, and is told what they lack", () => {
     [{ kind: "change-secret", resource: "vip", name: "ip", change: "stash", comment: "" }, "write params:vip:ip"],
   ];
   for (const [request, permission] of refused) assert.match(judged(request), new RegExp(`none.*\`${permission}\``));
-  assert.match(access.inviting(joe)?.message ?? "", /write cib/);
+  assert.match(access.authorizeInvite(joe)?.message ?? "", /write cib/);
 });
 
 test("a change is asked for as the whole that was judged, for the revision that it was judged by", () => {
-  const judgement = access.judged(joe, { kind: "edit", edit: meta("g-web"), comment: "stop" });
+  const judgement = access.authorize(joe, { kind: "edit", edit: meta("g-web"), comment: "stop" });
   assert.ok(judgement.kind === "allowed" && judgement.request.kind === "replace-configuration");
   const { base, configuration, comment } = judgement.request;
   assert.deepEqual([base, comment], [STATE.revision.version, "stop"]);
@@ -70,7 +70,7 @@ test("a change is asked for as the whole that was judged, for the revision that 
 });
 
 function seenBy(name: string): ClusterState {
-  const response = access.visible({ name, isProven: true }, { kind: "state", state: STATE });
+  const response = access.filterResponse({ name, isProven: true }, { kind: "state", state: STATE });
   assert.ok(response.kind === "state", JSON.stringify(response));
   return response.state;
 }
@@ -90,7 +90,7 @@ test("what is hidden is in no answer, and stays when he writes what he was shown
     each.id === "g-web" ? { ...each, meta: { "target-role": "Stopped" } } : each,
   );
   const request = { kind: "replace-configuration", configuration: { ...shown, resources }, comment: "" } as const;
-  const judgement = access.judged(joe, request);
+  const judgement = access.authorize(joe, request);
   assert.ok(
     judgement.kind === "allowed" && judgement.request.kind === "replace-configuration",
     JSON.stringify(judgement),
@@ -110,13 +110,13 @@ test("who may write a part may take it away, and what he cannot see stays", () =
   assert.doesNotMatch(JSON.stringify([shown.resources, shown.constraints]), /cl-api/);
   const configuration = { ...shown, resources: shown.resources.slice(1) };
   const caller = { name: "liz", isProven: true };
-  const judgement = access.judged(caller, { kind: "replace-configuration", configuration, comment: "" });
+  const judgement = access.authorize(caller, { kind: "replace-configuration", configuration, comment: "" });
   assert.ok(judgement.kind === "allowed" && judgement.request.kind === "replace-configuration");
   assert.deepEqual(judgement.request.configuration, { ...LISTED, resources: LISTED.resources.slice(1) });
 });
 
 test("without the status nothing can be seen; without a name that is proven nothing at all", () => {
-  const answer = (caller: typeof joe) => access.visible(caller, { kind: "state", state: STATE });
+  const answer = (caller: typeof joe) => access.filterResponse(caller, { kind: "state", state: STATE });
   const eve = answer({ name: "eve", isProven: true });
   assert.match(
     eve.kind === "refused" ? eve.message : "",
@@ -136,7 +136,7 @@ test("nodeattr: covers the first attribute of a node", () => {
   const state = clusterState({ configuration: { ...LISTED, nodes: {}, aclRoles } });
   const set = (name: string) => {
     const edit = { kind: "node-attribute", node: "lb2", set: { [name]: "on" }, remove: [] } as const;
-    return new AccessControl(() => state).judged(joe, { kind: "edit", edit, comment: "" }).kind;
+    return new AccessControl(() => state).authorize(joe, { kind: "edit", edit, comment: "" }).kind;
   };
   assert.deepEqual([set("standby"), set("maintenance")], ["allowed", "refused"]);
 });

@@ -30,7 +30,7 @@ function withRole(...permissions: string[]) {
   };
   const access = new AccessControl(() => state);
   const ask = (request: Request) => {
-    const judgement = access.judged(ALICE, request);
+    const judgement = access.authorize(ALICE, request);
     return judgement.kind === "refused" ? judgement.message : "allowed";
   };
   const replace = (change: Partial<Configuration>) =>
@@ -101,8 +101,8 @@ test("secrets, digests and denied values are in neither state nor history", () =
     const configuration = { ...state.revision.configuration, resources };
     const revisions = [{ ...state.revision, configuration, comment: "key=the-secret" }];
     return JSON.stringify([
-      access.visible(ALICE, { kind: "state", state }),
-      access.visible(ALICE, { kind: "history", revisions }),
+      access.filterResponse(ALICE, { kind: "state", state }),
+      access.filterResponse(ALICE, { kind: "history", revisions }),
     ]);
   };
   assert.match(seen("write cib"), /the-secret/);

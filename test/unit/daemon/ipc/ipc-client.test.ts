@@ -19,7 +19,7 @@ test("a state that an answer on its way held back follows it, although nothing c
     },
   });
   new IpcClient(socket, false, {
-    callerOf: ({ user }) => ({ name: user, isProven: true }),
+    authenticate: ({ user }) => ({ name: user, isProven: true }),
     onRefused: () => undefined,
     onRequest: (asking, id) => asking.answer(id, { kind: "done", message: "" }),
     onInvite: () => undefined,

@@ -4,19 +4,19 @@ import { createSocket } from "node:dgram";
 import { type TestContext, test } from "node:test";
 import type { Heartbeat } from "../../../../src/core/membership/heartbeat.js";
 import { HeartbeatLinks, type HeartbeatLinksSettings } from "../../../../src/daemon/links/heartbeat-links.js";
-import type { Places } from "../../../../src/daemon/links/places.js";
+import type { NodeAddresses } from "../../../../src/daemon/links/places.js";
 import { Inbox } from "../inbox.js";
 import { logLines } from "../log-lines.js";
 import { freePort } from "../loopback.js";
 
-const places: Places = {
+const places: NodeAddresses = {
   lb1: { id: 1, addresses: ["127.0.0.1", "127.0.1.1"] },
   lb2: { id: 2, addresses: ["127.0.0.2", "127.0.1.2"] },
 };
 const clusterKey = randomBytes(32);
 
 function settings(self: string, port: number): HeartbeatLinksSettings {
-  return { cluster: "web", clusterKey, self, incarnation: 7, places, port };
+  return { cluster: "web", clusterKey, self, incarnation: 7, nodes: places, port };
 }
 
 function heartbeat(number: number): Heartbeat {
@@ -86,7 +86,7 @@ test("an address that cannot be reached is logged, and the other link is none th
   const port = await freePort();
   const lb2 = await node(context, settings("lb2", port));
   const unreachable = { ...places, lb2: { id: 2, addresses: ["198.18.0.1", "127.0.1.2"] } };
-  const lb1 = await node(context, { ...settings("lb1", port), places: unreachable });
+  const lb1 = await node(context, { ...settings("lb1", port), nodes: unreachable });
   lb1.links.send(["lb2"], heartbeat(1));
   assert.equal((await lb1.lines.take()).msg, "a heartbeat cannot be sent to lb2 over link 0");
   assert.equal(await lb2.heard.take(), "lb1 1 on 1");
@@ -98,11 +98,11 @@ test("an address that this machine does not have yet costs its link only, and is
   const port = await freePort();
   const lb2 = await node(context, settings("lb2", port));
   const early = { ...places, lb1: { id: 1, addresses: ["198.18.0.1", "127.0.1.1"] } };
-  const lb1 = await node(context, { ...settings("lb1", port), places: early });
+  const lb1 = await node(context, { ...settings("lb1", port), nodes: early });
   assert.match((await lb1.lines.take()).msg, /link 0: 198.18.0.1 is not on this machine yet: no heartbeats there/);
   lb1.links.send(["lb2"], heartbeat(1));
   assert.equal(await lb2.heard.take(), "lb1 1 on 1");
-  lb1.links.follow(places);
+  lb1.links.setNodes(places);
   await lb1.lines.until((line) => line.msg === "link 0: heartbeats on 127.0.0.1 from now on");
   lb1.links.send(["lb2"], heartbeat(2));
   assert.deepEqual((await lb2.heard.takeMany(2)).sort(), ["lb1 2 on 0", "lb1 2 on 1"]);
@@ -113,8 +113,8 @@ test("addresses change while a daemon lives: what was sealed before is not heard
   const moved = { ...places, lb2: { id: 2, addresses: ["127.0.0.2", "127.0.1.7"] } };
   lb1.links.send(["lb2"], heartbeat(1));
   await lb2.heard.takeMany(2);
-  lb1.links.follow(moved);
-  lb2.links.follow(moved);
+  lb1.links.setNodes(moved);
+  lb2.links.setNodes(moved);
   await lb2.lines.until((line) => /127.0.1.7/.test(line.msg));
   lb1.links.send(["lb2"], heartbeat(2));
   assert.deepEqual((await lb2.heard.takeMany(2)).sort(), ["lb1 2 on 0", "lb1 2 on 1"]);

@@ -17,7 +17,7 @@ function opener(): HeartbeatOpener {
 
 function verdict(on: HeartbeatOpener, datagram: Buffer): string {
   const opened = on.open(datagram);
-  return opened.ok ? `${opened.from} ${opened.incarnation}: ${opened.payload}` : opened.why;
+  return opened.ok ? `${opened.from} ${opened.incarnation}: ${opened.payload}` : opened.reason;
 }
 
 const payload = Buffer.from("alive");
@@ -110,7 +110,7 @@ test("nodes come and go: a new one is heard, one that is gone is not, and of one
   const receiver = opener();
   const said = new HeartbeatSealer(settings("lb1"), 0).seal(payload);
   assert.equal(verdict(receiver, said), "lb1 1000: alive");
-  receiver.follow({ lb1: 1, lb2: 2, lb4: 4 });
+  receiver.setNodeIds({ lb1: 1, lb2: 2, lb4: 4 });
   const lb4 = new HeartbeatSealer(settings("lb4", { nodeIds: { lb4: 4 } }), 0);
   assert.equal(verdict(receiver, lb4.seal(payload)), "lb4 1000: alive");
   assert.equal(verdict(receiver, new HeartbeatSealer(settings("lb3"), 0).seal(payload)), "an unknown node");

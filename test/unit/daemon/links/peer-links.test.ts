@@ -9,7 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { connect as tlsConnect } from "node:tls";
 import type { PeerMessage } from "../../../../src/core/protocol/peer-messages.js";
 import { type DeliverMessage, PeerLinks, type PeerLinksSettings } from "../../../../src/daemon/links/peer-links.js";
-import type { Places } from "../../../../src/daemon/links/places.js";
+import type { NodeAddresses } from "../../../../src/daemon/links/places.js";
 import { clientOptions } from "../../../../src/daemon/links/tls-psk.js";
 import { peerFrameCodec } from "../../../../src/wire/codec.js";
 import { type PeerHello, PROTOCOL } from "../../../../src/wire/frames.js";
@@ -23,7 +23,7 @@ const direct = { lb1: "127.0.0.1", lb2: "127.0.0.2" };
 /** lb1, who dials, reaches lb2 through a relay. */
 const relayed = { lb1: "127.0.0.1", lb2: "127.0.0.3" };
 
-function on(addresses: Readonly<Record<string, string | readonly string[]>>): Places {
+function on(addresses: Readonly<Record<string, string | readonly string[]>>): NodeAddresses {
   const placed = Object.entries(addresses).map(([name, address], index) => [
     name,
     { id: index + 1, addresses: [address].flat() },
@@ -33,7 +33,7 @@ function on(addresses: Readonly<Record<string, string | readonly string[]>>): Pl
 
 function settings(self: string, port: number, change: Partial<PeerLinksSettings> = {}): PeerLinksSettings {
   const common = { cluster: "web", clusterKey, incarnation: 1, tokenMs: 1000, mode: "passive" } as const;
-  return { ...common, self, port, places: on(direct), ...change };
+  return { ...common, self, port, nodes: on(direct), ...change };
 }
 
 async function node(of: PeerLinksSettings) {
@@ -120,7 +120,7 @@ test("messages go both ways, also those that were sent before there was a connec
   lb1.links.send(["lb2"], numbered(1));
   const lb2 = await node(settings("lb2", port, { incarnation: 5 }));
   lb2.links.send(["lb1"], numbered(2));
-  lb2.links.notice("lb1", 1);
+  lb2.links.onHeartbeat("lb1", 1);
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
   assert.equal(await lb1.inbox.take(), "lb2#5 2");
   await Promise.all([lb1.links.close(), lb2.links.close()]);
@@ -133,14 +133,14 @@ test("a connection that breaks again and again loses nothing, doubles nothing an
   relay.breakAfterBytes = 100_000;
   await relay.listen(port);
   const lb2 = await node(settings("lb2", port));
-  const lb1 = await node(settings("lb1", port, { places: on(relayed) }));
+  const lb1 = await node(settings("lb1", port, { nodes: on(relayed) }));
   const numbers = Array.from({ length: 300 }, (_, index) => index + 1);
   for (const number of numbers) {
     lb1.links.send(["lb2"], numbered(number));
     lb2.links.send(["lb1"], numbered(number));
   }
   // A dialer waits up to half a second between two tries, unless it hears its peer.
-  const heartbeats = setInterval(() => lb1.links.notice("lb2", 1), 20);
+  const heartbeats = setInterval(() => lb1.links.onHeartbeat("lb2", 1), 20);
   assert.deepEqual(
     await lb2.inbox.takeMany(300),
     numbers.map((number) => `lb1#1 ${number}`),
@@ -164,7 +164,7 @@ test("what waited for a daemon that has died does not reach the next one", async
   await before.links.close();
   await lb1.lines.until((line) => /lost/.test(line.msg));
   lb1.links.send(["lb2"], numbered(2));
-  lb1.links.notice("lb2", 6);
+  lb1.links.onHeartbeat("lb2", 6);
   lb1.links.send(["lb2"], numbered(3));
   const after = await node(settings("lb2", port, { incarnation: 6 }));
   assert.equal(await after.inbox.take(), "lb1#1 3");
@@ -174,7 +174,7 @@ test("what waited for a daemon that has died does not reach the next one", async
 test("a daemon of an older incarnation than was heard is refused", async () => {
   const port = await freePort();
   const lb1 = await node(settings("lb1", port));
-  lb1.links.notice("lb2", 9);
+  lb1.links.onHeartbeat("lb2", 9);
   const old = await node(settings("lb2", port, { incarnation: 8 }));
   const line = await old.lines.until((one) => /not used|lost/.test(one.msg));
   assert.match(line.msg, /a newer daemon of this node has been heard/);
@@ -271,7 +271,7 @@ test("a peer that stops reading costs its buffer only: when it is full, the stre
   assert.match(line.msg, /lb1 takes no messages: dropped what waited/);
   dialer.end();
   const lb1 = await node(settings("lb1", port, { incarnation: 2 }));
-  lb2.links.notice("lb1", 2);
+  lb2.links.onHeartbeat("lb1", 2);
   lb2.links.send(["lb1"], numbered(7777));
   assert.equal(await lb1.inbox.take(), "lb2#1 7777");
   await Promise.all([lb1.links.close(), lb2.links.close()]);
@@ -353,8 +353,8 @@ async function twoLinkPair(mode: "passive" | "active") {
   await relay.listen(port);
   // With several links, the dial timeout follows the token. A short one would expire on a busy machine.
   const tokenMs = 20_000;
-  const lb2 = await node(settings("lb2", port, { mode, tokenMs, places: on(twoLinks) }));
-  const lb1 = await node(settings("lb1", port, { mode, tokenMs, places: on(twoLinksRelayed) }));
+  const lb2 = await node(settings("lb2", port, { mode, tokenMs, nodes: on(twoLinks) }));
+  const lb1 = await node(settings("lb1", port, { mode, tokenMs, nodes: on(twoLinksRelayed) }));
   const close = async () => {
     relay.close();
     await Promise.all([lb1.links.close(), lb2.links.close()]);
@@ -387,8 +387,8 @@ test("passive: a link on which nobody answers is left for the next one", async (
   const relay = new Relay();
   relay.swallows = true;
   await relay.listen(port);
-  const lb2 = await node(settings("lb2", port, { places: on(twoLinks) }));
-  const lb1 = await node(settings("lb1", port, { places: on(twoLinksRelayed) }));
+  const lb2 = await node(settings("lb2", port, { nodes: on(twoLinks) }));
+  const lb1 = await node(settings("lb1", port, { nodes: on(twoLinksRelayed) }));
   lb1.links.send(["lb2"], numbered(1));
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
   assert.equal((await lb1.lines.until((line) => /connected/.test(line.msg))).link, 1);
@@ -423,7 +423,7 @@ test("a daemon that starts anew is told nothing that was meant for the one befor
   for (const _link of [0, 1]) await lb1.lines.until((line) => /connected/.test(line.msg));
   lb1.links.send(["lb2"], numbered(1));
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
-  lb1.links.notice("lb2", 2);
+  lb1.links.onHeartbeat("lb2", 2);
   lb1.links.send(["lb2"], numbered(2));
   lb2.links.send(["lb1"], numbered(3));
   await lb2.lines.until((line) => /a newer daemon of this node has been heard/.test(line.msg));
@@ -436,15 +436,15 @@ test("a daemon that starts anew is told nothing that was meant for the one befor
 test("nodes come and go while a daemon lives", async () => {
   const port = await freePort();
   const alone = on({ lb1: "127.0.0.1" });
-  const lb1 = await node(settings("lb1", port, { places: alone }));
+  const lb1 = await node(settings("lb1", port, { nodes: alone }));
   const lb2 = await node(settings("lb2", port));
-  lb1.links.follow(on(direct));
+  lb1.links.setNodes(on(direct));
   lb1.links.send(["lb2"], numbered(1));
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
-  lb1.links.follow(alone);
+  lb1.links.setNodes(alone);
   assert.match((await lb2.lines.until((line) => /lost/.test(line.msg))).msg, /lb2 is no longer in the node list/);
   lb1.links.send(["lb2"], numbered(2));
-  lb1.links.follow(on(direct));
+  lb1.links.setNodes(on(direct));
   lb1.links.send(["lb2"], numbered(3));
   assert.equal(await lb2.inbox.take(), "lb1#1 3");
   await Promise.all([lb1.links.close(), lb2.links.close()]);
@@ -453,10 +453,10 @@ test("nodes come and go while a daemon lives", async () => {
 test("a peer whose address changes is dialled there", async () => {
   const port = await freePort();
   const lb2 = await node(settings("lb2", port));
-  const lb1 = await node(settings("lb1", port, { places: on({ ...direct, lb2: "127.0.0.8" }) }));
+  const lb1 = await node(settings("lb1", port, { nodes: on({ ...direct, lb2: "127.0.0.8" }) }));
   lb1.links.send(["lb2"], numbered(1));
   await lb1.lines.until((line) => /no connection to lb2/.test(line.msg));
-  lb1.links.follow(on(direct));
+  lb1.links.setNodes(on(direct));
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
   await Promise.all([lb1.links.close(), lb2.links.close()]);
 });
@@ -468,7 +468,7 @@ test("a path that drops large packets shows no progress at either end until it i
   await relay.listen(port);
   t.after(() => relay.close());
   const lb2 = await node(settings("lb2", port, { tokenMs: 100 }));
-  const lb1 = await node(settings("lb1", port, { tokenMs: 100, places: on(relayed) }));
+  const lb1 = await node(settings("lb1", port, { tokenMs: 100, nodes: on(relayed) }));
   t.after(() => Promise.all([lb1.links.close(), lb2.links.close()]));
   const received = () => [lb1.links.sample("lb2")?.receivedBytes, lb2.links.sample("lb1")?.receivedBytes];
   const hasFailedOnce = () => JSON.stringify(lb1.lines).includes("a connection was not used");

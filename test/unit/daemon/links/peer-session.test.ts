@@ -7,18 +7,18 @@ const HELLO = Buffer.from("hello");
 
 /** Both sides of one connection: the dialer's hello goes first, without knowing who will answer. */
 function connect(dialer: PeerSession, acceptor: PeerSession): readonly (string | undefined)[] {
-  const { stream, ...memory } = dialer.memory();
+  const { stream, ...memory } = dialer.position();
   const there = acceptor.resume({ stream, ...memory }, acceptor.outgoing.stream);
-  return [there, there === undefined ? dialer.resume(acceptor.memory(), stream) : undefined];
+  return [there, there === undefined ? dialer.resume(acceptor.position(), stream) : undefined];
 }
 
 /** What waits on one side goes over, and its arrival is told. */
 function carry(from: PeerSession, to: PeerSession): readonly string[] {
   const arrivals: string[] = [];
   for (let next = from.outgoing.after(0); next; next = from.outgoing.after(next.number)) {
-    arrivals.push(to.arrived(next.number));
+    arrivals.push(to.recordArrival(next.number));
   }
-  from.outgoing.acknowledged(to.receivedUpTo);
+  from.outgoing.acknowledge(to.receivedUpTo);
   return arrivals;
 }
 
@@ -44,7 +44,7 @@ test("a hello that was long under way does not bring an old stream back", () => 
   const one = new PeerSession(100);
   const other = new PeerSession(200);
   connect(one, other);
-  const late = one.memory();
+  const late = one.position();
   one.outgoing.restart();
   connect(one, other);
   assert.equal(other.resume(late, other.outgoing.stream), "a newer stream of this daemon has been heard");
