@@ -1,4 +1,4 @@
-/** `crm cluster`: which nodes there are, and how their votes are counted; changed while everything runs. */
+/** `crm cluster`: sets up a cluster, controls the daemon, and changes membership and quorum options at run time. */
 import { quorumForSize } from "../../core/joining/admission.js";
 import { quorumLines } from "../../status/text/quorum-lines.js";
 import { usageError } from "../common/command-error.js";

@@ -1,6 +1,7 @@
 /**
- * `crm configure`: shows the configuration and changes it. Every command reads and changes the draft (cli/operations/pending-changes.ts): one shot it is
- * committed when the command returns, in the shell by `commit`.
+ * `crm configure`: shows and changes the configuration. All commands work on the pending changes
+ * (cli/operations/pending-changes.ts), which are committed when the command returns or, at this level of the shell, by
+ * `commit`.
  */
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -157,7 +158,7 @@ async function verify({ session }: Call): Promise<number> {
   return issues.some(({ severity }) => severity === "error") ? ExitCode.invalidConfiguration : ExitCode.ok;
 }
 
-/** `force` and `replace` are what it does anyway: a change by somebody else is never overwritten. */
+/** `force` and `replace` are accepted for crmsh compatibility and ignored: a concurrent change is never overwritten. */
 async function commit({ words, session }: Call): Promise<number> {
   const surplus = words.find((word) => word !== "force" && word !== "replace");
   if (surplus !== undefined) throw usageError(`expected: commit [force] [replace], not '${surplus}'`);
@@ -174,7 +175,7 @@ async function refresh({ session }: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-/** There is only one: what an older one says is put into its words when it is read. */
+/** Only one schema is supported. Older ones are upgraded when they are read. */
 async function schema({ words, session }: Call): Promise<number> {
   const { SCHEMA } = await import("../../formats/cib-xml/cib-printer.js");
   const [name = SCHEMA] = words.filter((word) => word !== "force");

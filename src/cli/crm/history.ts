@@ -1,8 +1,8 @@
 /**
- * `crm history`: what happened, from the journal of this node, which is the same on all of them; also without a DC.
+ * `crm history`: queries the local copy of the replicated journal. It works without a DC.
  *
- * In the shell `limit`, `detail`, `exclude` and `source` hold for what follows; one shot they show at once what they would set, and the time that
- * is looked at can be given with each command.
+ * In the shell, `limit`, `detail`, `exclude` and `source` apply to later commands. They also print their result at
+ * once, so that they are useful as single commands.
  */
 import type { JournalEvent } from "../../core/journal/event.js";
 import { compilePattern, type Pattern } from "../../core/model/pattern.js";
@@ -201,7 +201,7 @@ async function isCurrent({ session }: Call): Promise<number> {
 }
 
 async function node(call: Call): Promise<number> {
-  // A report may be of another cluster.
+  // A report may come from another cluster, so its node names cannot be checked.
   const state = call.session.report === undefined ? await call.session.state() : undefined;
   if (state) for (const name of call.words) knownNode(state, name);
   return show(call, (entry) => call.words.some((name) => concernsNode(entry, name)));

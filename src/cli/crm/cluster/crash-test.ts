@@ -1,8 +1,8 @@
 /**
- * `crm cluster crash_test`: something of this node is broken in earnest, to see what the cluster makes of it.
+ * `crm cluster crash_test`: injects a real failure on this node and reports how the cluster reacts.
  *
- * Whoever asks for it may lose the node that he is on. So what is to be expected is said first; the end of it is in the journal of the others.
- * Options are those that operators know from the crm shell: there two daemons do what `quorated` does here.
+ * The test may fence the node that it runs on, so the prompt says beforehand where to find the outcome. The options are
+ * crmsh's; --kill-corosync and --kill-pacemakerd both kill quorated.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
@@ -19,7 +19,7 @@ import { crashDaemon } from "./service.js";
 import { cutOff } from "./split-brain.js";
 import { untilMember } from "./starting.js";
 
-/** Within that a node is fenced, or its daemon is back. */
+/** Time allowed for the node to be fenced or its daemon to restart. */
 const LIMIT_MS: Millis = 120_000;
 const POLL_MS: Millis = 50;
 
@@ -68,7 +68,9 @@ async function killDaemon({ session, options }: Call, { self }: ClusterState): P
   return ExitCode.ok;
 }
 
-/** False while no daemon answers. One that is being closed by the kernel still takes connections. */
+/**
+ * False while the daemon is unreachable. A killed daemon still accepts connections until the kernel closes its socket.
+ */
 async function isMember(session: Session): Promise<boolean> {
   try {
     return (await untilMember(session, LIMIT_MS)) !== undefined;
@@ -122,7 +124,7 @@ async function splitBrain({ session }: Call, state: ClusterState): Promise<numbe
   }
 }
 
-/** The ids of all its processes. */
+/** The pids of all processes with this command name. */
 function processesNamed(name: string): readonly number[] {
   const pids = readdirSync("/proc").filter((entry) => /^\d+$/.test(entry));
   return pids.filter((pid) => commandName(pid) === name).map(Number);
@@ -132,7 +134,7 @@ function commandName(pid: string): string | undefined {
   try {
     return readFileSync(`/proc/${pid}/comm`, "utf8").trim();
   } catch {
-    return undefined; // it has ended
+    return undefined; // the process has exited
   }
 }
 

@@ -1,4 +1,4 @@
-/** How long services were away, worked out from what was seen of them, state after state. */
+/** Measures the downtime of services from successive snapshots of the cluster status. */
 import type { Millis } from "../../../core/model/duration.js";
 import { type NodeName, sortedKeys, sortedNames } from "../../../core/model/names.js";
 import { type ClusterView, type InstanceView, instanceViews } from "../../../core/scheduler/current.js";
@@ -7,7 +7,7 @@ export class Absences {
   private readonly since = new Map<string, number>();
   private readonly longest: Record<string, Millis> = {};
 
-  /** `serving`: those that did their work at that moment. */
+  /** `serving` holds the services that are available at `now`. */
   constructor(
     private readonly services: readonly string[],
     serving: ReadonlySet<string>,
@@ -27,18 +27,18 @@ export class Absences {
     }
   }
 
-  /** The longest of each service that was away at all. */
+  /** The longest completed outage of each service that had one. */
   get over(): readonly { readonly service: string; readonly awayMs: Millis }[] {
     return sortedKeys(this.longest).map((service) => ({ service, awayMs: this.longest[service] ?? 0 }));
   }
 
-  /** Those that have not come back. */
+  /** The services that are still down. */
   get missing(): readonly string[] {
     return this.services.filter((service) => this.since.has(service));
   }
 }
 
-/** Primitives that do their work somewhere, by the ids that nodes know; of a clone one copy is enough. */
+/** The history ids of the primitives that are available on some node. One instance of a clone is enough. */
 export function servingIn(view: ClusterView): ReadonlySet<string> {
   return new Set(
     services(view)
@@ -56,7 +56,7 @@ function services({ resources }: ClusterView): readonly InstanceView[] {
   return resources.flatMap(instanceViews).filter(({ agent }) => agent.class !== "stonith");
 }
 
-/** While it is started, stopped or moved, nobody can count on it. */
+/** An instance that is starting, stopping or migrating counts as unavailable. */
 function serves({ on }: InstanceView): boolean {
   return on.some(({ pending, unclean }) => !unclean && (pending === undefined || pending === "Monitoring"));
 }

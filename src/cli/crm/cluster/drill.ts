@@ -1,9 +1,8 @@
 /**
- * `crm cluster drill`: a failover that is planned, so that the one that is not holds no surprise.
+ * `crm cluster drill`: rehearses a failover by putting a node in standby and back, and reports each service's downtime.
  *
- * A node is put in standby, what it runs goes elsewhere, and it is taken back; what that cost each service is said. The standby is one that
- * ends with the node's daemon, and it is lifted also when something goes wrong or the drill is broken off (Ctrl-C). How long a service was
- * away is what this node saw of it: its clients may know better.
+ * The standby attribute is transient, so it ends with the node's daemon, and it is also removed after an error or
+ * Ctrl-C. Downtime is measured from this node's view of the status and may differ from what clients see.
  */
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
@@ -47,7 +46,7 @@ interface Scene {
   readonly request: Request;
 }
 
-/** The last scene is played whatever becomes of the others. */
+/** Runs both phases. The second, which ends the standby, runs even if the first fails. */
 async function play(session: Session, services: readonly string[], scenes: readonly [Scene, Scene]): Promise<boolean> {
   const [away, back] = scenes;
   try {
@@ -60,7 +59,7 @@ async function play(session: Session, services: readonly string[], scenes: reado
   return untilSettled(session, services, back);
 }
 
-/** Answers whether everything is there again. */
+/** Sends the request and waits until the cluster is idle. Returns whether all services are running again. */
 async function untilSettled(session: Session, services: readonly string[], { what, request }: Scene): Promise<boolean> {
   const absences = new Absences(services, servingIn(picture(await session.state())), performance.now());
   session.info(what);
@@ -77,7 +76,7 @@ async function untilSettled(session: Session, services: readonly string[], { wha
   return absences.missing.length === 0;
 }
 
-/** Ctrl-C ends the waiting, and not this program: there is something to put right. */
+/** Makes Ctrl-C reject the wait instead of killing the process, so that the standby can still be removed. */
 async function breakable(waiting: Promise<unknown>): Promise<void> {
   let breakOff = () => {};
   const broken = new Promise<never>((_resolve, reject) => {

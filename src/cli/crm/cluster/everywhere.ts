@@ -1,4 +1,4 @@
-/** `crm cluster run | copy | diff`: a command, or a file, on every node. */
+/** `crm cluster run | copy | diff`: runs a command, copies a file or compares a file on several nodes over SSH. */
 import { readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { allResources } from "../../../core/cib/configuration.js";
@@ -47,7 +47,7 @@ async function runLineOn({ words, session }: Call): Promise<number> {
   return exitCode;
 }
 
-/** It has the same rights there, and is never seen half written. A server's configuration that does not parse goes nowhere. */
+/** Copies the file atomically and keeps its mode. A file that fails its resource agent's validation is not copied. */
 async function copy({ words, session }: Call): Promise<number> {
   const [name = "", ...named] = words;
   const file = resolve(name);
@@ -66,7 +66,7 @@ async function copy({ words, session }: Call): Promise<number> {
   });
 }
 
-/** Of the resources that have it as a parameter. */
+/** Runs validate-all for every OCF resource that has `file` as a parameter value. */
 async function askItsAgents(file: string, session: Session): Promise<void> {
   const state = await session.liveState().catch(() => undefined);
   for (const resource of state ? allResources(state.revision.configuration) : []) {

@@ -1,8 +1,8 @@
 /**
- * `crm cluster health`: what people get wrong when they set up a cluster, looked at before it matters.
+ * `crm cluster health`: checks for common misconfigurations.
  *
- * In: this node's picture of the cluster, and facts of this machine.   Out: one line a subject, with what to do where it is not
- * well. What is of this machine alone (key, disk, time service) is to be asked on each node.
+ * The checks are pure functions of the cluster state and of facts about the local machine. The key file, disk and time
+ * service are checked on the local node only.
  */
 import { describeMembershipChanges } from "../../../core/cib/membership-changes.js";
 import { durationInWords } from "../../../core/model/duration.js";
@@ -15,19 +15,19 @@ import { keyRotationWarnings } from "../../../status/text/key-rotation.js";
 import { stallSentence } from "../../../status/text/stall-lines.js";
 
 export interface MachineFacts {
-  /** As quorate.yaml has it; undefined: this node is configured elsewhere. */
+  /** The contents of quorate.yaml, or undefined if it is not at the standard path. */
   readonly config: QuorateConfig | undefined;
-  /** What is wrong with the key file; empty: nothing. */
+  /** The problem with the key file, or "" if there is none. */
   readonly keyTrouble: string;
-  /** Where the node keeps what it must not forget. */
+  /** Free space in the state directory. */
   readonly freeBytes: number;
-  /** Whether a time service keeps the clock right; undefined: nobody can tell. */
+  /** Whether a time service synchronizes the clock, or undefined if unknown. */
   readonly clockIsKept: boolean | undefined;
 }
 
 export interface Finding {
   readonly subject: string;
-  /** What is not well, each with what to do; empty: all is. */
+  /** Each problem with its remedy. Empty if the check passed. */
   readonly troubles: readonly string[];
   readonly fine: string;
 }

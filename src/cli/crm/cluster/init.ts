@@ -1,8 +1,8 @@
 /**
- * `crm cluster init`: the first node of a cluster, and the token with which the others join it.
+ * `crm cluster init`: sets up the first node of a cluster and prints a join token for the others.
  *
- * Options are those that operators know from the crm shell. What would need SSH to other machines is refused with what to do
- * instead: each machine joins by itself.
+ * The options are crmsh's. Options that need SSH access to other machines are rejected, because each machine joins by
+ * itself.
  */
 import type { MembershipConfig } from "../../../core/cib/membership-config.js";
 import { DEFAULT_QUORUM } from "../../../core/cib/membership-config.js";
@@ -38,7 +38,7 @@ export const ALL_STAGES = "`crm cluster init` goes through all that is needed, a
 const WITNESS_LATER = "crm cluster init qdevice --qnetd-hostname HOST";
 const JOIN_INSTEAD = "type `crm cluster join TOKEN` on each other machine";
 
-/** Known from the crm shell, each with what to do instead. */
+/** Options of crmsh that are not supported, each with an alternative. */
 const ELSEWHERE: Readonly<Record<string, readonly [flags: string, instead: string]>> = {
   nodes: ["-N, --nodes <node...>", JOIN_INSTEAD],
   multicast: ["-U, --multicast", "nodes are called one by one"],
@@ -137,7 +137,7 @@ function hostAddress(text: string): string {
   throw usageError(`'${text}' is no address that a host can have`);
 }
 
-/** Only what nobody has written anything into yet. */
+/** Writes the initial configuration, unless the cluster already has one. */
 function configurationStep(session: Session, name: string, admin: string | undefined, comment: string): Step {
   const configuration = { ...firstConfiguration(admin), properties: { "cluster-name": name } };
   const defaults = Object.entries(configuration.rscDefaults).map(([name, value]) => `${name}=${value}`);

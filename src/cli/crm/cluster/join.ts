@@ -1,8 +1,9 @@
 /**
- * `crm cluster join TOKEN`: this machine becomes a node of the cluster that the token is of.
+ * `crm cluster join TOKEN`: makes this machine a node of the cluster that issued the token.
  *
- * A member is asked before anything is written here (client/joining.ts); it answers again until the node has been a member, so an interrupted join
- * is typed again. What two nodes alone need of the quorum is set when the second one has joined (core/joining/admission.ts).
+ * Nothing is written locally until a member has accepted the request (client/joining.ts). The member accepts repeated
+ * requests until the node has first come online, so an interrupted join can be run again. The two-node quorum options
+ * are set once the second node has joined (core/joining/admission.ts).
  */
 import {
   askToJoin,
@@ -61,7 +62,7 @@ export const JOIN: Command = {
   run: join,
 };
 
-/** Without the token, which opens the cluster for an hour: many may read the history. */
+/** The comment for the configuration history. It omits the token, because many users can read the history. */
 const COMMENT = "crm cluster join";
 
 async function join(call: Call): Promise<number> {
@@ -102,7 +103,7 @@ async function join(call: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-/** `host`: as ssh takes it. */
+/** Creates a token on `host`, which is an ssh destination such as `root@lb1`. */
 async function tokenOf(host: string): Promise<string> {
   if (host.startsWith("-")) throw usageError(`'${host}' is no host`);
   const { code, stdout, stderr } = await overSsh([host], "crm cluster token");
@@ -139,7 +140,7 @@ async function hasJoined(session: Session): Promise<boolean> {
   return (await answers()) && ((await session.liveState()).view?.members.length ?? 0) > 1;
 }
 
-/** While another machine joins, the cluster says: try again. */
+/** Retries for up to `BUSY_MS`, because the cluster admits one machine at a time. */
 async function untilWelcome(token: JoinToken, guest: Guest): Promise<Welcome> {
   let inDoubt = false;
   for (const end = performance.now() + BUSY_MS; ; ) {

@@ -1,4 +1,4 @@
-/** What `crm cluster health` looks at on this machine itself. */
+/** Collects the facts about the local machine that `crm cluster health` checks. */
 import { execFile } from "node:child_process";
 import { statSync } from "node:fs";
 import { statfs } from "node:fs/promises";

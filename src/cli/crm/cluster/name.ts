@@ -1,8 +1,8 @@
 /**
- * What people call a cluster, and `crm cluster rename`.
+ * `crm cluster rename`: changes the `cluster-name` property, which is the name shown to users.
  *
- * That is the property `cluster-name`: it changes everywhere at once, with a revision like any other. The name in quorate.yaml is another thing, and stays:
- * nodes and the witness know each other by it, and what they say is sealed with it.
+ * The name in quorate.yaml does not change. Nodes and the witness identify the cluster and authenticate messages with
+ * it.
  */
 
 import { clusterProperty } from "../../../core/cib/option-tables.js";
@@ -12,12 +12,12 @@ import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Call, Command } from "../command.js";
 
-/** Where nobody has named it, as quorate.yaml does. */
+/** The `cluster-name` property, or the name in quorate.yaml if the property is not set. */
 export function clusterName({ revision, cluster }: ClusterState): string {
   return clusterProperty(revision.configuration, "cluster-name") || cluster;
 }
 
-/** Throws CommandError when it is none. */
+/** Returns `name`, or throws CommandError if it is not a valid cluster name. */
 export function readClusterName(name: string): string {
   if (isNodeName(name)) return name;
   throw usageError(`'${name}' is no name for a cluster: use letters, digits, ".", "_" and "-"`);

@@ -1,8 +1,8 @@
 /**
- * The two files that make a machine a node: quorate.yaml and the cluster key.
+ * Reads and creates the two files that a node needs: quorate.yaml and the cluster key.
  *
- * Never: a file that exists is overwritten (except for an outdated key), or is seen half written. One that is there must fit what is wanted, or the command
- * ends before anything has changed.
+ * Never: an existing file is overwritten (except an outdated key), or a partly written file is visible. If an existing
+ * file conflicts with the request, the command fails before it changes anything.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -18,7 +18,7 @@ import type { Step } from "./steps.js";
 
 const { configFile, keyFile, stateDir } = STANDARD_PLACES;
 
-/** What this machine is set up as; undefined: nothing yet. */
+/** Parses the local quorate.yaml. Returns undefined if there is none; throws CommandError if it is invalid. */
 export function readNodeConfig(): QuorateConfig | undefined {
   if (!existsSync(configFile)) return undefined;
   const parsed = parseQuorateYaml(readFileSync(configFile, "utf8"), configFile);
@@ -26,7 +26,9 @@ export function readNodeConfig(): QuorateConfig | undefined {
   throw new CommandError(ExitCode.invalidConfiguration, parsed.problems.map(formatProblem).join("\n"));
 }
 
-/** `wanted`: the cluster that it shall be a node of; undefined: any. */
+/**
+ * Throws if this machine belongs to a cluster other than `wanted` (undefined: any), or has state from an earlier setup.
+ */
 export function refuseOtherCluster(found: QuorateConfig | undefined, wanted: string | undefined): void {
   if (found && wanted !== undefined && found.cluster !== wanted) {
     const way = `to leave it: crm cluster stop; then move /etc/quorate and ${found.stateDir} away`;
@@ -40,21 +42,21 @@ export function refuseOtherCluster(found: QuorateConfig | undefined, wanted: str
   throw new CommandError(ExitCode.alreadySo, `${why}: move it away first`);
 }
 
-/** A new key would lock it out of its own cluster. */
+/** Throws if the key file is missing. Generating a new key would lock the node out of its own cluster. */
 export function refuseWithoutKey({ keyFile: path, cluster }: QuorateConfig): void {
   if (existsSync(path)) return;
   const how = `copy it from another node of ${cluster}`;
   throw new CommandError(ExitCode.noInput, `this machine is a node already, but its key ${path} is gone: ${how}`);
 }
 
-/** What is wanted of a node that is set up already must be so, for its file is not written again. */
+/** Throws if `device` differs from the watchdog in the existing quorate.yaml, which is never rewritten. */
 export function refuseOtherWatchdog(found: QuorateConfig | undefined, device: unknown): void {
   if (!found || device === undefined || found.watchdog?.device === device) return;
   const how = `write into it \`watchdog: { device: ${device} }\`, and then: crm cluster restart`;
   throw new CommandError(ExitCode.alreadySo, `${configFile} is there already; ${how}`);
 }
 
-/** `text` is asked for when it is written. */
+/** The step that writes quorate.yaml. `text` is called only when the step runs. */
 export function configStep(text: () => string): Step {
   const what = `write ${configFile}: the nodes, and how they reach each other`;
   return { what, isDone: () => existsSync(configFile), run: async () => writeNew(configFile, text(), 0o644) };
@@ -65,7 +67,7 @@ export function keyStep(key: () => Uint8Array): Step {
   return { what: `write ${keyFile}: the key of the cluster, for root only`, isDone: () => existsSync(keyFile), run };
 }
 
-/** Of a machine that is no node yet: its configuration, and the key of the cluster that begins with it. */
+/** Writes `text` as quorate.yaml and generates a cluster key if there is none. Throws if quorate.yaml exists. */
 export async function writeFirstFiles(text: string): Promise<void> {
   if (existsSync(configFile)) {
     throw new CommandError(ExitCode.alreadySo, `${configFile} is there already: it is not replaced`);
@@ -99,7 +101,7 @@ export async function removeOutdatedKey({ key, knownKeyIds }: Welcome): Promise<
   rmSync(keyFile);
 }
 
-/** Complete under another name first. */
+/** Creates the file atomically by linking a complete temporary file. Fails if `path` exists. */
 function writeNew(path: string, text: string, mode: number): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
   const beside = `${path}.${process.pid}`;

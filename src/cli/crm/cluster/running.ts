@@ -1,4 +1,7 @@
-/** `crm cluster start | stop | restart | enable | disable | status | health | wait_for_startup`: the daemon of this node. */
+/**
+ * `crm cluster start | stop | restart | enable | disable | status | health | wait_for_startup`: controls and checks
+ * quorated.
+ */
 import type { Millis } from "../../../core/model/duration.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -64,7 +67,7 @@ export const RUNNING: Commands = {
 
 type Act = (call: Call, service: Service) => Promise<void>;
 
-/** On others the same is typed there, over SSH. */
+/** Defines a command that runs `act` on this node, and `crm cluster VERB` over SSH on the other nodes named. */
 function onThisNode(verb: string, summary: string, act: Act): Command {
   return {
     arguments: "[nodes...]",

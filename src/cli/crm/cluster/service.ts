@@ -1,8 +1,6 @@
 /**
- * The daemon of this node as a service: a unit of systemd where that runs, else a process in the background that nobody starts
- * again (containers, trials).
- *
- * Starting means that the daemon answers: whoever reads "runs" can go on with the next command.
+ * Starts and stops the local daemon: as a systemd unit, or as an unsupervised background process where systemd is not
+ * running (containers, tests).
  */
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -17,17 +15,17 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { QUORATED, QUORATED_UNIT } from "../../common/installation.js";
 
 export interface Service {
-  /** For a person: what is done where. */
+  /** Completes the sentence "start quorated ..." in progress messages. */
   readonly how: string;
-  /** `enable` can be asked for. */
+  /** Whether `enable` is supported. */
   readonly survivesBoot: boolean;
-  /** Where its log is, or what shows it. */
+  /** The path of the log, or the command that shows it. */
   readonly log: string;
-  /** Resolves when the daemon answers. */
+  /** Resolves once the daemon accepts connections. */
   start(): Promise<void>;
-  /** Everything that runs here moves away first, however long that takes. */
+  /** Resolves once all resources have left the node and the daemon has exited. There is no timeout. */
   stop(): Promise<void>;
-  /** With the machine, from now on or no longer. */
+  /** Sets whether the daemon starts at boot. */
   enable(yes: boolean): Promise<void>;
 }
 
@@ -53,7 +51,9 @@ const SYSTEMD: Service = {
   enable: (yes) => systemctl(yes ? "enable" : "disable"),
 };
 
-/** A unit that no package has installed is taken from this project, which links it. */
+/**
+ * Runs `systemctl VERB` on the unit. If no package has installed the unit, links the one shipped with Quorate first.
+ */
 async function systemctl(verb: string): Promise<void> {
   const isKnown = await run("systemctl", ["cat", UNIT]).then(
     () => true,
@@ -89,7 +89,7 @@ const BACKGROUND: Service = {
   },
 };
 
-/** As a fault of its own would end it. Whatever watches over it may start it again. */
+/** Kills the daemon as if it had crashed. Its supervisor may restart it. */
 export function crashDaemon(): Promise<void> {
   return orSay(run(process.execPath, [QUORATED, "--crash"]));
 }
@@ -106,7 +106,7 @@ export async function answers(): Promise<boolean> {
   return client !== undefined;
 }
 
-/** `log`: where a daemon that does not come up says why. */
+/** Waits until the daemon accepts connections. The timeout error refers the user to `log`. */
 export async function waitUntilAnswers(limitMs: Millis, log: string): Promise<void> {
   for (const end = performance.now() + limitMs; !(await answers()); ) {
     if (performance.now() > end) throw new CommandError(ExitCode.timeout, `quorated does not answer; see ${log}`);

@@ -1,6 +1,6 @@
 /**
- * Cuts this node off from others, for a test of fencing. The kernel's packet filter does it, and forgets it by itself when the time is over:
- * whoever asked for it may have lost his own connection by that.
+ * Isolates this node with nftables rules, to test fencing. The rules expire on their own, because they may also cut the
+ * administrator's connection.
  */
 import type { Millis } from "../../../core/model/duration.js";
 import { CommandError } from "../../common/command-error.js";
@@ -9,7 +9,7 @@ import { run } from "./ssh.js";
 
 const TABLE = "quorate_crash_test";
 
-/** Resolves when nothing goes to and fro any more, with what ends that early. */
+/** Drops all traffic to and from `addresses` for `limitMs`. Returns a function that removes the rules early. */
 export async function cutOff(addresses: readonly string[], limitMs: Millis): Promise<() => Promise<void>> {
   await nft(rules(addresses, limitMs));
   return () => nft(`delete table inet ${TABLE}`);
@@ -28,7 +28,7 @@ function rules(addresses: readonly string[], limitMs: Millis): string {
     const drops = families.map(({ match }) => `${match} ${side} @${match}_peers drop;`);
     return `chain ${hook} { type filter hook ${hook} priority -300; ${drops.join(" ")} }`;
   };
-  // What an earlier test has left would stay in the sets.
+  // Recreate the table, so that addresses from an earlier test do not stay in the sets.
   const anew = `table inet ${TABLE}\ndelete table inet ${TABLE}`;
   return [anew, `table inet ${TABLE} {`, ...sets, chain("input", "saddr"), chain("output", "daddr"), "}\n"].join("\n");
 }

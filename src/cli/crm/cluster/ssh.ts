@@ -1,8 +1,9 @@
 /**
- * What is done on other nodes, over the administrator's own SSH: Quorate itself needs none, and gives nobody a shell.
+ * Runs commands on other nodes with the administrator's own SSH setup. The cluster itself neither needs nor provides
+ * SSH.
  *
- * SSH knows a node by its name, for its settings and its host key, and reaches it by the address that the cluster uses. Nobody is asked for a
- * password: who has no key there is told so.
+ * ssh looks up settings and the host key by node name, but connects to the node's cluster address. It runs in batch
+ * mode and never prompts for a password.
  */
 import { spawn } from "node:child_process";
 import type { NodeName } from "../../../core/model/names.js";
@@ -17,10 +18,10 @@ export interface Elsewhere {
   readonly address: string;
 }
 
-/** The nodes that a command is about. */
+/** The nodes that a command applies to. */
 export interface Meant {
   readonly self: NodeName;
-  /** This node, too. */
+  /** Whether the local node is one of them. */
   readonly here: boolean;
   readonly others: readonly Elsewhere[];
 }
@@ -32,15 +33,15 @@ export interface Ran {
 }
 
 const OPTIONS = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=5"];
-/** Of ssh itself; any other exit code is that of the line. */
+/** The exit code of ssh for its own errors. Any other code comes from the remote command. */
 const NOT_CONNECTED = 255;
-/** What ssh would have asked a person. */
+/** Remedies for the errors that batch mode reports instead of prompting. */
 const ADVICE: readonly (readonly [said: string, advice: string])[] = [
   ["Host key verification failed", "to look at its host key, and accept it: ssh"],
   ["Permission denied", "to be let in without a password: ssh-copy-id"],
 ];
 
-/** `named`: none for all. */
+/** Resolves node names to addresses. An empty list selects all nodes. Throws CommandError for an unknown name. */
 export async function meantNodes(session: Session, named: readonly string[]): Promise<Meant> {
   const { self, addresses } = await nodeList(session);
   const unknown = named.find((node) => !addresses.has(node));
@@ -51,7 +52,7 @@ export async function meantNodes(session: Session, named: readonly string[]): Pr
   return { self, here: others.length < wanted.length, others };
 }
 
-/** Of the cluster; where no daemon runs here, of this node's quorate.yaml. */
+/** Reads the node list from the daemon, or from quorate.yaml if the daemon is not running. */
 async function nodeList(session: Session) {
   const known = (await session.liveState().catch(() => undefined)) ?? localConfig();
   const listed = Object.entries(known.layout.nodes).map(
@@ -66,19 +67,19 @@ function localConfig() {
   throw new CommandError(ExitCode.noInput, "this machine is no node of a cluster: type it on one that is");
 }
 
-/** A line for the shell of that node. */
+/** Runs a shell command on another node. */
 export function runOn({ node, address }: Elsewhere, line: string, input?: Buffer): Promise<Ran> {
   return overSsh(["-o", `HostName=${address}`, "-o", `HostKeyAlias=${node}`, node], line, input);
 }
 
-/** `place`: what ssh is told of where to go; a host will do. */
+/** Runs a shell command over ssh. `place` holds the ssh arguments that select the host. */
 export async function overSsh(place: readonly string[], line: string, input?: Buffer): Promise<Ran> {
   const ran = await run("ssh", [...OPTIONS, ...place, line], input);
   const [, advice] = (ran.code === NOT_CONNECTED && ADVICE.find(([said]) => ran.stderr.includes(said))) || [];
   return advice === undefined ? ran : { ...ran, stderr: `${ran.stderr.trimEnd()}\n${advice} ${place.join(" ")}\n` };
 }
 
-/** Here. */
+/** Runs a local program and collects its output. Rejects with CommandError only if the program cannot be started. */
 export function run(program: string, args: readonly string[], input?: Buffer): Promise<Ran> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { stdio: ["pipe", "pipe", "pipe"] });
@@ -101,7 +102,7 @@ export function run(program: string, args: readonly string[], input?: Buffer): P
   });
 }
 
-/** What fails on one node is said, and the others have their turn. */
+/** Runs `act` for each node in turn, reporting failures without stopping. Returns the exit code. */
 export async function onEach(
   session: Session,
   others: readonly Elsewhere[],
@@ -119,7 +120,7 @@ export async function onEach(
   return fine ? ExitCode.ok : ExitCode.error;
 }
 
-/** A word that the shell there takes as it is. */
+/** Quotes an argument for a POSIX shell. */
 export function quoted(word: string): string {
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -1,4 +1,4 @@
-/** The last step of who sets up a node: its daemon runs, and goes on running after the next boot of the machine. */
+/** The last step of `init` and `join`: enables and starts the daemon. */
 import type { Millis } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { firstOf } from "../../operations/fence.js";
@@ -17,7 +17,7 @@ export function startStep(): Step {
   return { what: `start quorated ${service.how}`, isDone: answers, run };
 }
 
-/** This node is in a view, and the cluster has a DC. */
+/** Waits until this node is a member and the cluster has a DC. */
 export function untilMember(session: Session, limitMs: Millis = JOIN_MS): Promise<ClusterState> {
   return firstOf(session.states(), limitMs, "this node has not joined yet", (state) => {
     const joined = state.dc !== undefined && state.status.nodes[state.self]?.state === "member";

@@ -1,9 +1,6 @@
-/**
- * A command that sets up a machine goes step by step: it says what it does, and leaves alone what is there already. So one that was
- * interrupted is simply typed again.
- */
+/** Setup commands consist of idempotent steps, so an interrupted command can be run again. */
 export interface Step {
-  /** As in `write /etc/quorate/key: the key of the cluster`. */
+  /** An imperative phrase, such as `write the cluster key to /etc/quorate/key`. */
   readonly what: string;
   readonly isDone: () => boolean | Promise<boolean>;
   readonly run: () => Promise<void>;

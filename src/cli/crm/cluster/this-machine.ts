@@ -1,4 +1,4 @@
-/** Which name and addresses this machine has as a node. */
+/** Determines the node name and link addresses of the local machine. */
 import { hostname, networkInterfaces } from "node:os";
 import { ownAddressesTowards } from "../../../client/joining.js";
 import { isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
@@ -8,7 +8,7 @@ import { isNodeName } from "../../../core/quorum/membership-validation.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 
-/** Whatever is out there: the kernel is only asked which address it would call from. */
+/** An arbitrary external address, used only to look up the source address of the default route. No packet is sent. */
 const OUTSIDE = { addresses: ["192.0.2.1"], port: 9 };
 
 interface OwnAddress {
@@ -23,7 +23,10 @@ export function machineName(): NodeName {
   throw new CommandError(ExitCode.error, `"${name}" is no name for a node; ${how}`);
 }
 
-/** One a link. `wanted`: interfaces or addresses, as `-i` has them; none: the one that leads outside, or the only one. */
+/**
+ * Returns one address per link. `wanted` holds the interfaces or addresses given with `-i`. If it is empty, uses the
+ * machine's only address, or else the source address of the default route.
+ */
 export async function chooseAddresses(wanted: readonly string[]): Promise<readonly string[]> {
   const own = ownAddresses();
   if (wanted.length > 0) return wanted.map((word) => addressOf(word, own));
@@ -48,7 +51,7 @@ function addressOf(word: string, own: readonly OwnAddress[]): string {
   );
 }
 
-/** IPv4 first on each interface; link-local ones lead nowhere without their interface. */
+/** Lists the usable addresses, IPv4 first. Link-local addresses are excluded, because they need a scope. */
 function ownAddresses(): readonly OwnAddress[] {
   const all = Object.entries(networkInterfaces()).flatMap(([device, each = []]) => {
     return each.filter(({ internal }) => !internal).map(({ address, family }) => ({ device, address, family }));

@@ -1,8 +1,8 @@
 /**
- * `crm cluster init qdevice --qnetd-hostname HOST`: a quorate-witness on another machine lends votes from now on.
+ * `crm cluster init qdevice` and `crm cluster remove --qdevice`: start or stop using a quorate-witness for quorum.
  *
- * That machine is not reached from here: what is to be typed on it is printed, and the votes are asked for when somebody says that
- * it runs. `crm cluster remove --qdevice` ends it.
+ * The command does not log in to the witness host. It prints the commands to run there, and changes the quorum options
+ * once the administrator confirms that the witness is running.
  */
 import { execFile } from "node:child_process";
 import { lookup } from "node:dns/promises";
@@ -13,7 +13,7 @@ import { QUORATED } from "../../common/installation.js";
 import type { Call } from "../command.js";
 import { membershipChangeRequest } from "../membership-requests.js";
 
-/** Options of the crm shell, by the names that they have here. */
+/** Maps crmsh's options to quorum options. */
 const SETTINGS = {
   qdevicePort: "witness_port",
   qdeviceAlgo: "witness_algorithm",
@@ -35,7 +35,7 @@ export async function addWitness({ options, session, line }: Call): Promise<numb
   }
   const given = Object.entries(SETTINGS).filter(([option]) => options[option] !== undefined);
   const settings = Object.fromEntries(given.map(([option, name]) => [name, String(options[option])]));
-  // two_node is for two nodes without a third voice
+  // two_node applies only to two nodes without a third vote.
   const set = { two_node: "false", wait_for_all: "false", witness: address, ...settings };
   const said = await session.request(
     membershipChangeRequest({ kind: "quorum", set, remove: [] }, line, session.options.force),
@@ -53,7 +53,7 @@ export async function removeWitness({ session, line }: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-/** Nothing that is there is overwritten: the shell refuses it (`set -C`). */
+/** The shell commands that set up the witness host. `set -C` prevents them from overwriting existing files. */
 function linesFor(cluster: string, key: string): readonly string[] {
   const file = `/etc/quorate/witness/${cluster}.key`;
   return [
@@ -65,7 +65,7 @@ function linesFor(cluster: string, key: string): readonly string[] {
   ];
 }
 
-/** The daemon's program derives it, and nobody else. */
+/** Asks quorated for the witness key, so that only the daemon knows how it is derived. */
 async function witnessKey(): Promise<string> {
   const asked = promisify(execFile)(process.execPath, [QUORATED, "--witness-key"]);
   return asked.then(

@@ -1,4 +1,4 @@
-/** What is different between two configurations, for people: what has no short words is said as its crm line. */
+/** Describes the differences between two configurations. Constraints and rules are shown in crm syntax. */
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { diffConfigurations } from "../../../core/cib/difference.js";
 import { constraintLine } from "../../../formats/crm/constraint-line.js";

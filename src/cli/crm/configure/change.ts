@@ -1,6 +1,6 @@
 /**
- * What every command does that changes the draft: nothing when nothing changes, a refusal with all mistakes when it would make no sense,
- * and a word of each warning that did not hold before.
+ * Validates a changed configuration and adds it to the pending changes. Only issues that the change introduces are
+ * reported.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -14,7 +14,10 @@ import { issuesIn } from "../../operations/configuration-issues.js";
 import type { Call } from "../command.js";
 import { agentIssues, changedResources } from "../configuration-reader.js";
 
-/** `before`: the draft that the change was worked out from. `whole`: nothing shall be in force beside `after`. */
+/**
+ * Validates and stages `after`. Throws CommandError with all new errors. `before` is the state that `after` was derived
+ * from. With `whole`, `after` replaces the configuration instead of being merged with concurrent changes.
+ */
 export async function changeDraft(
   call: Call,
   before: ClusterState,
@@ -27,7 +30,7 @@ export async function changeDraft(
   return takeChecked(call, before, after, issues.map(problemText), whole);
 }
 
-/** What is wrong already is no reason to refuse a change of something else. */
+/** Omits issues that existed before, so that they do not block an unrelated change. */
 async function newIssues(before: ClusterState, after: Configuration, askAgents: boolean): Promise<readonly Issue[]> {
   const { configuration } = before.revision;
   const asked = askAgents ? await agentIssues(changedResources(after, configuration), after) : [];
@@ -36,7 +39,7 @@ async function newIssues(before: ClusterState, after: Configuration, askAgents: 
   return [...issuesIn(after, before), ...asked].filter((issue) => !known.has(problemText(issue)));
 }
 
-/** Of what was checked already. */
+/** Stages a configuration that has already been validated, and prints its warnings. */
 export async function takeChecked(
   { session, line }: Call,
   before: ClusterState,

@@ -1,6 +1,6 @@
 /**
- * `edit`: the configuration, or a part of it, as crm lines in $EDITOR. What is deleted there is deleted; mistakes are shown, and the text
- * can be mended. Whatever happens, what was typed is not lost.
+ * `crm configure edit`: edits all or part of the configuration in $EDITOR. Objects removed from the text are deleted.
+ * If the text is invalid, the user can edit it again, and the file is kept otherwise.
  */
 import { spawn } from "node:child_process";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
@@ -47,14 +47,14 @@ function unchanged(session: Session): number {
   return ExitCode.ok;
 }
 
-/** Only a person can: a program would make the same mistake for ever. */
+/** Asks only on a terminal and without --yes or --force: a script would repeat the same error forever. */
 async function wantsToMend(session: Session, { message }: CommandError): Promise<boolean> {
   const { yes, force } = session.options;
   if (!session.terminal.isTty || yes || force) return false;
   return session.confirm("Do you want to edit it again", message.split("\n"));
 }
 
-/** `ids`: the part that was edited; undefined: all of it. */
+/** `ids` lists the objects that were edited, or is undefined for the whole configuration. */
 async function takeEdited(
   call: Call,
   state: ClusterState,
@@ -66,7 +66,7 @@ async function takeEdited(
     const { configuration, warnings } = await readConfiguration(text, state, { ...reading, method: "replace" });
     return takeChecked(call, state, configuration, warnings);
   }
-  // An option that is no longer in the text is taken away: of sets that were edited nothing else stays.
+  // Empty the edited option sets first, so that options removed from the text are deleted.
   const { configuration: all } = state.revision;
   const sections = sectionIds(all).filter((id) => ids.includes(id));
   const base = withConfiguration(state, withoutObjects(all, sections).configuration);
@@ -85,7 +85,7 @@ function withConfiguration(
   return { ...state, revision: { ...state.revision, configuration } };
 }
 
-/** As a shell reads it: EDITOR may have arguments. */
+/** Runs the editor through the shell, because EDITOR may include arguments. */
 async function runEditor(file: string): Promise<void> {
   const editor = process.env.VISUAL || process.env.EDITOR || "vi";
   const child = spawn("/bin/sh", ["-c", `${editor} "$1"`, "sh", file], { stdio: "inherit" });

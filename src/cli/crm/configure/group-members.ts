@@ -1,4 +1,4 @@
-/** `modgroup`: who is in a group, and behind whom. */
+/** `crm configure modgroup`: adds, removes and reorders the members of a group. */
 import { allResources, type Configuration, type Group, type Primitive } from "../../../core/cib/configuration.js";
 import { withEachResource } from "../../../core/cib/each-resource.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
@@ -46,7 +46,7 @@ function placeIn(group: Group, members: readonly Primitive[], neighbour: string)
   throw noSuchObject(`${neighbour} is not in ${group.id}${nearest === undefined ? "" : `, nearest: ${nearest}`}`);
 }
 
-/** It stays, by itself. */
+/** The removed member becomes a top-level resource. */
 function withoutMember(configuration: Configuration, group: Group, id: string): Configuration {
   const at = placeIn(group, group.members, id);
   if (group.members.length === 1) throw usageError(`${id} is all that ${group.id} holds: delete ${group.id} instead`);

@@ -1,4 +1,4 @@
-/** `crm configure history`: the revisions that this node knows, which are the same on all; the one in force comes first. */
+/** `crm configure history`: lists the stored revisions, newest first. All nodes store the same ones. */
 import { isEmpty, type Orphan, orphansOf } from "../../../core/cib/history.js";
 import { formatVersion, type Revision } from "../../../core/cib/revision.js";
 import { formatDate } from "../../../status/text/date.js";
@@ -37,7 +37,7 @@ function flag(revision: Revision, revisions: readonly Revision[], orphans: reado
   return orphan ? ` (orphaned: ${formatVersion(orphan.outrunBy.version)} was written meanwhile)` : "";
 }
 
-/** `format` grows with every change that could break a reader; times are ISO 8601 in UTC; newest first. */
+/** The version in `format` increases with every incompatible change. Times are ISO 8601 in UTC. */
 function historyJson(revisions: readonly Revision[]): string {
   const orphans = orphansOf(revisions);
   const entries = [...revisions].reverse().map((revision) => {

@@ -1,8 +1,9 @@
 /**
- * `import FILE...`: what another cluster runs by, as a text of ours that names for each line the one that it comes from. What has no
- * counterpart is said beside it. Nothing changes before `--apply`, or before somebody has looked at the text and applies it.
+ * `crm configure import`: converts keepalived.conf, corosync.conf, crm syntax or CIB XML to YAML. The format is
+ * detected from the content.
  *
- * keepalived.conf, corosync.conf, crm lines and CIB XML are told apart by their content.
+ * The output is annotated with the source line of each setting, and settings without an equivalent are reported.
+ * Nothing changes without `--apply`.
  */
 import { lookup } from "node:dns/promises";
 import { hostname } from "node:os";
@@ -64,7 +65,7 @@ async function importMachines(call: Call, files: readonly NamedFile[]): Promise<
   return ExitCode.ok;
 }
 
-/** The nodes are no part of the configuration, but of what a cluster begins with. */
+/** The node list belongs in quorate.yaml rather than in the configuration, so it is printed as a comment. */
 async function membershipComment(layout: MembershipConfig): Promise<readonly string[]> {
   const { printQuorateYaml } = await import("../../../formats/node-config/quorate-yaml-printer.js");
   const { STANDARD_PORT: port, STANDARD_TOKEN_MS: tokenMs } = await import(
@@ -78,7 +79,7 @@ async function membershipComment(layout: MembershipConfig): Promise<readonly str
   ];
 }
 
-/** One file by itself is taken to be this machine's. */
+/** A single file without a node name is assumed to belong to this machine. */
 function machineFiles(files: readonly NamedFile[]): readonly MachineFile[] {
   const names = files.flatMap(({ node }) => node ?? []);
   if (new Set(names).size < names.length) throw usageError("a node is named twice");
@@ -124,9 +125,9 @@ async function addressesOf(names: readonly string[]): Promise<ReadonlyMap<string
   return new Map(found.flat());
 }
 
-// ---- what has a reader of its own ----
+// ---- crm syntax and CIB XML ----
 
-/** All problems are named and nothing is changed; or, if forced, all that they are about is left out. */
+/** Fails with all problems or, with --force, skips the objects that have problems. */
 async function importConfiguration(call: Call, files: readonly NamedFile[]): Promise<number> {
   const { session } = call;
   const { text, file } = only(files);
@@ -150,9 +151,9 @@ function only(files: readonly NamedFile[]): NamedFile {
   return first;
 }
 
-// ---- what is said ----
+// ---- diagnostics ----
 
-/** With --force what could be read is taken all the same. */
+/** Throws if there are problems. With --force, prints them as warnings instead. */
 function refuse(session: Session, problems: readonly Problem[]): void {
   if (problems.length === 0) return;
   const lines = problems.map(formatProblem);

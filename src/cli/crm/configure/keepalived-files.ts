@@ -1,4 +1,4 @@
-/** Files that a keepalived.conf names: others of its kind, and the scripts that it runs. */
+/** Reads the files that a keepalived.conf refers to: included files and scripts. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { compilePattern } from "../../../core/model/pattern.js";
@@ -6,7 +6,7 @@ import type { TextFile } from "../../../formats/keepalived/statements.js";
 
 const LARGEST_BYTES = 1024 * 1024;
 
-/** A path relative to the file that has it, perhaps with `*`, `?` and `[...]`; in the order of their names. */
+/** Reads the files that match a glob (`*`, `?`, `[...]`), sorted by name. The glob is relative to the file `from`. */
 export function includedFiles(pattern: string, from: string): readonly TextFile[] {
   return matching(resolve(dirname(from), pattern)).flatMap((file) => {
     const text = textOf(file);
@@ -36,7 +36,9 @@ function entriesLike(folder: string, part: string): readonly string[] {
   }
 }
 
-/** Of another machine's configuration the scripts may lie beside it. */
+/**
+ * Reads the script that `command` runs. Looks next to `from` first, since the files may be copies from another machine.
+ */
 export function scriptText(command: string, from: string): string | undefined {
   const [, path] = /^\s*(?:(?:ba)?sh\s+)?(\/\S+)/.exec(command) ?? [];
   if (path === undefined) return undefined;
@@ -45,7 +47,7 @@ export function scriptText(command: string, from: string): string | undefined {
   return text?.startsWith("#!") ? text : undefined;
 }
 
-/** Undefined where there is none, or no text. */
+/** Returns undefined if the file is missing, too large or binary. */
 function textOf(file: string): string | undefined {
   try {
     const found = statSync(file);

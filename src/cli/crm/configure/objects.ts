@@ -1,7 +1,8 @@
 /**
- * `primitive`, `group`, `location`...: one object, as its crm line. The parser of crm texts reads it, laid over the draft.
+ * `primitive`, `group`, `location` and the like: parse one statement in crm syntax and merge it into the pending
+ * changes.
  *
- * An id that is taken is refused: a whole definition would be lost for a slip of the finger. `set` and `edit` change what is there.
+ * An existing id is rejected without --force, because a typo would otherwise replace a whole definition.
  */
 import { isDeepStrictEqual } from "node:util";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
@@ -17,7 +18,7 @@ import { readConfiguration } from "../configuration-reader.js";
 import { crmLine } from "../typed-line.js";
 import { takeChecked } from "./change.js";
 
-/** `keyword`: the first word of the crm line. */
+/** Defines the command for the statement that starts with `keyword`. `expected` is its syntax, for the help text. */
 export function defining(keyword: string, expected: string, summary: string): Command {
   return { arguments: "<id> [words...]", summary: `${summary}: ${expected}`, run: (call) => define(keyword, call) };
 }
@@ -38,7 +39,7 @@ async function define(keyword: string, call: Call): Promise<number> {
 const NO_REMOTE =
   "let the machine join (crm cluster join TOKEN); without a vote it does not count: crm node votes NODE 0";
 
-/** `[ID:] NAME...`: attributes are added to those that the node has. */
+/** `node [ID:] NAME...`: merges the given attributes with the node's existing ones. */
 export async function defineNode(call: Call): Promise<number> {
   const remote = call.words.find((word) => /^[\w.-]+:remote$/.test(word));
   if (remote !== undefined) throw notSupported(`a remote node (${remote})`, NO_REMOTE);
@@ -50,14 +51,14 @@ export async function defineNode(call: Call): Promise<number> {
   return takeChecked(call, state, mergeConfiguration(before, update), warnings);
 }
 
-/** Statements that add to what is there, or have no id. */
+/** Merges a statement that has no id or that extends an existing object. */
 export async function addStatement(keyword: string, call: Call): Promise<number> {
   const state = await call.session.draft.state();
   const { configuration, warnings } = await readLine([keyword, ...call.words], call, state);
   return takeChecked(call, state, configuration, warnings);
 }
 
-/** The draft with a line laid over it, and the warnings that it brings. */
+/** Returns the configuration with the statement merged in, and any new warnings. */
 async function readLine(words: readonly string[], { session }: Call, state: ClusterState): Promise<ReadLine> {
   const known = issuesIn(state.revision.configuration, state).map(problemText);
   const { configuration, warnings } = await readConfiguration(crmLine(words), state, {

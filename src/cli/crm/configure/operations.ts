@@ -1,4 +1,4 @@
-/** `monitor`, `default-timeouts`, `validate-all`: operations of a resource that is there. */
+/** `monitor`, `default-timeouts` and `validate-all`: commands for the operations of an existing primitive. */
 import { allResources, type OperationConfig, type Primitive } from "../../../core/cib/configuration.js";
 import { withPrimitive } from "../../../core/cib/each-resource.js";
 import { withOperation } from "../../../core/cib/operation-edits.js";
@@ -27,7 +27,7 @@ export async function monitor(call: Call): Promise<number> {
   return changeDraft(call, state, after);
 }
 
-/** Those that the agent advises, for every operation that is configured, and for start and stop. */
+/** Applies the agent's recommended timeouts to start, stop and every configured operation. */
 export async function defaultTimeouts(call: Call): Promise<number> {
   const { readAgentMetadata } = await import("../../../agents/metadata-run.js");
   const state = await call.session.draft.state();
@@ -42,7 +42,7 @@ export async function defaultTimeouts(call: Call): Promise<number> {
   return changeDraft(call, state, configuration);
 }
 
-/** What the agent says of the parameters that the resource has, on this node. */
+/** Runs the agent's validate-all action on this node with the resource's parameters. */
 export async function validateAll({ words, session }: Call): Promise<number> {
   const state = await session.draft.state();
   const primitive = knownPrimitive(state, words[0] ?? "");

@@ -1,6 +1,6 @@
 /**
- * `property`, `rsc_defaults`, `op_defaults`: options for the whole cluster. `NAME=` takes one away, so that its default holds. Sets with an
- * id, a score or a rule are crm lines, read by their parser.
+ * `property`, `rsc_defaults` and `op_defaults`: cluster-wide options. `NAME=` removes an option, restoring its default.
+ * Sets with an id, a score or a rule go through the crm syntax parser.
  */
 import type { AttributeSet, Configuration, Values } from "../../../core/cib/configuration.js";
 import { applyEdit } from "../../../core/cib/edits.js";
@@ -80,7 +80,7 @@ function changedProperties(configuration: Configuration, { set, remove }: ValueC
   return edited.kind === "changed" ? edited.configuration : configuration;
 }
 
-/** `NAME=VALUE...`, and `NAME=` for its default. */
+/** Parses `NAME=VALUE` arguments. `NAME=` removes the option. */
 export function readSettings(settings: readonly string[]): ValueChanges {
   const set: Record<string, string> = {};
   const remove: string[] = [];

@@ -1,4 +1,6 @@
-/** `delete`, `rename`, `erase`: what is there goes, or goes by another name; what refers to it and what runs is said first. */
+/**
+ * `delete`, `rename` and `erase`. These commands check for references and running resources before changing anything.
+ */
 import { allResources, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
 import { sectionIds, withoutObjects } from "../../../core/cib/removal.js";
 import { renamed } from "../../../core/cib/renaming.js";
@@ -20,7 +22,10 @@ export async function deleteObjects(call: Call): Promise<number> {
   return exitCode;
 }
 
-/** All that are named, or none. `notes`: what goes with them, or stays without them. */
+/**
+ * Deletes all of `ids`, or throws. Returns the new configuration, notes on other affected objects, and the removed
+ * primitives.
+ */
 export function removal(ids: readonly string[], state: ClusterState, force: boolean) {
   const { configuration } = state.revision;
   const known = objectIds(configuration);
@@ -50,7 +55,7 @@ function checkDeletion(id: string, known: readonly string[], { layout }: Cluster
   throw unknownObject(id, known);
 }
 
-/** A person is asked, a script is told. */
+/** Asks for confirmation on a terminal. Otherwise only warns that the resources will stop. */
 async function mayStop(ids: readonly string[], state: ClusterState, { words, session }: Call): Promise<boolean> {
   const running = runningOf(ids, state).map(([id, places]) => `${id} is running on ${places.join(" ")}`);
   if (running.length === 0) return true;
@@ -70,7 +75,7 @@ function runningOf(ids: readonly string[], state: ClusterState): readonly (reado
   });
 }
 
-/** To the cluster a resource of another name is another resource. */
+/** The cluster treats a renamed resource as a new one, so renaming a running resource restarts it. */
 export async function rename(call: Call): Promise<number> {
   const { words, session } = call;
   const [from = "", to = ""] = words;

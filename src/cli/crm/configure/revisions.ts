@@ -1,4 +1,4 @@
-/** `diff`, `rollback`: between revisions of the configuration, by the versions that `history` lists. */
+/** `crm configure diff` and `rollback`. Revisions are identified by the versions that `history` lists. */
 import { findRevision, isEmpty } from "../../../core/cib/history.js";
 import { formatVersion, type Revision } from "../../../core/cib/revision.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
@@ -7,7 +7,7 @@ import type { Call } from "../command.js";
 import { changeDraft } from "./change.js";
 import { changeLines } from "./change-lines.js";
 
-/** `[A [B]]`: by default from the one before the last to the last; `A` alone is compared with what is in force. */
+/** `diff [A [B]]`. B defaults to the current revision, and A to its parent. */
 export async function diff({ words, session }: Call): Promise<number> {
   const revisions = (await session.revisions()).filter(({ version }) => !isEmpty(version));
   const last = revisions.at(-1);
@@ -22,7 +22,7 @@ export async function diff({ words, session }: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-/** A new revision that says what that one said: nothing of the history is lost. */
+/** Writes a new revision with the content of the old one, so the history is preserved. */
 export async function rollback(call: Call): Promise<number> {
   const { words, session } = call;
   const state = await session.draft.state();
@@ -31,7 +31,7 @@ export async function rollback(call: Call): Promise<number> {
   return changeDraft(call, state, configuration, true);
 }
 
-/** `7.3`; or `3` alone where only one has that number. */
+/** Finds a revision by its full version (`7.3`), or by its number alone (`3`) if that is unambiguous. */
 function named(word: string, revisions: readonly Revision[]): Revision {
   if (!/^\d+(\.\d+)?$/.test(word)) throw usageError(`'${word}' is no version of the configuration, such as 7.3`);
   const found = revisions.filter(({ version }) => formatVersion(version) === word || String(version.number) === word);

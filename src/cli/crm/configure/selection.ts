@@ -1,8 +1,9 @@
 /**
- * Which objects `show`, `save` and `edit` are about: `ID`, `changed`, `type:primitive`, `tag:web`, `related:vip`. Several words mean all that
- * any of them names; `and` between two, what both name.
+ * The filters of `show`, `save` and `edit`: `ID`, `changed`, `type:primitive`, `tag:web` and `related:vip`. Several
+ * filters select the union of their matches, or the intersection if joined by `and`.
  *
- * An object is related to what its crm line names: a constraint to its resources, a group to its members, a primitive to its agent.
+ * An object is related to everything that its statement names: a constraint to its resources, a group to its members, a
+ * primitive to its agent.
  */
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
@@ -12,7 +13,7 @@ import { crmStatements, type PrintedStatement } from "../../../formats/crm/print
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { objectIds, unknownObject } from "../../operations/object-names.js";
 
-/** Undefined: everything. `before`: what the draft began with. */
+/** Returns the ids that match, or undefined if there are no filters. `changed` compares with `before`. */
 export function select(
   words: readonly string[],
   { revision, layout }: ClusterState,
@@ -31,7 +32,7 @@ export function select(
   return all.filter((id) => found.some((lists) => lists.every((ids) => ids.includes(id))));
 }
 
-/** Words are alternatives, but for those with `and` between them. */
+/** Splits the filters into alternatives. Filters joined by `and` form one alternative. */
 function alternatives(words: readonly string[]): readonly (readonly string[])[] {
   const groups: string[][] = [];
   let joined = false;
@@ -110,7 +111,7 @@ function hint(word: string, known: readonly string[]): string {
   return nearest === undefined ? "" : `, nearest: ${nearest}`;
 }
 
-/** What a statement names besides itself; of a resource's options nothing. */
+/** The identifiers that a statement refers to, ignoring NAME=VALUE pairs. */
 function names(lines: readonly string[]): readonly string[] {
   const isTopology = keywordOf(lines) === "fencing_topology";
   const words = (isTopology ? lines : lines.slice(0, 1)).flatMap((line) => line.split(/[\s,]+/));

@@ -1,5 +1,5 @@
 /**
- * `set`: one value of an object that is there, by its path.
+ * `crm configure set`: changes one value of an existing object, addressed by a path.
  *
  *     set vip.ip 192.0.2.20          set vip.monitor.timeout 30s          set vip.monitor.10s.timeout 30s
  */
@@ -36,7 +36,7 @@ const OPTION_SETS: Readonly<Record<string, OptionKeyword>> = {
   "op-options": "op_defaults",
 };
 
-/** `ID.[OP.[INTERVAL.]]NAME`; an id may have dots, too. */
+/** Sets the value at `ID.[OP.[INTERVAL.]]NAME`. Ids may contain dots, so the longest matching id wins. */
 export function withValue(state: ClusterState, path: string, value: string): Configuration {
   const { configuration } = state.revision;
   const resources = allResources(configuration);
@@ -68,7 +68,7 @@ function edited(configuration: Configuration, edit: Edit, nodes: readonly string
   return result.configuration;
 }
 
-/** Only primitives have them; a name that is set on either side stays there. */
+/** Whether `name` is a parameter rather than a meta-attribute. A name that is already set keeps its kind. */
 function isParameter(resource: Resource, name: string): boolean {
   if (resource.kind !== "primitive") return false;
   const has = (values: object | undefined) => values !== undefined && Object.hasOwn(values, name);

@@ -1,4 +1,4 @@
-/** `show` and `save`: the configuration, or a part of it, as crm lines, YAML or a Pacemaker CIB. */
+/** `crm configure show` and `save`: print all or part of the configuration as crm syntax, YAML or CIB XML. */
 import { writeFile } from "node:fs/promises";
 import {
   allResources,
@@ -22,7 +22,7 @@ export async function show({ words, session }: Pick<Call, "words" | "session">):
   return ExitCode.ok;
 }
 
-/** A file is for coming back to: passwords are in it, and only its owner reads it. */
+/** A saved file must be loadable again, so it includes passwords and is readable by its owner only. */
 export async function save({ words, session }: Call): Promise<number> {
   const file = words.at(-1) ?? "";
   if (file === "-") return show({ words: words.slice(0, -1), session });
@@ -33,7 +33,7 @@ export async function save({ words, session }: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-/** `[xml|yaml] [FILTER...]`, and `obscure:GLOB` for parameters that shall not be seen. */
+/** Formats the configuration. `words` is `[xml|yaml] [FILTER...]`, plus `obscure:GLOB` to mask more parameters. */
 export async function configurationText(
   words: readonly string[],
   session: Session,
@@ -66,7 +66,7 @@ async function printed(
   return printCib(chosen, { nodeIds: ids ? {} : nodeIds });
 }
 
-/** A resource with all that it holds, wherever it is. */
+/** Reduces the configuration to `ids`. A selected resource keeps its children and moves to the top level. */
 function onlyObjects(configuration: Configuration, ids: readonly string[]): Configuration {
   const { templates = [], tags = [], alerts = [], aclRoles = [], aclTargets = [], nodes } = configuration;
   const isChosen = ({ id }: { readonly id: string }) => ids.includes(id);

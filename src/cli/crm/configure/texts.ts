@@ -1,4 +1,4 @@
-/** `load` and what else takes over configuration as a text in a file: YAML, crm lines or a Pacemaker CIB. */
+/** `crm configure load`: loads a configuration from YAML, crm syntax or CIB XML. `apply` and `import` use this too. */
 import type { Configuration } from "../../../core/cib/configuration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { notSupported, usageError } from "../../common/command-error.js";
@@ -42,7 +42,7 @@ export async function takeText(call: Call, text: string, reading: ReadOptions): 
   return takeChecked(call, state, configuration, warnings, reading.method !== "update");
 }
 
-/** As a file that was cut off does: hardly ever meant. */
+/** Loading a file without resources usually means that the file was truncated. */
 function isEmptied(configuration: Configuration, { revision }: ClusterState): boolean {
   return configuration.resources.length === 0 && revision.configuration.resources.length > 0;
 }

@@ -1,7 +1,6 @@
 /**
- * `simulate`, `plan`, `apply`: what a change would do to the services, before it is made; and the change, if nobody else was faster.
- *
- * The scheduler of the daemons answers, on the cluster as it is now.
+ * `crm configure simulate`, `plan` and `apply`: preview the effect of a change by running the scheduler on the current
+ * status, and apply it.
  */
 
 import { schedulerInput } from "../../../client/scheduler-input.js";
@@ -42,7 +41,7 @@ export async function simulate({ words, session }: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-/** What crm_simulate says of the draft, after whatever `crm cibstatus` says has happened. `flags`: as it takes them. */
+/** Runs crm_simulate with `flags` on the pending configuration and the events injected with `crm cibstatus`. */
 export async function simulated(
   { draft, statusFile, whatIf }: Session,
   flags: readonly string[],
@@ -54,12 +53,12 @@ export async function simulated(
   return (await simulation(options, { input, document: undefined })).lines;
 }
 
-/** The cluster of a CIB. Throws CommandError when it is none. */
+/** Reads the scheduler input from a CIB file. Throws CommandError if the file is not a CIB. */
 export async function statusIn(path: string): Promise<ScheduleInput> {
   return (await readSource({ kind: "file", path }, false)).input;
 }
 
-/** Of a file that would take the place of the configuration; without one, of the draft. */
+/** Previews replacing the configuration with a file or, without a file, committing the pending changes. */
 export async function plan(call: Call): Promise<number> {
   const { words, session } = call;
   const [file] = words;
@@ -96,7 +95,7 @@ function consequences(state: ClusterState): readonly string[] {
   return ["What the cluster would do:", ...summary, ...impact];
 }
 
-/** Like `load replace`; `--base`: only if the configuration is still that one. */
+/** Like `load replace`. With `--base`, fails if the configuration is no longer at that version. */
 export async function apply(call: Call): Promise<number> {
   const { words, session, options } = call;
   const [file = ""] = words;

@@ -1,6 +1,6 @@
 /**
- * `show N`, `diff A B`, `transition save N`: the configuration that a transition was decided on. The journal says which revision was in force,
- * and the daemon keeps the newest hundred.
+ * `show N`, `diff A B` and `transition save N`: the configuration that was current at a transition. The journal
+ * identifies the revision, and the daemon stores the newest hundred.
  */
 import { findRevision, isEmpty } from "../../../core/cib/history.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
@@ -30,7 +30,7 @@ async function momentOf(which: string, session: Session): Promise<Moment> {
   const entry = findTransition(which, journal);
   const written = journal.slice(0, journal.indexOf(entry)).findLast(isInForce)?.event;
   const known = written?.kind === "revision" ? findRevision(revisions, written.version) : undefined;
-  // What was written before the journal begins.
+  // Fall back to timestamps for a revision that is older than the journal.
   const revision = known ?? revisions.findLast(({ time }) => time <= entry.time);
   if (revision) return { entry, revision };
   throw noSuchObject(
@@ -42,7 +42,7 @@ function isInForce({ event }: JournalEntry): boolean {
   return event.kind === "revision" && !event.orphaned;
 }
 
-/** `N [status]`: with `status` where things ran then instead. */
+/** `show N [status]`. With `status`, shows the cluster status instead of the configuration. */
 export async function showConfiguration(call: Call): Promise<number> {
   const {
     words: [which = "", status],
@@ -58,7 +58,7 @@ export async function showConfiguration(call: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-/** `A B [status] [html]`, each a transition or `live`. `status`: also what was started and stopped in between. */
+/** `diff A B [status] [html]`, where A and B are transitions or `live`. `status` adds the operations in between. */
 export async function diff(call: Call): Promise<number> {
   const { words, session } = call;
   const [from = "", to = "", ...more] = words;
@@ -92,7 +92,7 @@ async function showDoneBetween(a: Moment, b: Moment, { session, options }: Call)
   );
 }
 
-/** `[N] [NAME]`: to try out what would have been, with `crm cib`. */
+/** `transition save [N] [NAME]`: saves the configuration of a transition as a shadow CIB. */
 export async function saveAsShadow(which: string, { words, session }: Call): Promise<number> {
   const { Shadow, shadowNames } = await import("../../operations/shadow-cib.js");
   const { revision } = await momentOf(which, session);

@@ -1,4 +1,4 @@
-/** Which entries of the journal somebody wants to see who asks about a resource, about a node, or about nothing in particular. */
+/** Predicates that select journal entries: notable ones, and those that concern a resource or a node. */
 import type { JournalEntry } from "../../../core/journal/entry.js";
 import { isFailure } from "../../../status/text/journal-words.js";
 
@@ -17,7 +17,7 @@ export function isNotable({ event }: JournalEntry): boolean {
   }
 }
 
-/** A copy of a clone is known by the name of its child, too. */
+/** A clone instance such as `api:0` also matches `api`. */
 export function concernsResource({ event }: JournalEntry, resource: string): boolean {
   const isIt = (id: string | undefined) => id === resource || id?.replace(/:\d+$/, "") === resource;
   switch (event.kind) {

@@ -1,3 +1,4 @@
+/** Reads the journal and shows the entries in the selected time range: by default the last hour, or all of a report. */
 import { type EntryId, entryKey, type JournalEntry } from "../../../core/journal/entry.js";
 import { formatDate } from "../../../status/text/date.js";
 import type { FindEntry } from "../../../status/text/journal-words.js";
@@ -13,7 +14,7 @@ export async function readJournal(session: Session): Promise<readonly JournalEnt
   return withoutRepetition(await session.journal());
 }
 
-/** A node that told its DC of something twice, since the first one died at that moment: once is enough for a reader. */
+/** Drops duplicate local events. A node sends an event again if the DC fails before acknowledging it. */
 function withoutRepetition(entries: readonly JournalEntry[]): readonly JournalEntry[] {
   const seen = new Set<string>();
   return entries.filter(({ node: where, time, event }) => {

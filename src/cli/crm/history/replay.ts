@@ -1,6 +1,6 @@
 /**
- * `transition N scores`, `showdot N`, `graph N`, `show N status`: a decision made once more, out of all that it was made of. The node that
- * was the DC has kept that (client/decided-on.ts).
+ * `transition N scores`, `showdot N`, `graph N` and `show N status`: rerun the scheduler on the saved input of a
+ * transition. Only the node that was DC at the time has that input.
  */
 import { decidedOn } from "../../../client/decided-on.js";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";
@@ -38,7 +38,7 @@ export async function showStatus(which: string, call: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-/** It was asked after the decision before it, and before it was answered. */
+/** The input of a transition is the one saved between the previous transition and this one. */
 async function inputOf(which: string, { session }: Call): Promise<ScheduleInput> {
   if (session.report !== undefined) throw noSuchObject("what was decided on is in no report: look at `source live`");
   const all = await readJournal(session);

@@ -1,4 +1,4 @@
-/** Entries of the journal as they are shown: a line each, with what stands behind it, or JSON. */
+/** Formats journal entries as text or JSON. */
 import { formatEntryId, type JournalEntry } from "../../../core/journal/entry.js";
 import { type FindEntry, tell } from "../../../status/text/journal-words.js";
 import { colouredText, type Line, line, plainText, styled } from "../../../status/text/lines.js";
@@ -21,7 +21,7 @@ export function print(session: Session, lines: readonly Line[]): void {
   session.print(shown.map(session.options.colour ? colouredText : plainText));
 }
 
-/** `2026-11-21 09:28:33.512`, local: what happens in a failover takes milliseconds. */
+/** Formats local time as `2026-11-21 09:28:33.512`. Failover events are only milliseconds apart. */
 export function stamp(time: number): string {
   const local = new Date(time - new Date(time).getTimezoneOffset() * 60_000);
   return local.toISOString().slice(0, 23).replace("T", " ");
@@ -33,7 +33,7 @@ export function wantsJson({ outputAs }: Call["options"]): boolean {
   throw usageError(`unknown output form '${String(outputAs)}': use text or json`);
 }
 
-/** `format` grows with every change that could break a reader; times are ISO 8601 in UTC. */
+/** The version in `format` increases with every incompatible change. Times are ISO 8601 in UTC. */
 export function json(content: object): string {
   return JSON.stringify({ format: "quorate-journal/1", ...content }, undefined, 2);
 }

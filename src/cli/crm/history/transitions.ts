@@ -1,4 +1,6 @@
-/** `transitions`, `transition`, `latest`, `peinputs`: what the cluster decided, why, and what became of it. */
+/**
+ * `transitions`, `transition`, `latest` and `peinputs`: list transitions and show their triggers, actions and results.
+ */
 import { type EntryId, entryKey, type JournalEntry } from "../../../core/journal/entry.js";
 import { formatViewId } from "../../../core/model/view-id.js";
 import { spanText, summaryText, transitionName } from "../../../status/text/journal-words.js";
@@ -23,7 +25,9 @@ export async function transitions({ session, options }: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-/** `[A:B | N]... [v]`: the names that `transition`, `show` and `diff` take; with `v` what each did. */
+/**
+ * `peinputs [A:B | N]... [v]`: lists the names that `transition`, `show` and `diff` accept. `v` adds a summary of each.
+ */
 export async function transitionNames({ words, session, options }: Call): Promise<number> {
   const all = await readJournal(session);
   const begun = all.filter(isDecision);
@@ -75,7 +79,7 @@ const PARTS: Readonly<Record<string, (which: string, call: Call) => Promise<numb
   save: async (which, call) => (await import("./configurations.js")).saveAsShadow(which, call),
   showdot: async (which, call) => (await import("./replay.js")).showGraph(which, call),
 };
-/** What they ask for is always shown, or never. */
+/** Arguments of crmsh that are accepted and ignored. */
 const ACCEPTED = /^(nograph|actions|v+)$/;
 
 /** `[N] [nograph] [v] [scores] [actions]`, `log|tags|save|showdot [N]`. */
@@ -90,7 +94,7 @@ export async function transition(call: Call): Promise<number> {
   return call.words.includes("scores") ? (await import("./replay.js")).showScores(which, call) : ExitCode.ok;
 }
 
-/** The last transition, and those that were stopped for it: it goes on with what they had begun. */
+/** Shows the last transition, together with the aborted transitions directly before it, whose work it continues. */
 export async function latest(call: Call): Promise<number> {
   const all = await readJournal(call.session);
   const last = findTransition("-1", all);
@@ -119,7 +123,7 @@ function tell(
   else print(session, entryLines(story, finder(all), true));
 }
 
-/** Of each its trigger, the decision, all that belongs to it, and what belongs to that. */
+/** Collects each transition's trigger, its own entry, and all entries that it caused directly or indirectly. */
 function storyOf(begun: readonly Decision[], all: readonly JournalEntry[]): readonly JournalEntry[] {
   const story = new Set(begun.flatMap(({ id, cause }) => [entryKey(id), ...(cause ? [entryKey(cause)] : [])]));
   const tops = new Set(begun.map(({ id }) => entryKey(id)));
@@ -131,7 +135,7 @@ function storyOf(begun: readonly Decision[], all: readonly JournalEntry[]): read
   return all.filter(({ id }) => story.has(entryKey(id)));
 }
 
-/** All that happened while it lasted, whatever it belongs to. */
+/** Shows every entry written during the transition, whatever its cause. */
 async function logOf(which: string, { session, options }: Call): Promise<number> {
   const all = await readJournal(session);
   const begun = findTransition(which, all);
@@ -140,14 +144,14 @@ async function logOf(which: string, { session, options }: Call): Promise<number>
   return show({ session, options: { ...options, from: "1970-01-01" } }, (entry) => during.has(entry));
 }
 
-/** In a word or two each. */
+/** Prints one line per change, such as `move vip`. */
 async function tagsOf(which: string, { session }: Call): Promise<number> {
   const { event } = findTransition(which, await readJournal(session));
   session.print(event.summary.map(({ change, subject }) => `${change} ${subject}`));
   return ExitCode.ok;
 }
 
-/** `N`, `-N` for the Nth from the end, `VIEW#N`. Throws CommandError. */
+/** Finds a transition by `N`, `-N` (Nth most recent) or `VIEW#N`. Throws CommandError if there is none. */
 export function findTransition(which: string, all: readonly JournalEntry[]): Decision {
   const begun = all.filter(isDecision);
   if (begun.length === 0) throw noSuchObject("there is no transition in the journal");

@@ -1,4 +1,4 @@
-/** What completion looks up: the cluster's names with the changes that are not committed yet, and agents and files of this node. */
+/** Looks up the names for completion: cluster objects (including pending changes), and local agents and files. */
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { AgentMetadata } from "../../../agents/metadata.js";
@@ -10,7 +10,7 @@ import type { Session } from "../../operations/session.js";
 import { shadowNames } from "../../operations/shadow-cib.js";
 import type { Names } from "./completion.js";
 
-/** Without a cluster there are still commands, agents and files. */
+/** If the cluster is unreachable, agents and files can still be completed. */
 export async function clusterNames(session: Session): Promise<Names> {
   const { installedAgents } = await import("../../../agents/agent-files.js");
   const state = await session.draft.state().catch((error: unknown) => {
@@ -41,7 +41,7 @@ function files(begun: string): readonly string[] {
       (entry) => join(shown, entry.name) + (entry.isDirectory() ? "/" : ""),
     );
   } catch {
-    // There is no such folder, or it is not for us: nothing to propose.
+    // The directory is missing or unreadable.
     return [];
   }
 }

@@ -1,9 +1,8 @@
 /**
- * What a word that was begun could become: levels, commands and options by where the line stands, arguments by what the command
- * calls them (`<rsc>`, `[node]`, `<set|delete|show>`). Lines of the configuration have a grammar of their own
- * (configuration-completion.ts).
+ * Tab completion of levels, commands, options and arguments. Arguments are completed by their names in the command's
+ * synopsis (`<rsc>`, `[node]`, `<set|delete|show>`). `configure` statements are handled in configuration-completion.ts.
  *
- * Pure but for what `names` looks up. A line that makes no sense has no candidates: TAB never complains.
+ * All I/O goes through `names`. An invalid line has no candidates and never causes an error.
  */
 import type { AgentMetadata } from "../../../agents/metadata.js";
 import { allResources, type Configuration } from "../../../core/cib/configuration.js";
@@ -16,20 +15,20 @@ import { LEVELS, SHELL_WORDS, spellings, TOP_COMMANDS } from "../command-table.j
 import { LEVELS_HERE, loadLevel } from "../levels.js";
 import { configurationCandidates } from "./configuration-completion.js";
 
-/** What there is to be named, in the cluster and on this node. */
+/** The source of the names that can be completed. */
 export interface Names {
   readonly nodes: readonly string[];
   readonly configuration: Configuration;
-  /** As in `ocf:heartbeat:IPaddr2`. */
+  /** Full agent names, such as `ocf:heartbeat:IPaddr2`. */
   agents(): readonly string[];
   metadata(agent: string): Promise<AgentMetadata | undefined>;
-  /** Shadow configurations. */
+  /** The names of the shadow CIBs. */
   shadows(): Promise<readonly string[]>;
-  /** Whose path begins so; a folder ends in `/`. */
+  /** The entries of the directory part of a path. Directories end in `/`. */
   files(begun: string): readonly string[];
 }
 
-/** `line`: up to the cursor. Answers with whole words, and with the begun one that they are for. */
+/** Completes `line`, the text up to the cursor. Returns the candidates and the partial word, as readline expects. */
 export async function complete(line: string, level: string | undefined, names: Names): Promise<[string[], string]> {
   const begun = /[^\s"']*$/.exec(line)?.[0] ?? "";
   const before = wordsOf(line.slice(0, line.length - begun.length));
@@ -40,7 +39,7 @@ export async function complete(line: string, level: string | undefined, names: N
   return [isWhole ? [`${only} `] : fitting, begun];
 }
 
-/** Undefined within quotes. */
+/** Returns undefined if the text ends inside quotes. */
 function wordsOf(text: string): string[] | undefined {
   let isWhole = true;
   const [statement = []] = splitStatements(text, () => {
@@ -87,12 +86,12 @@ async function commandNames(level: string | undefined, begun: string): Promise<s
   return [...spelled(here, begun), ...(level === undefined ? Object.keys(LEVELS_HERE) : [])];
 }
 
-/** Other spellings are not offered to those who have typed nothing. */
+/** Aliases are offered only after the first letter has been typed. */
 function spelled(words: Readonly<Record<string, readonly string[]>>, begun: string): string[] {
   return begun === "" ? Object.keys(words) : [...spellings(words).keys()];
 }
 
-// ---- what stands behind a command ----
+// ---- arguments ----
 
 async function argumentsOf(
   { level, name, rest }: Extract<Target, { kind: "command" }>,
@@ -108,7 +107,7 @@ async function argumentsOf(
   return level === "cib" && argument === "name" ? names.shadows() : named(argument, words, names);
 }
 
-/** What the argument at that place is called; the last one may be repeated. */
+/** The name of the argument at a position. A variadic last argument covers all later positions. */
 function argumentAt(command: Command, place: number): string {
   const all = [...command.arguments.matchAll(/[<[]([^>\]]+)[>\]]/g)].map((match) => match[1] ?? "");
   const last = all.at(-1) ?? "";

@@ -1,6 +1,6 @@
 /**
- * Completion within the lines of `crm configure`: what may stand at that place of a `primitive`, a `location`, a `property`...
- * Names of options, their values and their defaults are those of core/cib/option-tables.ts, parameters those of the agent.
+ * Tab completion within `crm configure` statements. Options and their values come from the option registry in core/cib,
+ * and parameters from the agent's metadata.
  */
 import type { AgentMetadata, AgentParameter } from "../../../agents/metadata.js";
 import { allResources, formatAgent, primitivesOf } from "../../../core/cib/configuration.js";
@@ -18,7 +18,7 @@ import {
 import type { Names } from "./completion.js";
 
 interface Begun {
-  /** Behind the name of the command. */
+  /** The complete words after the command name. */
   readonly words: readonly string[];
   readonly word: string;
   readonly names: Names;
@@ -100,7 +100,10 @@ async function primitive({ words, word, names }: Begun): Promise<readonly string
   }
 }
 
-/** `ocf:` before `ocf:heartbeat:` before its many types; those of heartbeat may be named alone. */
+/**
+ * Completes one component at a time: class, provider, then type. Types of ocf:heartbeat are also offered without a
+ * prefix.
+ */
 export function agentNames(all: readonly string[], begun: string): readonly string[] {
   const short = all.flatMap((name) => /^ocf:heartbeat:(.*)/.exec(name)?.[1] ?? []);
   const staged = ["systemd:", "lsb:", "service:", ...all].map((name) => {
@@ -125,7 +128,7 @@ function operationNames(metadata: AgentMetadata | undefined): readonly string[] 
   return own.length > 0 ? own : OPERATION_NAMES;
 }
 
-/** Times as the agent advises them. */
+/** Completes the options of an operation, offering the interval and timeout that the agent recommends. */
 function operation([name = "", ...given]: readonly string[], word: string, metadata: AgentMetadata | undefined) {
   const advice = metadata?.actions.find((action) => action.name === name);
   const interval: OptionSpec = {
@@ -158,7 +161,7 @@ function location({ words, names }: Begun): readonly string[] {
   return ["inf:", "-inf:", "rule", "role=", "resource-discovery="];
 }
 
-/** `vip.ip`, `vip.monitor.timeout`. */
+/** Completes the path of `set`, such as `vip.ip`. */
 async function settings({ words, word, names }: Begun): Promise<readonly string[]> {
   if (words.length > 0) return [];
   const [id = "", ...more] = word.split(".");
@@ -182,7 +185,7 @@ function objects(names: Names): readonly string[] {
   return [...resources(names), ...names.configuration.constraints.map(({ id }) => id)];
 }
 
-/** `name=` of those that are not given yet; behind the `=` the values that are known, else the default. */
+/** Offers `name=` for options not yet given. After `=`, offers the allowed values, or else the default. */
 function pairs(options: readonly OptionSpec[], given: readonly string[], word: string): readonly string[] {
   const at = word.indexOf("=");
   if (at < 0) {

@@ -1,7 +1,7 @@
 /**
- * The lines that were typed in the shell, for the next time: in ~/.local/state/quorate/crm_history, which nobody else may read.
+ * Persists the shell's command history in ~/.local/state/quorate/crm_history, readable by its owner only.
  *
- * A line that speaks of a password, or contains a join token, is not kept. A history that cannot be read or written is no reason not to work.
+ * Lines that may contain a password or a join token are not saved. I/O errors are ignored.
  */
 import { appendFileSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
@@ -34,7 +34,7 @@ function read(file: string): string[] {
   return attempt(() => readFileSync(file, "utf8").split("\n").filter(Boolean)) ?? [];
 }
 
-/** Another shell may be reading it. */
+/** Replaces the file atomically, because another shell may be reading it. */
 function replace(file: string, lines: readonly string[]): void {
   const draft = `${file}.${process.pid}`;
   writeFileSync(draft, lines.map((line) => `${line}\n`).join(""), { mode: 0o600 });

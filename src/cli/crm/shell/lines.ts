@@ -1,4 +1,4 @@
-/** Where the shell's lines come from, and how they become words: quotes, comments and continued lines are those of crm text. */
+/** Reads shell input and splits it into words. Quotes, comments and continuation lines follow crm syntax. */
 import { createReadStream } from "node:fs";
 import { createInterface } from "node:readline";
 import { goesOn, splitStatements } from "../../../formats/crm/words.js";
@@ -7,17 +7,17 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { refuseControlCharacters } from "../command-line.js";
 
 export interface Lines {
-  /** Undefined at the end of input. `begun`: the lines that this one continues. */
+  /** Returns undefined at the end of input. `begun` is the text of the lines that this one continues. */
   next(prompt: string, begun: string): Promise<string | undefined>;
   close(): void;
 }
 
-/** What a line says that was given up with Ctrl-C. */
+/** Returned in place of a line that was cancelled with Ctrl-C. */
 export const GIVEN_UP = "\u0003";
 
 const CONTINUED = "> ";
 
-/** The words of the next command; none where a line says nothing, undefined at the end of input. */
+/** Reads the next command. Returns no words for a blank or cancelled line, and undefined at the end of input. */
 export async function nextWords(lines: Lines, prompt: string): Promise<readonly string[] | undefined> {
   let text = "";
   for (let open = true; open; ) {
@@ -39,7 +39,7 @@ function wordsOf(text: string): readonly string[] {
   return words;
 }
 
-/** Of a file, or of standard input. Nobody is prompted. */
+/** Reads lines from a file (`-` for standard input) without prompting. */
 export function linesOf(file: string): Lines {
   const input = file === "-" ? process.stdin : createReadStream(file);
   const reader = createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY });

@@ -1,8 +1,8 @@
-/** An answer that is longer than the screen is shown by a pager; which one is a matter of preference. */
+/** Shows output that is longer than the screen in the user's pager. */
 import { spawnSync } from "node:child_process";
 import { preference } from "../preferences.js";
 
-/** less: what fits is just printed, colours stay, and the text is still there afterwards. */
+/** Makes less exit if the text fits (F), pass colours through (R), and leave the text on the screen (X). */
 const LESS_OPTIONS = "FRX";
 
 export function showPage(lines: readonly string[]): void {
@@ -12,7 +12,7 @@ export function showPage(lines: readonly string[]): void {
   process.stdout.write(text);
 }
 
-/** False where there is no such program. */
+/** Runs the pager. Returns false if it cannot be started. */
 function isPaged(text: string): boolean {
   const pager = preference("pager") || process.env.PAGER || "less";
   const env = { LESS: LESS_OPTIONS, ...process.env };

@@ -1,9 +1,8 @@
 /**
- * The shell: one command line after the other, over one connection. Typed by a person, or read from a file or a pipe.
+ * The crm shell: runs commands from a terminal, a file or a pipe over one connection.
  *
- * A person is prompted, and goes on after an error. A file ends with its first error, unless that is forced. What was changed at the
- * level `configure` and waits for `commit` when the level is left: a person is asked; a file that came so far means it; and after an
- * error it is dropped.
+ * An interactive shell continues after an error, and asks about pending changes when the user leaves the `configure`
+ * level. A script commits them at that point. It stops at the first error (unless forced) and discards them.
  */
 
 import { ExitCode } from "../../common/exit-codes.js";
@@ -16,21 +15,21 @@ import { type Lines, linesOf, nextWords } from "./lines.js";
 export interface Start {
   readonly options: GivenOptions;
   readonly level?: string | undefined;
-  /** `-` is standard input, which is also read where it is no terminal. */
+  /** The script to run. `-` is standard input, which is also the default when that is not a terminal. */
   readonly file?: string;
 }
 
-/** What differs between a person and a file. */
+/** The behaviour that differs between interactive use and scripts. */
 export interface Manner {
   readonly stopsAtErrors: boolean;
-  /** A script cannot correct a draft whose implicit commit failed, so the draft is dropped, not committed again. */
+  /** A script cannot correct changes whose implicit commit failed, so they are discarded instead of committed again. */
   readonly isScript?: boolean;
   prompt(level: string | undefined): Promise<string>;
-  /** What becomes of changes that were not committed. */
+  /** Decides what to do with pending changes when the level is left. */
   uncommitted(): Promise<"commit" | "drop" | "stay">;
 }
 
-/** The exit code of the process. */
+/** Runs the shell and returns the exit code of the process. */
 export async function openShell(start: Start): Promise<number> {
   const { options, file } = start;
   if (file === undefined && process.stdin.isTTY && process.stdout.isTTY) {
@@ -60,7 +59,7 @@ export class Shell {
     this.level = level;
   }
 
-  /** Answers with the exit code of the first line that failed, unless the outcome of any line is unknown. */
+  /** Returns the exit code of the first failed line, or `outcomeUnknown` if any line had an unknown outcome. */
   async run(): Promise<number> {
     let failure: number = ExitCode.ok;
     try {
@@ -93,7 +92,7 @@ export class Shell {
     }
   }
 
-  /** Before the level is left; false when it is not. */
+  /** Commits or discards pending changes before leaving the level. Returns false if the user chooses to stay. */
   private async settleChanges(): Promise<boolean> {
     const { draft } = this.session;
     this.session.begin(effectiveOptions(this.options));

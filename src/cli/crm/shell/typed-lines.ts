@@ -1,8 +1,8 @@
 /**
- * Lines that a person types, edited with Node's readline.
+ * Interactive input, using Node's readline.
  *
- * The terminal belongs to the command while one runs (an editor, Ctrl-C), and to the reader between two. What is typed or pasted
- * meanwhile is kept, a line for each command.
+ * While a command runs, the terminal leaves raw mode so that editors and Ctrl-C work. Lines typed or pasted in the
+ * meantime are queued.
  */
 import { createInterface, type Interface } from "node:readline";
 import type { Terminal } from "../../common/terminal.js";
@@ -10,12 +10,12 @@ import { GIVEN_UP, type Lines } from "./lines.js";
 import { showPage } from "./pager.js";
 
 export interface KeptLines {
-  /** The newest first. */
+  /** Newest first. */
   readonly lines: readonly string[];
   add(line: string): void;
 }
 
-/** Whole words for the one that was begun, and that. `line`: the whole statement, up to the cursor. */
+/** A readline completer. `line` is the whole statement up to the cursor, including continued lines. */
 export type Complete = (line: string) => Promise<[candidates: string[], word: string]>;
 
 export class TypedLines implements Lines {
@@ -33,7 +33,7 @@ export class TypedLines implements Lines {
     this.history = [...kept.lines];
   }
 
-  /** As every command has it, but questions are answered over the same reader, and long answers do not run away. */
+  /** Wraps a terminal so that prompts use this reader and long output is paged. */
   terminal(plain: Terminal): Terminal {
     return { ...plain, ask: (question) => this.answer(question), page: showPage };
   }
@@ -87,7 +87,7 @@ export class TypedLines implements Lines {
     return reader;
   }
 
-  /** An answer is no command. */
+  /** Saves commands in the history, but not answers to prompts. */
   private remember(lines: string[]): void {
     if (this.isAnswer) lines.shift();
     else if (lines[0] !== undefined) this.kept.add(lines[0]);
@@ -108,7 +108,7 @@ export class TypedLines implements Lines {
     this.arrived(GIVEN_UP);
   }
 
-  /** Ctrl-D: a question may still be asked, over another reader. */
+  /** Handles Ctrl-D. A later prompt, such as the one about pending changes, opens a new reader. */
   private ended(): void {
     this.reader = undefined;
     process.stdout.write("\n");

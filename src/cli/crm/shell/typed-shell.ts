@@ -1,4 +1,4 @@
-/** The shell as a person has it: `crm(live/lb1)resource# `. */
+/** The interactive shell, with a prompt such as `crm(live/lb1)resource# `. */
 
 import { ExitCode } from "../../common/exit-codes.js";
 import { processTerminal } from "../../common/terminal.js";
@@ -10,7 +10,7 @@ import { keptLines } from "./history.js";
 import { Shell, type Start } from "./shell.js";
 import { TypedLines } from "./typed-lines.js";
 
-/** 0: whoever typed has seen what failed. */
+/** Always returns 0, because the user has already seen any errors. */
 export async function openTypedShell(start: Start): Promise<number> {
   let here = start.level;
   const lines = new TypedLines(async (line) => complete(line, here, await clusterNames(session)), keptLines());
@@ -39,7 +39,7 @@ class OwnNode {
 
   constructor(private readonly session: Session) {}
 
-  /** A daemon that is not there yet is looked for again at each prompt. */
+  /** The part of the prompt in parentheses. While the daemon is unreachable, every prompt tries to connect again. */
   async place(): Promise<string> {
     if (this.session.shadow !== undefined) return this.session.shadow;
     this.name ??= await this.session.liveState().then(
@@ -52,7 +52,7 @@ class OwnNode {
 
 const QUESTION = "There are changes pending. Do you want to commit them (y/n/c)? ";
 
-/** Whoever has gone away has not said yes. */
+/** End of input counts as "no". */
 async function askWhatToDo({ terminal, options }: Session): Promise<"commit" | "drop" | "stay"> {
   if (options.yes || options.force) return "commit";
   if (options.no) return "drop";
