@@ -4,7 +4,8 @@
  *
  * Agents are not ours: what they print is read with a limit, no entity is expanded, and what is not there has a default.
  */
-import { XMLParser, XMLValidator } from "fast-xml-parser";
+import { childOf, childrenOf, LineTable, type XmlElement } from "../formats/xml/element.js";
+import { readXml } from "../formats/xml/reader.js";
 
 export interface AgentMetadata {
   readonly name: string;
@@ -45,52 +46,40 @@ export type MetadataResult =
 
 export const LARGEST_METADATA = 1024 * 1024;
 
-const PARSER = new XMLParser({
-  ignoreAttributes: false,
-  attributeNamePrefix: "@",
-  parseTagValue: false,
-  parseAttributeValue: false,
-  processEntities: false,
-  isArray: (name) => name === "parameter" || name === "action",
-});
-
 export function parseMetadata(text: string): MetadataResult {
   if (text.length > LARGEST_METADATA) return unreadable("its meta-data is larger than 1 MiB");
-  try {
-    const valid = XMLValidator.validate(text);
-    if (valid !== true) return unreadable(`its meta-data is no XML: ${valid.err.msg} in line ${valid.err.line}`);
-    const agent = child(PARSER.parse(text), "resource-agent");
-    if (agent === undefined) return unreadable("its meta-data has no <resource-agent>");
-    return { kind: "metadata", metadata: readAgent(agent) };
-  } catch (error) {
-    // The XML package throws plain errors on what it refuses: too deep, too large, forbidden names.
-    return unreadable(`its meta-data cannot be read: ${error instanceof Error ? error.message : String(error)}`);
+  const result = readXml(text, { lenient: true });
+  if (result.kind === "error") {
+    const { line } = new LineTable(text).position(result.offset);
+    return unreadable(`its meta-data is no XML: ${result.message} in line ${line}`);
   }
+  if (result.root.tag !== "resource-agent") return unreadable("its meta-data has no <resource-agent>");
+  return { kind: "metadata", metadata: readAgent(result.root) };
 }
 
 function unreadable(why: string): MetadataResult {
   return { kind: "unreadable", why };
 }
 
-function readAgent(agent: unknown): AgentMetadata {
+function readAgent(agent: XmlElement): AgentMetadata {
   return {
     name: attribute(agent, "name") ?? "",
     // Fence agents have it as an attribute.
-    shortDescription: words(child(agent, "shortdesc")) || words(attribute(agent, "shortdesc")),
-    longDescription: words(child(agent, "longdesc")),
-    parameters: list(child(agent, "parameters"), "parameter").flatMap(readParameter),
-    actions: list(child(agent, "actions"), "action").flatMap(readAction),
+    shortDescription: childText(agent, "shortdesc") || collapseWhitespace(attribute(agent, "shortdesc")),
+    longDescription: childText(agent, "longdesc"),
+    parameters: childrenOf(childOf(agent, "parameters"), "parameter").flatMap(readParameter),
+    actions: childrenOf(childOf(agent, "actions"), "action").flatMap(readAction),
   };
 }
 
-function readParameter(item: unknown): AgentParameter[] {
+function readParameter(item: XmlElement): AgentParameter[] {
   const name = attribute(item, "name");
   if (!name) return [];
-  const content = child(item, "content");
+  const content = childOf(item, "content");
   const byDefault = attribute(content, "default") ?? attribute(item, "default");
   const obsoletes = attribute(item, "obsoletes");
-  const shortDescription = words(child(item, "shortdesc"));
-  const longDescription = words(child(item, "longdesc"));
+  const shortDescription = childText(item, "shortdesc");
+  const longDescription = childText(item, "longdesc");
   return [
     {
       name,
@@ -110,40 +99,22 @@ function isTrue(text = ""): boolean {
   return /^(1|true|yes)$/i.test(text);
 }
 
-function readAction(item: unknown): AgentAction[] {
+function readAction(item: XmlElement): AgentAction[] {
   const name = attribute(item, "name");
   if (!name) return [];
   const [timeout, interval] = [attribute(item, "timeout"), attribute(item, "interval")];
   return [{ name, ...(timeout === undefined ? {} : { timeout }), ...(interval === undefined ? {} : { interval }) }];
 }
 
-// ---- the parser's answer: an unknown, looked into one step at a time ----
-
-function child(node: unknown, name: string): unknown {
-  // Of several (one in each language) the first.
-  const only = Array.isArray(node) ? node[0] : node;
-  return typeof only === "object" && only !== null && Object.hasOwn(only, name) ? Reflect.get(only, name) : undefined;
+function attribute(element: XmlElement | undefined, name: string): string | undefined {
+  return element?.attributes[name]?.trim();
 }
 
-function list(node: unknown, name: string): readonly unknown[] {
-  const items = child(node, name);
-  return Array.isArray(items) ? items : [];
+/** The text of the first child with this tag (there may be one per language), on one line. */
+function childText(parent: XmlElement, tag: string): string {
+  return collapseWhitespace(childOf(parent, tag)?.text);
 }
 
-function attribute(node: unknown, name: string): string | undefined {
-  const value = child(node, `@${name}`);
-  return typeof value === "string" ? unescaped(value) : undefined;
-}
-
-/** The text of an element on one line. */
-function words(node: unknown): string {
-  const only = Array.isArray(node) ? node[0] : node;
-  const text = typeof only === "string" ? only : child(only, "#text");
-  return typeof text === "string" ? unescaped(text).trim().replace(/\s+/g, " ") : "";
-}
-
-/** The five that XML itself has; agents define no others. */
-function unescaped(text: string): string {
-  const plain: Readonly<Record<string, string>> = { lt: "<", gt: ">", quot: '"', apos: "'", amp: "&" };
-  return text.replace(/&(lt|gt|quot|apos|amp);/g, (_whole, name: string) => plain[name] ?? "");
+function collapseWhitespace(text = ""): string {
+  return text.trim().replace(/\s+/g, " ");
 }

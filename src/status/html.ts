@@ -3,6 +3,7 @@
  *
  * It needs no other file, and asks for itself again after a while. All text is escaped: names and reasons come from agents and peers.
  */
+import { escapeText } from "../formats/xml/printer.js";
 import { type Line, plainText, type Span } from "./text/lines.js";
 import type { Verdict } from "./text/simple-status.js";
 
@@ -39,12 +40,12 @@ export function statusHtml(lines: readonly Line[], verdict: Verdict, page: PageO
     '<meta charset="utf-8">',
     `<meta http-equiv="refresh" content="${Math.max(1, Math.round(refreshMs / 1000))}">`,
     '<meta name="viewport" content="width=device-width">',
-    `<title>${escaped(title)}</title>`,
+    `<title>${escapeText(title)}</title>`,
     `<style>${STYLE}\n</style>`,
-    ...(stylesheet === undefined ? [] : [`<link rel="stylesheet" href="${escaped(stylesheet)}">`]),
+    ...(stylesheet === undefined ? [] : [`<link rel="stylesheet" href="${escapeText(stylesheet)}">`]),
     "</head>",
     "<body>",
-    `<h1 class="${VERDICTS[verdict.exitCode]}">${escaped(verdict.text)}</h1>`,
+    `<h1 class="${VERDICTS[verdict.exitCode]}">${escapeText(verdict.text)}</h1>`,
     ...body(lines),
     "</body>",
     "</html>",
@@ -78,12 +79,6 @@ function titleHtml([first]: Line, text: string): string {
 }
 
 function spanHtml(span: Span): string {
-  const text = escaped(plainText([span]));
+  const text = escapeText(plainText([span]));
   return span.style === undefined || span.style === "heading" ? text : `<span class="${span.style}">${text}</span>`;
-}
-
-const ENTITIES: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;" };
-
-export function escaped(text: string): string {
-  return text.replace(/[&<>"]/g, (letter) => ENTITIES[letter] ?? letter);
 }

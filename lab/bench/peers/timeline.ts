@@ -2,6 +2,7 @@
  * When the service was there, as an SVG picture: for each scenario a bar for each stack, from the moment at which it was hurt, in the run whose outage was the
  * median. Pure.
  */
+import { escapeText } from "../../../src/formats/xml/printer.js";
 import type { Window } from "../../outage.js";
 import type { Course } from "./outcome.js";
 import type { Played } from "./report.js";
@@ -81,6 +82,5 @@ function axis(top: number, scale: number): readonly string[] {
 }
 
 function text(x: number, y: number, words: string, weight = "normal"): string {
-  const escaped = words.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
-  return `<text x="${x}" y="${y}" font-weight="${weight}">${escaped}</text>`;
+  return `<text x="${x}" y="${y}" font-weight="${weight}">${escapeText(words)}</text>`;
 }

@@ -1,5 +1,5 @@
 /** What somebody is told who asked for something: lines for people, and elements for programs (`--output-as xml`). */
-import type { XmlElement } from "../../formats/cib-xml/xml-element.js";
+import type { XmlElement } from "../../formats/xml/element.js";
 
 export interface Answer {
   readonly lines: readonly string[];

@@ -2,7 +2,7 @@
 import { installedAgents, ocfProviders } from "../../agents/agent-files.js";
 import { readMetadataText } from "../../agents/metadata-run.js";
 import { parseAgent, type Values } from "../../core/cib/configuration.js";
-import { element, textElement } from "../../formats/cib-xml/xml-element.js";
+import { element, textElement } from "../../formats/xml/element.js";
 import { CommandError, noSuchObject, notSupported, usageError } from "../common/command-error.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";

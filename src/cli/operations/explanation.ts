@@ -3,7 +3,7 @@
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import type { Paragraph } from "../../core/scheduler/explain/explain.js";
 import type { SchedulerRun } from "../../core/scheduler/pipeline.js";
-import { textElement } from "../../formats/cib-xml/xml-element.js";
+import { textElement } from "../../formats/xml/element.js";
 import type { Answer } from "../common/command-result.js";
 import { knownHistory, knownNode } from "./object-names.js";
 

@@ -6,7 +6,7 @@ import { allResources, formatAgent, type Primitive } from "../../core/cib/config
 import { parseDuration } from "../../core/model/duration.js";
 import { ocfWord } from "../../core/model/ocf.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { element } from "../../formats/cib-xml/xml-element.js";
+import { element } from "../../formats/xml/element.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";

@@ -12,7 +12,7 @@ import { compile } from "../../core/scheduler/compile/compile.js";
 import type { Model } from "../../core/scheduler/compile/model.js";
 import { observe } from "../../core/scheduler/observe/observe.js";
 import { resolve } from "../../core/scheduler/resolve/resolve.js";
-import { element } from "../../formats/cib-xml/xml-element.js";
+import { element } from "../../formats/xml/element.js";
 import type { Answer } from "../common/command-result.js";
 import { knownResource } from "./object-names.js";
 

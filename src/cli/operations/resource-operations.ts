@@ -8,7 +8,7 @@ import { formatAgent } from "../../core/cib/configuration.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { type OperationHistory, Status } from "../../core/scheduler/input.js";
 import type { ObservedInstance, ObservedNode } from "../../core/scheduler/observe/observation.js";
-import { element, type XmlElement } from "../../formats/cib-xml/xml-element.js";
+import { element, type XmlElement } from "../../formats/xml/element.js";
 import { takePicture } from "../../status/model.js";
 import { formatDate } from "../../status/text/date.js";
 import type { Answer } from "../common/command-result.js";

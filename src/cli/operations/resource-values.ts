@@ -5,7 +5,7 @@ import { isSecretName, OBSCURED } from "../../core/cib/secrets.js";
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import { confirmation } from "../../core/protocol/client-api.js";
 import { idOf } from "../../formats/cib-xml/cib-names.js";
-import { element, textElement } from "../../formats/cib-xml/xml-element.js";
+import { element, textElement } from "../../formats/xml/element.js";
 import { takePicture } from "../../status/model.js";
 import { noSuchObject } from "../common/command-error.js";
 import type { Answer } from "../common/command-result.js";

@@ -1,7 +1,7 @@
 /** `attrd_updater`: attributes of nodes that last until the node restarts, as agents set them (attrd_updater(8)). */
 import { parseDuration } from "../../core/model/duration.js";
 import { sortedKeys } from "../../core/model/names.js";
-import { element } from "../../formats/cib-xml/xml-element.js";
+import { element } from "../../formats/xml/element.js";
 import { noSuchObject, usageError } from "../common/command-error.js";
 import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";

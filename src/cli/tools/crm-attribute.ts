@@ -9,7 +9,7 @@ import { plainProperties, plainValues } from "../../core/cib/plain-values.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { compilePattern, type Pattern } from "../../core/model/pattern.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { element } from "../../formats/cib-xml/xml-element.js";
+import { element } from "../../formats/xml/element.js";
 import { noSuchObject, notSupported, usageError } from "../common/command-error.js";
 import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";

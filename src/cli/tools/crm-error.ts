@@ -1,6 +1,6 @@
 /** `crm_error`: what an exit code of these tools means, a return code of Pacemaker's, or an error number of the system (crm_error(8)). */
 import { getSystemErrorMap } from "node:util";
-import { element } from "../../formats/cib-xml/xml-element.js";
+import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
 import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";

@@ -1,5 +1,5 @@
 /** `crm_failcount`: how often a resource failed on a node; and that it is forgotten (crm_failcount(8)). */
-import { element } from "../../formats/cib-xml/xml-element.js";
+import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
 import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";

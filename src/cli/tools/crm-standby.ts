@@ -1,6 +1,6 @@
 /** `crm_standby`: whether a node may run resources (crm_standby(8)); `crm node standby` and `online` in other words. */
 import { parseBoolean } from "../../core/model/boolean.js";
-import { element } from "../../formats/cib-xml/xml-element.js";
+import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
 import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";

@@ -1,7 +1,7 @@
 /** `crmadmin`: which node decides, which nodes there are, and whether one of them is busy (crmadmin(8)). */
 import { nodesById } from "../../core/cib/membership-config.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { element } from "../../formats/cib-xml/xml-element.js";
+import { element } from "../../formats/xml/element.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import type { Given } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";

@@ -31,7 +31,7 @@ import type { RefusalCode } from "../../core/model/refusal.js";
 import { type ClusterState, confirmation, type Request, type Response } from "../../core/protocol/client-api.js";
 import { configurationElement } from "../../formats/cib-xml/cib-printer.js";
 import { configurationOf } from "../../formats/cib-xml/cib-reader.js";
-import { childOf, element, type XmlElement } from "../../formats/cib-xml/xml-element.js";
+import { childOf, element, type XmlElement } from "../../formats/xml/element.js";
 import type { Caller } from "./peer-credentials.js";
 
 /** For an allowed request, `message` replaces the text of the success response. */

@@ -6,8 +6,8 @@ import type { Role } from "../../core/model/role.js";
 import { parseRole } from "../../core/model/role.js";
 import { parseScore, type Score } from "../../core/model/score.js";
 import { quoted } from "../common/problem.js";
+import type { XmlElement } from "../xml/element.js";
 import type { CibProblems } from "./cib-problems.js";
-import type { XmlElement } from "./xml-element.js";
 
 export function optionalInteger(text: string | undefined): number | undefined {
   return text !== undefined && /^\s*[+-]?\d{1,15}\s*$/.test(text) ? Number(text) : undefined;

@@ -6,10 +6,10 @@
 import { subjectOf, xpathOf } from "../../core/cib/acl-permission.js";
 import type { AclRole, AclTarget, Configuration } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
+import { childrenOf, element, type XmlElement } from "../xml/element.js";
 import type { AttributeReader } from "./attribute-values.js";
 import { idOf } from "./cib-names.js";
 import type { CibProblems } from "./cib-problems.js";
-import { childrenOf, element, type XmlElement } from "./xml-element.js";
 
 const KNOWN = ["acl_role", "acl_target", "acl_permission", "role"];
 

@@ -6,12 +6,12 @@
  */
 import { ALERT_SUBJECTS, type Alert, type AlertRecipient, type Values } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
+import { childOf, childrenOf, element, type XmlElement } from "../xml/element.js";
 import type { AttributeReader } from "./attribute-values.js";
 import { idOf } from "./cib-names.js";
 import type { CibProblems } from "./cib-problems.js";
 import type { SetReader } from "./cib-sets.js";
 import { printSets } from "./print-sets.js";
-import { childOf, childrenOf, element, type XmlElement } from "./xml-element.js";
 
 export class AlertReader {
   constructor(

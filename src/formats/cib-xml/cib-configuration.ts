@@ -1,6 +1,7 @@
 /** The configuration section of a CIB. */
 import type { Configuration, FencingLevel, NodeConfig, Tag } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
+import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import { type AttributeReader, optionalInteger } from "./attribute-values.js";
 import { AccessReader } from "./cib-access.js";
 import { AlertReader } from "./cib-alerts.js";
@@ -8,7 +9,6 @@ import { ConstraintReader } from "./cib-constraints.js";
 import type { CibProblems } from "./cib-problems.js";
 import { ResourceReader } from "./cib-resources.js";
 import type { SetReader } from "./cib-sets.js";
-import { childOf, childrenOf, type XmlElement } from "./xml-element.js";
 
 export class ConfigurationReader {
   constructor(

@@ -14,10 +14,10 @@ import type {
 } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
 import { endingPin } from "../common/ending-pin.js";
+import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import type { AttributeReader } from "./attribute-values.js";
 import type { CibProblems } from "./cib-problems.js";
 import type { SetReader } from "./cib-sets.js";
-import { childOf, childrenOf, type XmlElement } from "./xml-element.js";
 
 const ORDER_KINDS = ["Mandatory", "Optional", "Serialize"] as const;
 const ORDER_ACTIONS: readonly OrderAction[] = ["start", "stop", "promote", "demote"];

@@ -4,9 +4,9 @@
  */
 import type { Path } from "../../core/cib/path.js";
 import type { Places } from "../common/places.js";
+import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import { nameOf } from "./cib-configuration.js";
 import type { CibProblems } from "./cib-problems.js";
-import { childOf, childrenOf, type XmlElement } from "./xml-element.js";
 
 export function notePlaces(section: XmlElement, places: Places, problems: CibProblems): void {
   new PlaceNotes(places, problems).configuration(section);

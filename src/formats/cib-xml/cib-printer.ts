@@ -8,15 +8,15 @@ import type { Configuration, FencingLevel, NodeConfig, Tag } from "../../core/ci
 import type { RevisionVersion } from "../../core/cib/revision.js";
 import type { NodeName } from "../../core/model/names.js";
 import { defined } from "../common/defined.js";
+import { element, type XmlElement } from "../xml/element.js";
+import { printXml } from "../xml/printer.js";
 import { printAccess } from "./cib-access.js";
 import { printAlert } from "./cib-alerts.js";
 import { idOf } from "./cib-names.js";
 import { printConstraint } from "./print-constraints.js";
 import { printPrimitive, printResource } from "./print-resources.js";
 import { printSets } from "./print-sets.js";
-import { element, type XmlElement } from "./xml-element.js";
 import { withNotes } from "./xml-notes.js";
-import { printXml } from "./xml-printer.js";
 
 export interface PrintContext {
   /** Numeric ids of cluster nodes; a node that is not among them has its name for an id. */

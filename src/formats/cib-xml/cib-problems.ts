@@ -3,7 +3,7 @@
  * reported and passed over as Pacemaker does. Each stands at its element, or at the attribute that it is about.
  */
 import { type Position, type Problem, problemList, sortedProblems } from "../common/problem.js";
-import { LineTable, type XmlElement } from "./xml-element.js";
+import { LineTable, type XmlElement } from "../xml/element.js";
 
 export class CibProblems {
   private readonly mistakes;

@@ -14,6 +14,8 @@ import type { NodeName } from "../../core/model/names.js";
 import type { NodeStateInput, ScheduleInput, TicketState } from "../../core/scheduler/input.js";
 import type { Places } from "../common/places.js";
 import type { Problem, Report } from "../common/problem.js";
+import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
+import { readXml } from "../xml/reader.js";
 import { AttributeReader } from "./attribute-values.js";
 import { ConfigurationReader, nameOf } from "./cib-configuration.js";
 import { notePlaces } from "./cib-places.js";
@@ -23,9 +25,7 @@ import { checkedIds } from "./cib-schema.js";
 import { referenced, SetReader } from "./cib-sets.js";
 import { type Histories, historyCollector, readNodeStates, readTickets } from "./cib-status.js";
 import { upgraded } from "./cib-upgrade.js";
-import { childOf, childrenOf, type XmlElement } from "./xml-element.js";
 import { learnNotes } from "./xml-notes.js";
-import { CIB_LIMITS, readXml } from "./xml-reader.js";
 
 export interface CibDocument {
   /** Why it cannot be used, with places: then the rest is empty. `data`: it is no XML, or no CIB; else the configuration is wrong. */
@@ -119,8 +119,8 @@ const NOTHING: CibDocument = {
 };
 
 function readRoot(text: string, histories: Histories, problems: CibProblems): XmlElement | undefined {
-  const result = readXml(text, CIB_LIMITS, historyCollector(histories));
-  if (result.kind === "mistake") {
+  const result = readXml(text, { consume: historyCollector(histories) });
+  if (result.kind === "error") {
     problems.mistakeAt(result.offset, result.message);
     return undefined;
   }

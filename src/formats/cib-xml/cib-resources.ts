@@ -11,10 +11,10 @@ import type {
 } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
+import { childrenOf, type XmlElement } from "../xml/element.js";
 import type { AttributeReader } from "./attribute-values.js";
 import type { CibProblems } from "./cib-problems.js";
 import type { SetReader } from "./cib-sets.js";
-import { childrenOf, type XmlElement } from "./xml-element.js";
 
 const CLASSES: readonly AgentClass[] = ["ocf", "stonith", "systemd", "lsb", "service"];
 

@@ -4,8 +4,8 @@
  * Pacemaker passes over it.
  */
 import { quoted } from "../common/problem.js";
+import type { XmlElement } from "../xml/element.js";
 import type { CibProblems } from "./cib-problems.js";
-import type { XmlElement } from "./xml-element.js";
 
 const OPTION_SETS = ["instance_attributes", "meta_attributes"];
 const PAIRS = ["nvpair", "rule"];

@@ -14,9 +14,9 @@ import type {
 } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
+import { childOf, type XmlElement } from "../xml/element.js";
 import type { AttributeReader } from "./attribute-values.js";
 import type { CibProblems } from "./cib-problems.js";
-import { childOf, type XmlElement } from "./xml-element.js";
 
 /** A single set without a rule is plain values. */
 export interface ValuesOrSets {

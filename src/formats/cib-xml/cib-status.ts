@@ -8,9 +8,9 @@ import { append } from "../../core/model/collections.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { NodeStateInput, OperationHistory, ResourceHistory, TicketState } from "../../core/scheduler/input.js";
 import { defined } from "../common/defined.js";
+import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
+import type { ElementConsumer } from "../xml/reader.js";
 import { optionalInteger } from "./attribute-values.js";
-import { childOf, childrenOf, type XmlElement } from "./xml-element.js";
-import type { ElementConsumer } from "./xml-reader.js";
 
 /** Resource histories by the `<lrm_resources>` element that contained them. */
 export type Histories = Map<XmlElement | undefined, ResourceHistory[]>;

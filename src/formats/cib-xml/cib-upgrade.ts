@@ -9,7 +9,7 @@
  */
 import type { Values } from "../../core/cib/configuration.js";
 import { parseScore } from "../../core/model/score.js";
-import { childOf, childrenOf, element, type XmlElement } from "./xml-element.js";
+import { childOf, childrenOf, element, type XmlElement } from "../xml/element.js";
 
 export function upgraded(cib: XmlElement): XmlElement {
   const [major = 3] =

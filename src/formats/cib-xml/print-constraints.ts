@@ -9,9 +9,9 @@ import type {
 } from "../../core/cib/configuration.js";
 import { formatScore } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
+import { element, type XmlElement } from "../xml/element.js";
 import { idOf } from "./cib-names.js";
 import { printRule } from "./print-sets.js";
-import { element, type XmlElement } from "./xml-element.js";
 
 export function printConstraint(constraint: Constraint): XmlElement {
   const { kind, id } = constraint;

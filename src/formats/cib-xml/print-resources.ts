@@ -3,9 +3,9 @@ import type { Clone, Group, OperationConfig, Primitive, Resource, Template } fro
 import { OPERATION_ATTRIBUTES } from "../../core/cib/operation-attributes.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { defined } from "../common/defined.js";
+import { element, type XmlElement } from "../xml/element.js";
 import { idOf } from "./cib-names.js";
 import { printSets } from "./print-sets.js";
-import { element, type XmlElement } from "./xml-element.js";
 
 export function printResource(resource: Resource): XmlElement {
   switch (resource.kind) {

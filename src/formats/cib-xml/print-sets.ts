@@ -3,8 +3,8 @@ import type { AttributeSet, Condition, Rule, Values } from "../../core/cib/confi
 import { formatDuration } from "../../core/model/duration.js";
 import { formatScore } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
+import { element, type XmlElement } from "../xml/element.js";
 import { idOf } from "./cib-names.js";
-import { element, type XmlElement } from "./xml-element.js";
 
 /** Plain values are one set; none at all where there are no values. */
 export function printSets(

@@ -11,10 +11,10 @@ import type {
   TicketState,
 } from "../../core/scheduler/input.js";
 import { defined } from "../common/defined.js";
+import { element, type XmlElement } from "../xml/element.js";
+import { printXml } from "../xml/printer.js";
 import { configurationElement } from "./cib-printer.js";
-import { element, type XmlElement } from "./xml-element.js";
 import { withNotes } from "./xml-notes.js";
-import { printXml } from "./xml-printer.js";
 
 export function printQuestion(input: ScheduleInput, attributes: Values): string {
   return printXml(questionElement(input, attributes));

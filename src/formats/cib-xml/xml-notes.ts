@@ -8,9 +8,9 @@
  */
 import { keyedChildren } from "../../core/access/cib-element.js";
 import type { XmlNote } from "../../core/cib/configuration.js";
-import type { XmlElement } from "./xml-element.js";
-import { printXmlFlat } from "./xml-printer.js";
-import { readXml } from "./xml-reader.js";
+import type { XmlElement } from "../xml/element.js";
+import { printXmlFlat } from "../xml/printer.js";
+import { readXml } from "../xml/reader.js";
 
 /** `resolve`: what an element with `id-ref` stands for. */
 export function learnNotes(

@@ -3,8 +3,8 @@
 import type { CommandError } from "../../cli/common/command-error.js";
 import type { Answer } from "../../cli/common/command-result.js";
 import { exitCodeText } from "../../cli/common/exit-codes.js";
-import { element, textElement, type XmlElement } from "../../formats/cib-xml/xml-element.js";
-import { printXml } from "../../formats/cib-xml/xml-printer.js";
+import { element, textElement, type XmlElement } from "../../formats/xml/element.js";
+import { printXml } from "../../formats/xml/printer.js";
 
 /** Of the elements that are here, as Pacemaker 2.1 describes them (xml/api). */
 export const API_VERSION = "2.25";

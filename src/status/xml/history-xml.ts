@@ -1,29 +1,30 @@
 /** What happened, as XML: operations by node and resource, those that failed, and fencing. */
+
 import { isProbe } from "../../core/cib/operation-result.js";
 import { type FencingRecord, type OperationRecord, operationKey } from "../../core/cib/status.js";
 import { shownFencing } from "../../core/fencing/facts.js";
 import { ocfWord } from "../../core/model/ocf.js";
-import type { XmlElement } from "../../formats/cib-xml/xml-element.js";
+import type { XmlElement } from "../../formats/xml/element.js";
+import { element } from "../../formats/xml/element.js";
 import type { DisplayOptions } from "../display-options.js";
 import { showsNode } from "../focus.js";
 import { type FailedAction, failedActions, historyOn, OUTCOMES, type ResourceRecords } from "../history.js";
 import type { StatusModel } from "../model.js";
 import { formatDate, formatStamp } from "../text/date.js";
 import { shownNodes } from "../text/node-lines.js";
-import { xml } from "./xml.js";
 
 export function historyXml(picture: StatusModel, options: DisplayOptions): XmlElement {
   const nodes = shownNodes(picture, options).filter(({ online }) => online);
   const histories = nodes.flatMap(({ name }) => {
     const resources = historyOn(name, picture, options).filter(({ records }) => records.length > 0);
-    return resources.length > 0 ? [xml("node", { name }, resources.map(resourceHistory))] : [];
+    return resources.length > 0 ? [element("node", { name }, resources.map(resourceHistory))] : [];
   });
-  return xml("node_history", {}, histories);
+  return element("node_history", {}, histories);
 }
 
 function resourceHistory({ instance, failures, records }: ResourceRecords): XmlElement {
   const { count, lastFailure } = failures;
-  return xml(
+  return element(
     "resource_history",
     {
       id: instance.historyId,
@@ -37,7 +38,7 @@ function resourceHistory({ instance, failures, records }: ResourceRecords): XmlE
 }
 
 function operationXml(record: OperationRecord): XmlElement {
-  return xml("operation_history", {
+  return element("operation_history", {
     call: record.callId,
     task: isProbe(record) ? "probe" : record.operation,
     rc: record.rc,
@@ -50,11 +51,11 @@ function operationXml(record: OperationRecord): XmlElement {
 }
 
 export function failuresXml(picture: StatusModel, options: DisplayOptions): XmlElement {
-  return xml("failures", {}, failedActions(picture, options).map(failureXml));
+  return element("failures", {}, failedActions(picture, options).map(failureXml));
 }
 
 function failureXml({ node, record }: FailedAction): XmlElement {
-  return xml("failure", {
+  return element("failure", {
     op_key: operationKey(record.resource, record.operation, record.interval),
     node,
     exitstatus: ocfWord(record.rc),
@@ -73,12 +74,12 @@ function failureXml({ node, record }: FailedAction): XmlElement {
 /** Newest first. */
 export function fencingXml(picture: StatusModel, options: DisplayOptions): XmlElement {
   const records = shownFencing(picture.state.status).filter(({ target }) => showsNode(target, picture, options));
-  return xml("fence_history", { status: 0 }, [...records].reverse().map(fenceEvent));
+  return element("fence_history", { status: 0 }, [...records].reverse().map(fenceEvent));
 }
 
 function fenceEvent({ state, delegate, action, target, origin, time, reason }: FencingRecord): XmlElement {
   const at = origin.lastIndexOf("@");
-  return xml("fence_event", {
+  return element("fence_event", {
     status: state === "succeeded" ? "success" : state,
     "exit-reason": reason || undefined,
     delegate: delegate || undefined,

@@ -1,14 +1,15 @@
 /** Resources as XML, with what they are in, and where they are. */
+
 import { formatAgent } from "../../core/cib/configuration.js";
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import { type GroupView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
-import type { XmlElement } from "../../formats/cib-xml/xml-element.js";
+import type { XmlElement } from "../../formats/xml/element.js";
+import { element } from "../../formats/xml/element.js";
 import type { StatusModel } from "../model.js";
 import { shownRole } from "../text/resource-lines.js";
-import { xml } from "./xml.js";
 
 export function resourcesXml(resources: readonly ResourceView[], picture: StatusModel): XmlElement {
-  return xml(
+  return element(
     "resources",
     {},
     resources.map((resource) => resourceXml(resource, picture)),
@@ -20,7 +21,7 @@ function resourceXml(resource: ResourceView, picture: StatusModel, promotable = 
   if (resource.kind === "group") return groupXml(resource, picture, promotable);
   const { id, promotable: multi_state, unique, managed, disabled } = resource;
   const copies = resource.copies.map((copy) => resourceXml(copy, picture, multi_state));
-  return xml("clone", { id, multi_state, unique, managed, disabled, ...failureOf(resource) }, copies);
+  return element("clone", { id, multi_state, unique, managed, disabled, ...failureOf(resource) }, copies);
 }
 
 export function nodeId(name: string, { nodes }: MembershipConfig): number {
@@ -29,16 +30,16 @@ export function nodeId(name: string, { nodes }: MembershipConfig): number {
 
 function groupXml({ id, members, managed, disabled }: GroupView, picture: StatusModel, promotable: boolean) {
   const parts = members.map((member) => instanceXml(member, picture, promotable));
-  return xml("group", { id, number_resources: members.length, managed, disabled }, parts);
+  return element("group", { id, number_resources: members.length, managed, disabled }, parts);
 }
 
 function instanceXml(instance: InstanceView, { state }: StatusModel, promotable: boolean): XmlElement {
   const { on, targetRole } = instance;
   const unsure = new Set(on.flatMap((place) => (place.unclean ? [place.node] : [])));
   const places = on.map(({ node }) =>
-    xml("node", { name: node, id: nodeId(node, state.layout), cached: !unsure.has(node) }),
+    element("node", { name: node, id: nodeId(node, state.layout), cached: !unsure.has(node) }),
   );
-  return xml(
+  return element(
     "resource",
     {
       id: instance.historyId,

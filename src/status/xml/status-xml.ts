@@ -3,11 +3,13 @@
  * (api-result.rng), so that whoever reads that reads ours. Everything is in it unless sections are left out; of what we know and the schema
  * does not (leases, links, the witness), `--output-as=json` tells.
  */
+
 import type { LocationConstraint, Values } from "../../core/cib/configuration.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
-import type { XmlElement } from "../../formats/cib-xml/xml-element.js";
-import { printXml } from "../../formats/cib-xml/xml-printer.js";
+import type { XmlElement } from "../../formats/xml/element.js";
+import { element } from "../../formats/xml/element.js";
+import { printXml } from "../../formats/xml/printer.js";
 import type { DisplayOptions, Section } from "../display-options.js";
 import { focusedResources } from "../focus.js";
 import type { StatusModel } from "../model.js";
@@ -19,7 +21,6 @@ import { resourceCounts } from "../text/summary-lines.js";
 import { API_VERSION } from "./envelope.js";
 import { failuresXml, fencingXml, historyXml } from "./history-xml.js";
 import { nodeId, resourcesXml } from "./resource-xml.js";
-import { xml } from "./xml.js";
 
 export function statusXml(picture: StatusModel, options: DisplayOptions): string {
   const shown = (section: Section, part: () => XmlElement) => (options.sections.has(section) ? [part()] : []);
@@ -27,7 +28,7 @@ export function statusXml(picture: StatusModel, options: DisplayOptions): string
   const parts = [
     ...summaryXml(picture, options),
     ...shown("nodes", () =>
-      xml(
+      element(
         "nodes",
         {},
         nodes.map((node) => nodeXml(node, picture)),
@@ -35,7 +36,7 @@ export function statusXml(picture: StatusModel, options: DisplayOptions): string
     ),
     ...shown("resources", () => resourcesXml(focusedResources(picture, options), picture)),
     ...shown("attributes", () =>
-      xml(
+      element(
         "node_attributes",
         {},
         nodes.flatMap((node) => attributesXml(node, picture)),
@@ -44,11 +45,11 @@ export function statusXml(picture: StatusModel, options: DisplayOptions): string
     ...shown("operations", () => historyXml(picture, options)),
     ...shown("failures", () => failuresXml(picture, options)),
     ...shown("fencing-succeeded", () => fencingXml(picture, options)),
-    ...shown("bans", () => xml("bans", {}, shownBans(picture, options).map(banXml))),
+    ...shown("bans", () => element("bans", {}, shownBans(picture, options).map(banXml))),
   ];
   const filled = parts.filter(({ tag, children }) => children.length > 0 || REQUIRED.includes(tag));
   const head = { "api-version": API_VERSION, request: "crm_mon -1 --output-as=xml" };
-  const document = xml("pacemaker-result", head, [...filled, xml("status", { code: 0, message: "OK" })]);
+  const document = element("pacemaker-result", head, [...filled, element("status", { code: 0, message: "OK" })]);
   return `<?xml version="1.0"?>\n${printXml(document)}`.trimEnd();
 }
 
@@ -57,39 +58,39 @@ const REQUIRED: readonly string[] = ["nodes", "resources"];
 
 function summaryXml(picture: StatusModel, { sections }: DisplayOptions): XmlElement[] {
   const parts = [
-    ...(sections.has("stack") ? [xml("stack", { type: "quorate" })] : []),
+    ...(sections.has("stack") ? [element("stack", { type: "quorate" })] : []),
     ...(sections.has("dc") ? [dcXml(picture)] : []),
     ...(sections.has("times") ? timesXml(picture) : []),
     ...(sections.has("counts") ? countsXml(picture) : []),
     ...(sections.has("options") ? [optionsXml(picture)] : []),
   ];
-  return parts.length > 0 ? [xml("summary", {}, parts)] : [];
+  return parts.length > 0 ? [element("summary", {}, parts)] : [];
 }
 
 function dcXml({ state }: StatusModel): XmlElement {
   const { dc, version, layout, quorate } = state;
-  if (dc === undefined) return xml("current_dc", { present: false });
+  if (dc === undefined) return element("current_dc", { present: false });
   const id = nodeId(dc, layout);
-  return xml("current_dc", { present: true, version, name: dc, id, with_quorum: quorate, mixed_version: false });
+  return element("current_dc", { present: true, version, name: dc, id, with_quorum: quorate, mixed_version: false });
 }
 
 function timesXml({ state, now }: StatusModel): XmlElement[] {
   const { time, author, comment } = state.revision;
   const change = { time: time > 0 ? formatDate(time) : "", user: author, client: comment, origin: "" };
-  return [xml("last_update", { time: formatDate(now) }), xml("last_change", change)];
+  return [element("last_update", { time: formatDate(now) }), element("last_change", change)];
 }
 
 function countsXml(picture: StatusModel): XmlElement[] {
   const { total, disabled, blocked } = resourceCounts(picture);
   return [
-    xml("nodes_configured", { number: Object.keys(picture.state.layout.nodes).length }),
-    xml("resources_configured", { number: total, disabled, blocked }),
+    element("nodes_configured", { number: Object.keys(picture.state.layout.nodes).length }),
+    element("resources_configured", { number: total, disabled, blocked }),
   ];
 }
 
 function optionsXml({ view }: StatusModel): XmlElement {
   const { options } = view.settings;
-  return xml("cluster_options", {
+  return element("cluster_options", {
     "stonith-enabled": options["stonith-enabled"],
     "symmetric-cluster": options["symmetric-cluster"],
     "no-quorum-policy": options["no-quorum-policy"],
@@ -102,7 +103,7 @@ function optionsXml({ view }: StatusModel): XmlElement {
 
 function nodeXml(node: NodeView, { state, view }: StatusModel): XmlElement {
   const instances = view.resources.flatMap(instanceViews);
-  return xml("node", {
+  return element("node", {
     name: node.name,
     id: nodeId(node.name, state.layout),
     online: node.online,
@@ -131,11 +132,11 @@ function healthColor(attributes: Values): string {
 
 function attributesXml({ name }: NodeView, picture: StatusModel): XmlElement[] {
   const shown = listedAttributes(name, picture);
-  const attributes = sortedKeys(shown).map((each) => xml("attribute", { name: each, value: shown[each] }));
-  return attributes.length > 0 ? [xml("node", { name }, attributes)] : [];
+  const attributes = sortedKeys(shown).map((each) => element("attribute", { name: each, value: shown[each] }));
+  return attributes.length > 0 ? [element("node", { name }, attributes)] : [];
 }
 
 function banXml({ id, resource, node, score, role }: LocationConstraint): XmlElement {
   const promoted = role === "Promoted";
-  return xml("ban", { id, resource, node, weight: score, "promoted-only": promoted, master_only: promoted });
+  return element("ban", { id, resource, node, weight: score, "promoted-only": promoted, master_only: promoted });
 }

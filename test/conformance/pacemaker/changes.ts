@@ -3,8 +3,8 @@
  * constraint comes or goes. By them a cluster of the scheduler suite becomes one that nobody has thought of, and is still like a real one.
  */
 import type { Values } from "../../../src/core/cib/configuration.js";
-import { childOf, element, type XmlElement } from "../../../src/formats/cib-xml/xml-element.js";
-import { printXmlFlat } from "../../../src/formats/cib-xml/xml-printer.js";
+import { childOf, element, type XmlElement } from "../../../src/formats/xml/element.js";
+import { printXmlFlat } from "../../../src/formats/xml/printer.js";
 import type { Random } from "../../../src/sim/random.js";
 
 export interface ChangedCluster {

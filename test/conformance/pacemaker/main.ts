@@ -16,8 +16,8 @@ import { run } from "../../../lab/command.js";
 import { CLUSTER_PROPERTIES } from "../../../src/core/cib/option-tables.js";
 import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
 import { readCib } from "../../../src/formats/cib-xml/cib-reader.js";
-import { printXml } from "../../../src/formats/cib-xml/xml-printer.js";
-import { readXml } from "../../../src/formats/cib-xml/xml-reader.js";
+import { printXml } from "../../../src/formats/xml/printer.js";
+import { readXml } from "../../../src/formats/xml/reader.js";
 import { Random } from "../../../src/sim/random.js";
 import { readCase } from "../scheduler/compare.js";
 import { graphOutcome, outcomeDifference, printedOutcome } from "../scheduler/outcome.js";
@@ -48,7 +48,7 @@ console.log(`same: ${counts.same}, different: ${counts.different} (saved in ${ou
 async function compareMutants(one: Case): Promise<void> {
   const original = withLegacyNames(readFileSync(inputOf(one.name), "utf8"));
   const parsed = readXml(original);
-  if (parsed.kind === "mistake" || (await compare(one, original))?.length !== 0) return;
+  if (parsed.kind === "error" || (await compare(one, original))?.length !== 0) return;
   for (let seed = Number(values.from); seed < Number(values.from) + Number(values.seeds); seed++) {
     const { cib, what } = changedAtRandom(parsed.root, new Random(seed, one.name));
     const text = withLegacyNames(printXml(cib));

@@ -1,7 +1,7 @@
 /** Checks that the orderings between state-changing actions in Pacemaker's transition graph also hold in ours. */
 import type { TransitionGraph } from "../../../src/core/scheduler/graph.js";
-import { childOf, childrenOf, type XmlElement } from "../../../src/formats/cib-xml/xml-element.js";
-import { readXml } from "../../../src/formats/cib-xml/xml-reader.js";
+import { childOf, childrenOf, type XmlElement } from "../../../src/formats/xml/element.js";
+import { readXml } from "../../../src/formats/xml/reader.js";
 import { actionLabel, label } from "./outcome.js";
 
 interface Vertex {
@@ -40,7 +40,7 @@ function orderings(vertices: readonly Vertex[]): Set<string> {
 
 function readVertices(xml: string): Vertex[] {
   const parsed = readXml(xml);
-  if (parsed.kind === "mistake") throw new Error(`invalid transition graph: ${parsed.message}`);
+  if (parsed.kind === "error") throw new Error(`invalid transition graph: ${parsed.message}`);
   return childrenOf(parsed.root, "synapse").flatMap((synapse) => {
     const inputs = childrenOf(childOf(synapse, "inputs"), "trigger").flatMap((trigger) => trigger.children);
     const after = inputs.map((input) => Number(input.attributes.id));

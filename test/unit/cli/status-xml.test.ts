@@ -1,8 +1,8 @@
 /** The status as XML: what agents look for in it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { childOf, childrenOf, type XmlElement } from "../../../src/formats/cib-xml/xml-element.js";
-import { readXml } from "../../../src/formats/cib-xml/xml-reader.js";
+import { childOf, childrenOf, type XmlElement } from "../../../src/formats/xml/element.js";
+import { readXml } from "../../../src/formats/xml/reader.js";
 import { FULL_DISPLAY } from "../../../src/status/display-options.js";
 import { takePicture } from "../../../src/status/model.js";
 import { statusXml } from "../../../src/status/xml/status-xml.js";

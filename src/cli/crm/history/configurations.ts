@@ -2,10 +2,12 @@
  * `show N`, `diff A B` and `transition save N`: the configuration that was current at a transition. The journal
  * identifies the revision, and the daemon stores the newest hundred.
  */
+
 import { findRevision, isEmpty } from "../../../core/cib/history.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
 import { compareVersions, formatVersion, type Revision } from "../../../core/cib/revision.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
+import { escapeText } from "../../../formats/xml/printer.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
@@ -73,12 +75,11 @@ export async function diff(call: Call): Promise<number> {
 }
 
 async function asPage(title: string, lines: readonly string[]): Promise<readonly string[]> {
-  const { escaped } = await import("../../../status/html.js");
   return [
     "<!DOCTYPE html>",
-    `<meta charset="utf-8"><title>${escaped(title)}</title>`,
-    `<h1>${escaped(title)}</h1>`,
-    ...["<ul>", ...lines.map((line) => `<li>${escaped(line)}`), "</ul>"],
+    `<meta charset="utf-8"><title>${escapeText(title)}</title>`,
+    `<h1>${escapeText(title)}</h1>`,
+    ...["<ul>", ...lines.map((line) => `<li>${escapeText(line)}`), "</ul>"],
   ];
 }
 

@@ -1,8 +1,8 @@
 /** A transition graph as XML (`--save-graph`) and in the DOT language of Graphviz (`--save-dotfile`). */
 import { formatAgent, type Values } from "../../../core/cib/configuration.js";
 import { type Action, describeAction, type TransitionGraph } from "../../../core/scheduler/graph.js";
-import { element, type XmlElement } from "../../../formats/cib-xml/xml-element.js";
-import { printXml } from "../../../formats/cib-xml/xml-printer.js";
+import { element, type XmlElement } from "../../../formats/xml/element.js";
+import { printXml } from "../../../formats/xml/printer.js";
 
 /** One `<action>` per action. Its `after` attribute lists the ids of the actions that must succeed first. */
 export function printGraphXml({ actions }: TransitionGraph): string {

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
 import { readCib } from "../../../../src/formats/cib-xml/cib-reader.js";
-import { childOf, type XmlElement } from "../../../../src/formats/cib-xml/xml-element.js";
-import { readXml } from "../../../../src/formats/cib-xml/xml-reader.js";
+import { childOf, type XmlElement } from "../../../../src/formats/xml/element.js";
+import { readXml } from "../../../../src/formats/xml/reader.js";
 
 /** The order of elements counts, that of attributes does not. */
 function shape(element: XmlElement): unknown {

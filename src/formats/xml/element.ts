@@ -1,4 +1,4 @@
-/** An element of an XML document. A CIB says everything in attributes: text is read from none, and printed only in what tools answer. */
+/** The XML element tree that the reader returns and the printer takes. */
 import type { Values } from "../../core/cib/configuration.js";
 import type { Position } from "../common/problem.js";
 
@@ -6,19 +6,22 @@ export interface XmlElement {
   readonly tag: string;
   readonly attributes: Values;
   readonly children: readonly XmlElement[];
-  /** Where its start tag begins; -1 for one that stands in no text. */
+  /** Offset of the start tag in the source text; -1 for an element that was built in memory. */
   readonly offset: number;
-  /** Of an element without children. */
+  /** Text content. Printed only if the element has no children. */
   readonly text?: string;
 }
 
+/** Builds an element. Attributes that are undefined are omitted. */
 export function element(
   tag: string,
-  attributes: Values = {},
+  attributes: Readonly<Record<string, string | number | boolean | undefined>> = {},
   children: readonly XmlElement[] = [],
   offset = -1,
 ): XmlElement {
-  return { tag, attributes, children, offset };
+  const values: Record<string, string> = {};
+  for (const [name, value] of Object.entries(attributes)) if (value !== undefined) values[name] = String(value);
+  return { tag, attributes: values, children, offset };
 }
 
 export function textElement(tag: string, text: string, attributes: Values = {}): XmlElement {
@@ -33,7 +36,7 @@ export function childrenOf(parent: XmlElement | undefined, tag: string): readonl
   return parent?.children.filter((child) => child.tag === tag) ?? [];
 }
 
-/** Lines and columns of a text: counted once, looked up by halving. */
+/** Converts offsets in a text to line and column. */
 export class LineTable {
   private readonly starts: number[] = [0];
 

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { LineTable } from "../../../../src/formats/cib-xml/xml-element.js";
-import { printXml } from "../../../../src/formats/cib-xml/xml-printer.js";
-import { CIB_LIMITS, readXml } from "../../../../src/formats/cib-xml/xml-reader.js";
+import { LineTable } from "../../../../src/formats/xml/element.js";
+import { printXml } from "../../../../src/formats/xml/printer.js";
+import { readXml, type XmlLimits } from "../../../../src/formats/xml/reader.js";
 
 function rootOf(text: string) {
   const result = readXml(text);
@@ -13,9 +13,9 @@ function rootOf(text: string) {
   return result.root;
 }
 
-function mistakeOf(text: string, limits = CIB_LIMITS): string {
-  const result = readXml(text, limits);
-  assert.ok(result.kind === "mistake", "this should be a mistake");
+function mistakeOf(text: string, limits?: XmlLimits): string {
+  const result = readXml(text, limits && { limits });
+  assert.ok(result.kind === "error", "this should be a mistake");
   const { line, column } = new LineTable(text).position(result.offset);
   return `${line}:${column} ${result.message}`;
 }
@@ -118,6 +118,7 @@ test("any text gives an answer", () => {
   fc.assert(
     fc.property(text, (any) => {
       readXml(any);
+      readXml(any, { lenient: true });
     }),
     { numRuns: 2000 },
   );
@@ -133,4 +134,11 @@ test("an element is read the same way after its attribute layout has become freq
   for (const element of [...variants.map((rest) => `<b x.y="3" ${rest}/>`), '<b x_y="3" z="4"/>']) {
     assert.deepEqual(readLast(frequent + element), readLast(element), element);
   }
+});
+
+test("lenient mode keeps text and CDATA, skips the document type and expands no entities", () => {
+  const text = '<!DOCTYPE a [<!ENTITY e "x">]><a v="1 < 2 & 3">&lt;&e; <!-- c --><![CDATA[<&amp;]]></a>';
+  const result = readXml(text, { lenient: true });
+  assert.ok(result.kind === "ok");
+  assert.deepEqual([result.root.attributes, result.root.text], [{ v: "1 < 2 & 3" }, "<&e; <&amp;"]);
 });

@@ -1,5 +1,5 @@
-/** XML text of an element: two spaces a level, every attribute in double quotes, readable again to the same element. */
-import type { XmlElement } from "./xml-element.js";
+/** The XML printer: two spaces per level, attribute values in double quotes. */
+import type { XmlElement } from "./element.js";
 
 export function printXml(root: XmlElement): string {
   const lines: string[] = [];
@@ -7,17 +7,17 @@ export function printXml(root: XmlElement): string {
   return `${lines.join("\n")}\n`;
 }
 
-/** In one line. */
+/** Prints an element on one line. */
 export function printXmlFlat(element: XmlElement): string {
-  const start = startTag(element);
+  const start = formatStartTag(element);
   if (element.children.length === 0) return `<${start}/>`;
   return `<${start}>${element.children.map(printXmlFlat).join("")}</${element.tag}>`;
 }
 
 function printInto(lines: string[], element: XmlElement, indent: string): void {
-  const start = `${indent}<${startTag(element)}`;
+  const start = `${indent}<${formatStartTag(element)}`;
   if (element.children.length === 0) {
-    lines.push(element.text === undefined ? `${start}/>` : `${start}>${escapedText(element.text)}</${element.tag}>`);
+    lines.push(element.text === undefined ? `${start}/>` : `${start}>${escapeText(element.text)}</${element.tag}>`);
     return;
   }
   lines.push(`${start}>`);
@@ -25,8 +25,8 @@ function printInto(lines: string[], element: XmlElement, indent: string): void {
   lines.push(`${indent}</${element.tag}>`);
 }
 
-function startTag({ tag, attributes }: XmlElement): string {
-  return [tag, ...Object.entries(attributes).map(([name, value]) => `${name}="${escaped(value)}"`)].join(" ");
+function formatStartTag({ tag, attributes }: XmlElement): string {
+  return [tag, ...Object.entries(attributes).map(([name, value]) => `${name}="${escapeAttribute(value)}"`)].join(" ");
 }
 
 const REFERENCES: Readonly<Record<string, string>> = {
@@ -39,13 +39,13 @@ const REFERENCES: Readonly<Record<string, string>> = {
   "\r": "&#13;",
 };
 
-/** Lines stay lines: only attributes would lose them. */
-function escapedText(text: string): string {
-  return text.split("\n").map(escaped).join("\n");
+/** Escapes the text content of an XML or HTML element. Unlike in attributes, line breaks can stay. */
+export function escapeText(text: string): string {
+  return text.split("\n").map(escapeAttribute).join("\n");
 }
 
-/** What XML cannot hold at all is shown as a replacement character. */
-function escaped(value: string): string {
+/** Control characters that XML cannot represent become U+FFFD. */
+function escapeAttribute(value: string): string {
   if (!/[&<>"\p{Cc}]/u.test(value)) return value;
   return value.replace(
     /[&<>"\p{Cc}]/gu,

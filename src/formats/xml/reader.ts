@@ -1,0 +1,291 @@
+/**
+ * The XML reader, for CIBs and agent metadata. Returns an element tree or the first syntax error with its offset.
+ *
+ * The input is untrusted. Document types are never interpreted, which rules out entity expansion ("billion laughs") and
+ * external entities, and size, depth and element count are limited.
+ *
+ * A library is not used because fast-xml-parser takes several times as long on a large CIB, and reading the CIB is a
+ * large share of the run time of crm_simulate.
+ */
+import { AttributeLayouts } from "./attribute-layouts.js";
+import type { XmlElement } from "./element.js";
+
+export interface XmlLimits {
+  readonly length: number;
+  readonly elements: number;
+  readonly depth: number;
+}
+
+/** Enough for the status of 100 nodes with 10000 resources. A larger document would need a gigabyte of memory. */
+const DEFAULT_LIMITS: XmlLimits = { length: 256 * 1024 * 1024, elements: 1_000_000, depth: 64 };
+
+type XmlResult =
+  | { readonly kind: "ok"; readonly root: XmlElement }
+  | { readonly kind: "error"; readonly offset: number; readonly message: string };
+
+interface OpenElement {
+  readonly tag: string;
+  readonly attributes: Record<string, string>;
+  readonly children: XmlElement[];
+  readonly offset: number;
+  text?: string;
+}
+
+class XmlSyntaxError extends Error {
+  constructor(
+    readonly offset: number,
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+/**
+ * Called for each complete element below the root, with its ancestors, outermost first. If it returns true, the element
+ * is left out of the tree, so that a large document need not be held in memory twice.
+ */
+export type ElementConsumer = (element: XmlElement, ancestors: readonly XmlElement[]) => boolean;
+
+interface XmlOptions {
+  readonly limits?: XmlLimits;
+  readonly consume?: ElementConsumer;
+  /**
+   * For hand-written documents such as agent metadata: keep text and CDATA, skip a document type declaration, and keep
+   * a stray `<` or `&` in a value as it is. All of these are errors in a CIB, which holds its data in attributes.
+   */
+  readonly lenient?: boolean;
+}
+
+export function readXml(
+  text: string,
+  { limits = DEFAULT_LIMITS, consume, lenient = false }: XmlOptions = {},
+): XmlResult {
+  try {
+    return { kind: "ok", root: new XmlReader(text, limits, consume, lenient).readDocument() };
+  } catch (error) {
+    if (!(error instanceof XmlSyntaxError)) throw error;
+    return { kind: "error", offset: error.offset, message: error.message };
+  }
+}
+
+const MAX_NAME_LENGTH = 200;
+const NAME = /[A-Za-z_:\u0080-\uffff][\w:.\u0080-\uffff-]*/y;
+
+class XmlReader {
+  private offset = 0;
+  private count = 0;
+  private readonly open: OpenElement[] = [];
+  private readonly layouts = new AttributeLayouts();
+  private root: XmlElement | undefined;
+
+  constructor(
+    private readonly text: string,
+    private readonly limits: XmlLimits,
+    private readonly consume: ElementConsumer | undefined,
+    private readonly lenient: boolean,
+  ) {}
+
+  readDocument(): XmlElement {
+    if (this.text.length > this.limits.length) {
+      throw new XmlSyntaxError(0, `longer than ${this.limits.length} characters: too large to be read`);
+    }
+    if (this.text.startsWith("\ufeff")) this.offset = 1;
+    while (this.offset < this.text.length) this.readNext();
+    const unclosed = this.open.at(-1);
+    if (unclosed) throw new XmlSyntaxError(this.text.length, `the end of the text inside of <${unclosed.tag}>`);
+    if (!this.root) throw new XmlSyntaxError(0, "no element: this is no XML document");
+    return this.root;
+  }
+
+  /** Reads the next tag, text, comment or processing instruction. */
+  private readNext(): void {
+    if (this.lenient) this.readText();
+    this.skipSpace();
+    const { text, offset } = this;
+    if (offset === text.length) return;
+    if (text[offset] !== "<") throw new XmlSyntaxError(offset, "text between elements is not allowed");
+    const second = text[offset + 1];
+    if (second === "/") this.readEndTag();
+    else if (second === "?") this.readDelimited("<?", "?>", "a processing instruction");
+    else if (second === "!") this.readDeclaration();
+    else this.readStartTag();
+  }
+
+  private readText(): void {
+    const parent = this.open.at(-1);
+    const end = this.text.indexOf("<", this.offset);
+    if (!parent || end <= this.offset) return;
+    parent.text = (parent.text ?? "") + this.decodeReferences(this.text.slice(this.offset, end), this.offset);
+    this.offset = end;
+  }
+
+  /** Reads a construct that starts with `<!`. */
+  private readDeclaration(): void {
+    const { text, offset } = this;
+    const parent = this.open.at(-1);
+    if (text.startsWith("<!--", offset)) this.readDelimited("<!--", "-->", "a comment");
+    else if (text.startsWith("<!DOCTYPE", offset)) this.skipDocumentType();
+    else if (this.lenient && parent && text.startsWith("<![CDATA[", offset)) {
+      parent.text = (parent.text ?? "") + this.readDelimited("<![CDATA[", "]]>", "CDATA section");
+    } else throw new XmlSyntaxError(offset, "only elements and comments are allowed");
+  }
+
+  private skipDocumentType(): void {
+    if (!this.lenient) throw new XmlSyntaxError(this.offset, "a document type is not allowed");
+    // Declarations in the internal subset have angle brackets of their own.
+    let depth = 0;
+    for (let index = this.offset; index < this.text.length; index++) {
+      if (this.text[index] === "<") depth++;
+      else if (this.text[index] === ">" && --depth === 0) {
+        this.offset = index + 1;
+        return;
+      }
+    }
+    throw new XmlSyntaxError(this.offset, "unterminated document type declaration");
+  }
+
+  /** Returns the text between the delimiters. */
+  private readDelimited(opening: string, closing: string, construct: string): string {
+    const start = this.offset + opening.length;
+    const end = this.text.indexOf(closing, start);
+    if (end < 0) throw new XmlSyntaxError(this.offset, `${construct} that does not end`);
+    this.offset = end + closing.length;
+    return this.text.slice(start, end);
+  }
+
+  private readStartTag(): void {
+    const offset = this.offset++;
+    if (this.root) throw new XmlSyntaxError(offset, "a second element beside the first");
+    if (++this.count > this.limits.elements)
+      throw new XmlSyntaxError(offset, `more than ${this.limits.elements} elements`);
+    if (this.open.length >= this.limits.depth) {
+      throw new XmlSyntaxError(offset, `elements more than ${this.limits.depth} levels deep`);
+    }
+    const tag = this.readName();
+    const opened: OpenElement = { tag, attributes: this.readAttributes(tag), children: [], offset };
+    const empty = this.text[this.offset] === "/";
+    if (empty) this.offset++;
+    this.expect(">");
+    if (empty) this.complete(opened);
+    else this.open.push(opened);
+  }
+
+  private complete(element: XmlElement): void {
+    const parent = this.open.at(-1);
+    if (!parent) this.root = element;
+    else if (!this.consume?.(element, this.open)) parent.children.push(element);
+  }
+
+  private readEndTag(): void {
+    const offset = this.offset;
+    this.offset += 2;
+    const tag = this.readName();
+    this.skipSpace();
+    this.expect(">");
+    const opened = this.open.pop();
+    if (opened?.tag === tag) this.complete(opened);
+    else
+      throw new XmlSyntaxError(
+        offset,
+        opened ? `</${tag}> where </${opened.tag}> is due` : `</${tag}> without its start`,
+      );
+  }
+
+  private readAttributes(tag: string): Record<string, string> {
+    const known = this.layouts.read(tag, this.text, this.offset);
+    if (known) {
+      this.offset = known.end;
+      return known.attributes;
+    }
+    const attributes: Record<string, string> = {};
+    this.scanAttributes(attributes);
+    this.layouts.record(tag, Object.keys(attributes));
+    return attributes;
+  }
+
+  private scanAttributes(into: Record<string, string>): void {
+    for (;;) {
+      const before = this.offset;
+      this.skipSpace();
+      const next = this.text[this.offset];
+      if (next === ">" || next === "/" || next === undefined) return;
+      if (this.offset === before) throw new XmlSyntaxError(this.offset, "a space is due before an attribute");
+      const start = this.offset;
+      const name = this.readName();
+      if (name === "__proto__") throw new XmlSyntaxError(start, "an attribute of this name is not allowed");
+      if (Object.hasOwn(into, name)) throw new XmlSyntaxError(start, `the attribute ${name} twice`);
+      this.skipSpace();
+      this.expect("=");
+      this.skipSpace();
+      into[name] = this.readValue();
+    }
+  }
+
+  private readValue(): string {
+    const quote = this.text[this.offset];
+    if (quote !== '"' && quote !== "'") throw new XmlSyntaxError(this.offset, "a value in quotes is due");
+    const start = this.offset + 1;
+    const end = this.text.indexOf(quote, start);
+    if (end < 0) throw new XmlSyntaxError(this.offset, "a value whose quotes do not end");
+    const raw = this.text.slice(start, end);
+    const angle = raw.indexOf("<");
+    if (angle >= 0 && !this.lenient) throw new XmlSyntaxError(start + angle, "< in a value (written as &lt;)");
+    this.offset = end + 1;
+    return this.decodeValue(raw, start);
+  }
+
+  private decodeValue(raw: string, start: number): string {
+    return this.decodeReferences(/[\t\r\n]/.test(raw) ? raw.replace(/\r\n|[\t\r\n]/g, " ") : raw, start);
+  }
+
+  private decodeReferences(raw: string, start: number): string {
+    if (!raw.includes("&")) return raw;
+    return raw.replace(/&([^;&]{0,12};?)/g, (match, reference: string, index: number) => {
+      const character = resolveReference(reference);
+      if (character !== undefined || this.lenient) return character ?? match;
+      throw new XmlSyntaxError(start + index, `&${reference} stands for no character`);
+    });
+  }
+
+  private readName(): string {
+    const start = this.offset;
+    NAME.lastIndex = start;
+    if (!NAME.test(this.text)) throw new XmlSyntaxError(start, "a name is due");
+    this.offset = NAME.lastIndex;
+    if (this.offset - start > MAX_NAME_LENGTH)
+      throw new XmlSyntaxError(start, `a name of more than ${MAX_NAME_LENGTH} characters`);
+    return this.text.slice(start, this.offset);
+  }
+
+  private skipSpace(): void {
+    while (isSpace(this.text.charCodeAt(this.offset))) this.offset++;
+  }
+
+  private expect(mark: string): void {
+    if (this.text[this.offset] !== mark) throw new XmlSyntaxError(this.offset, `${mark} is due`);
+    this.offset++;
+  }
+}
+
+/** False for NaN, which `charCodeAt` returns past the end of the text. */
+function isSpace(code: number): boolean {
+  return code === 0x20 || code === 0x0a || code === 0x0d || code === 0x09;
+}
+
+const PREDEFINED: Readonly<Record<string, string>> = {
+  "lt;": "<",
+  "gt;": ">",
+  "amp;": "&",
+  "quot;": '"',
+  "apos;": "'",
+};
+
+/** `reference` is the text after `&`. Returns undefined for unknown entities and for characters that XML forbids. */
+function resolveReference(reference: string): string | undefined {
+  const numeric = /^#(?:x([0-9a-fA-F]+)|(\d+));$/.exec(reference);
+  if (!numeric) return Object.hasOwn(PREDEFINED, reference) ? PREDEFINED[reference] : undefined;
+  const code = numeric[1] === undefined ? Number(numeric[2]) : Number.parseInt(numeric[1], 16);
+  const allowed = code >= 0x20 || code === 0x09 || code === 0x0a || code === 0x0d;
+  const surrogate = code >= 0xd800 && code <= 0xdfff;
+  return allowed && !surrogate && code <= 0x10ffff ? String.fromCodePoint(code) : undefined;
+}
