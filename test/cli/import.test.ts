@@ -108,7 +108,7 @@ exit 78
 `;
   await play(refused('3:3: token is "soon", but must be a whole number'), text.replace("3000", "soon"));
   await play(
-    refused("13:3: address 198.18.0.11 is already that of the node in line 7"),
+    refused("13:3: address 198.18.0.11 is already used on line 7"),
     text.replace("198.18.0.12", "198.18.0.11"),
   );
 });

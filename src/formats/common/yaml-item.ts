@@ -168,7 +168,7 @@ function scalar(node: { value: unknown; type?: string }, at: Position): YamlScal
 
 const KINDS = { scalar: "a single value", list: "a list", mapping: "a mapping" } as const;
 
-function wanted(item: YamlItem, what: string, kind: keyof typeof KINDS, report: Report): void {
+export function reportWrongKind(item: YamlItem, what: string, kind: keyof typeof KINDS, report: Report): void {
   const found = item.kind === "scalar" && item.absent ? "nothing is there" : `this is ${KINDS[item.kind]}`;
   report(item.at, `${what} must be ${KINDS[kind]}, but ${found}`);
 }
@@ -176,7 +176,7 @@ function wanted(item: YamlItem, what: string, kind: keyof typeof KINDS, report: 
 /** No entries when it is no mapping, which is reported. Nothing written counts as an empty mapping. */
 export function readMapping(item: YamlItem, what: string, report: Report): readonly YamlEntry[] {
   if (item.kind === "mapping") return item.entries;
-  if (!(item.kind === "scalar" && item.absent)) wanted(item, what, "mapping", report);
+  if (!(item.kind === "scalar" && item.absent)) reportWrongKind(item, what, "mapping", report);
   return [];
 }
 
@@ -198,13 +198,13 @@ export function readRecord<Key extends string>(
 
 export function readList(item: YamlItem, what: string, report: Report): readonly YamlItem[] {
   if (item.kind === "list") return item.items;
-  wanted(item, what, "list", report);
+  reportWrongKind(item, what, "list", report);
   return [];
 }
 
 /** Undefined, and reported, when it is no single value or nothing was written. */
 export function readText(item: YamlItem, what: string, report: Report): string | undefined {
   if (item.kind === "scalar" && !item.absent) return item.text;
-  wanted(item, what, "scalar", report);
+  reportWrongKind(item, what, "scalar", report);
   return undefined;
 }

@@ -1,140 +1,82 @@
 /**
- * Reads `witness.yaml`: where a witness listens, and for which clusters it arbitrates.
+ * Parses `witness.yaml`: the address that a witness listens on and the clusters that it serves.
  *
  *     port: 5403
  *     longest_lease: 10s
  *     clusters:
  *       - { name: web, key: /etc/quorate/witness/web.key }
- *
- * Everything wrong is reported at once, each with its place; nothing unknown is passed over.
  */
-import { formatDuration, type Millis, parseDuration } from "../../core/model/duration.js";
+import * as z from "zod/mini";
+import type { Millis } from "../../core/model/duration.js";
 import { parseIpAddress } from "../../core/model/ip-address.js";
-import { nearestName } from "../../core/model/nearest-name.js";
-import { type Problem, problemList, quoted, type Report, START, sortedProblems } from "../common/problem.js";
-import { readList, readRecord, readText, readYaml, type YamlItem } from "../common/yaml-item.js";
+import { defined } from "../common/defined.js";
+import {
+  ABSOLUTE_PATH,
+  duration,
+  ifValid,
+  LOG_LEVEL,
+  mapping,
+  nonEmptyList,
+  PORT,
+  parseSettings,
+  type SettingsDocument,
+  type SettingsResult,
+  textMatching,
+} from "./settings-schema.js";
 
 export interface WitnessConfig {
-  /** An address of this machine; absent: all of them. */
+  /** A local address. Default: all addresses. */
   readonly listen?: string;
   readonly port: number;
   /**
-   * No lease may be longer (a node asks for three tokens, at least a second), and for so long after its start a witness
-   * gives its votes to nobody new.
+   * The upper limit for a lease. (Nodes request three token timeouts, and at least a second.) After a restart, the
+   * witness waits this long before it grants its votes to a different partition.
    */
   readonly longestLeaseMs: Millis;
-  /** A small file there survives a restart of the machine. */
+  /** Must survive a reboot. */
   readonly stateDir: string;
-  readonly logLevel: (typeof LOG_LEVELS)[number];
-  readonly clusters: readonly WitnessedCluster[];
+  readonly logLevel: z.output<typeof LOG_LEVEL>;
+  readonly clusters: readonly { readonly name: string; readonly keyFile: string }[];
 }
 
-export interface WitnessedCluster {
-  readonly name: string;
-  readonly keyFile: string;
+/** Three times the maximum token timeout. */
+const MAX_LEASE: Millis = 180_000;
+
+const CLUSTER_NAME = textMatching('a name made of letters, digits, ".", "_" and "-"', (text) =>
+  /^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/.test(text),
+);
+
+const SETTINGS = mapping({
+  listen: z.optional(textMatching("an IPv4 or IPv6 address", (text) => parseIpAddress(text) !== undefined)),
+  port: z._default(PORT, 5403),
+  longest_lease: z._default(duration(1000, MAX_LEASE), 10_000),
+  state: z._default(ABSOLUTE_PATH, "/var/lib/quorate-witness"),
+  log: LOG_LEVEL,
+  clusters: nonEmptyList(mapping({ name: CLUSTER_NAME, key: ABSOLUTE_PATH })),
+});
+
+const VALID_CLUSTER_NAMES = z.object({ clusters: z.array(ifValid(z.object({ name: CLUSTER_NAME }))) });
+
+/** Reports all problems in one run. `file` is used only in their positions. */
+export function parseWitnessYaml(text: string, file: string): SettingsResult<WitnessConfig> {
+  return parseSettings(text, file, "witness.yaml", (document) => {
+    const settings = document.validate(SETTINGS);
+    checkUniqueClusters(document);
+    if (!settings) return undefined;
+    return {
+      ...defined({ listen: settings.listen }),
+      port: settings.port,
+      longestLeaseMs: settings.longest_lease,
+      stateDir: settings.state,
+      logLevel: settings.log,
+      clusters: settings.clusters.map(({ name, key }) => ({ name, keyFile: key })),
+    };
+  });
 }
 
-export type WitnessYamlResult =
-  | { readonly kind: "ok"; readonly config: WitnessConfig }
-  | { readonly kind: "problems"; readonly problems: readonly Problem[] };
-
-const KEYS = ["listen", "port", "longest_lease", "state", "log", "clusters"] as const;
-const CLUSTER_KEYS = ["name", "key"] as const;
-const LOG_LEVELS = ["debug", "info", "warn", "error"] as const;
-const DEFAULT_PORT = 5403;
-const DEFAULT_STATE = "/var/lib/quorate-witness";
-const DEFAULT_LEASE: Millis = 10_000;
-const LEAST_LEASE: Millis = 1000;
-/** Three of the longest tokens. */
-const MOST_LEASE: Millis = 180_000;
-
-export function parseWitnessYaml(text: string, file: string): WitnessYamlResult {
-  const { problems, report } = problemList(file);
-  const root = readYaml(text, report);
-  const config = root && readConfig(root, report);
-  return config && problems.length === 0
-    ? { kind: "ok", config }
-    : { kind: "problems", problems: sortedProblems(problems) };
-}
-
-function readConfig(root: YamlItem, report: Report): WitnessConfig {
-  const found = readRecord(root, "witness.yaml", KEYS, report);
-  if (!found.clusters) report(START, '"clusters" is missing: the list of the clusters that this witness arbitrates');
-  const listen = readAddress(found.listen, report);
-  return {
-    ...(listen === undefined ? {} : { listen }),
-    port: readPort(found.port, report),
-    longestLeaseMs: readLease(found.longest_lease, report),
-    stateDir: readPath(found.state, report),
-    logLevel: readLogLevel(found.log, report),
-    clusters: found.clusters ? readClusters(found.clusters, report) : [],
-  };
-}
-
-function readClusters(item: YamlItem, report: Report): readonly WitnessedCluster[] {
-  const items = readList(item, "clusters", report);
-  if (item.kind === "list" && items.length === 0) report(item.at, "clusters must name at least one cluster");
-  const clusters = items.flatMap((each) => readCluster(each, report) ?? []);
-  for (const [index, { name }] of clusters.entries()) {
-    const twin = clusters.findIndex((other) => other.name === name);
-    if (twin < index) report(items[index]?.at ?? item.at, `the cluster ${name} is there twice`);
+function checkUniqueClusters(document: SettingsDocument): void {
+  const names = document.extract(VALID_CLUSTER_NAMES)?.clusters.map((cluster) => cluster?.name) ?? [];
+  for (const [index, name] of names.entries()) {
+    if (name && names.indexOf(name) < index) document.report(["clusters", index], `cluster ${name} is listed twice`);
   }
-  return clusters;
-}
-
-function readCluster(item: YamlItem, report: Report): WitnessedCluster | undefined {
-  const found = readRecord(item, "a cluster", CLUSTER_KEYS, report);
-  for (const key of CLUSTER_KEYS) if (!found[key]) report(item.at, `"${key}" of the cluster is missing`);
-  const name = found.name && readText(found.name, "name of a cluster", report);
-  const keyFile = found.key && readText(found.key, "key of a cluster", report);
-  if (name !== undefined && !/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/.test(name))
-    report(item.at, `name of a cluster is ${quoted(name)}: use letters, digits, ".", "_" and "-"`);
-  if (keyFile !== undefined && !keyFile.startsWith("/"))
-    report(item.at, `key of a cluster is ${quoted(keyFile)}, but must be a path that begins with "/"`);
-  return name === undefined || keyFile === undefined ? undefined : { name, keyFile };
-}
-
-function readAddress(item: YamlItem | undefined, report: Report): string | undefined {
-  const text = item && readText(item, "listen", report);
-  if (item && text !== undefined && !parseIpAddress(text))
-    report(item.at, `listen is ${quoted(text)}, which is no IPv4 or IPv6 address`);
-  return text;
-}
-
-function readPort(item: YamlItem | undefined, report: Report): number {
-  const text = item && readText(item, "port", report);
-  if (item === undefined || text === undefined) return DEFAULT_PORT;
-  const port = /^\d{1,5}$/.test(text) ? Number(text) : 0;
-  if (port < 1 || port > 65_535) report(item.at, `port is ${quoted(text)}, but must be a whole number from 1 to 65535`);
-  return port;
-}
-
-function readLease(item: YamlItem | undefined, report: Report): Millis {
-  const text = item && readText(item, "longest_lease", report);
-  if (item === undefined || text === undefined) return DEFAULT_LEASE;
-  const lease = parseDuration(text);
-  if (lease === undefined) report(item.at, `longest_lease is ${quoted(text)}, which is no duration such as 10s`);
-  else if (lease < LEAST_LEASE || lease > MOST_LEASE)
-    report(item.at, `longest_lease is ${formatDuration(lease)}, but must be between 1s and 180s`);
-  return lease ?? DEFAULT_LEASE;
-}
-
-function readPath(item: YamlItem | undefined, report: Report): string {
-  const text = item && readText(item, "state", report);
-  if (item === undefined || text === undefined) return DEFAULT_STATE;
-  if (!text.startsWith("/")) report(item.at, `state is ${quoted(text)}, but must be a path that begins with "/"`);
-  return text;
-}
-
-function readLogLevel(item: YamlItem | undefined, report: Report): WitnessConfig["logLevel"] {
-  const text = item && readText(item, "log", report);
-  if (item === undefined || text === undefined) return "info";
-  const level = LOG_LEVELS.find((name) => name === text);
-  if (!level)
-    report(
-      item.at,
-      `log is ${quoted(text)}, but must be one of ${LOG_LEVELS.join(", ")}`,
-      nearestName(text, LOG_LEVELS),
-    );
-  return level ?? "info";
 }

@@ -143,9 +143,9 @@ nodes:
   - { name: c, id: 3, address: "0:0:0:0:0:0:0:1" }
 `);
     assert.deepEqual(found, [
-      "q.yaml:4:13: name a is already that of the node in line 3",
-      "q.yaml:5:20: id 1 is already that of the node in line 3",
-      "q.yaml:6:32: address 0:0:0:0:0:0:0:1 is already that of the node in line 3",
+      "q.yaml:4:13: name a is already used on line 3",
+      "q.yaml:5:20: id 1 is already used on line 3",
+      "q.yaml:6:32: address 0:0:0:0:0:0:0:1 is already used on line 3",
     ]);
   });
 
@@ -158,14 +158,18 @@ nodes:
     ["a tag", "cluster: !secret x\n", /1:10: Unresolved tag/],
     ["two documents", `${GOOD}---\n${GOOD}`, /5:\d: a second document/],
     ["an alias to nothing", "cluster: *x\n", /1:10: no anchor &x/],
-    ["no cluster", "nodes: [{ name: a, id: 1, address: ::1 }]", /"cluster" is missing/],
-    ["no nodes", "cluster: a\n", /"nodes" is missing/],
-    ["an empty list of nodes", "cluster: a\nnodes: []\n", /2:8: nodes must name at least one/],
-    ["a node without id", "cluster: a\nnodes: [{ name: a, address: ::1 }]", /2:9: "id" of the node is missing/],
-    ["a node that is a word", "cluster: a\nnodes: [a]", /2:9: a node must be a mapping/],
+    ["no cluster", "nodes: [{ name: a, id: 1, address: ::1 }]", /missing key "cluster" in quorate.yaml/],
+    ["no nodes", "cluster: a\n", /missing key "nodes"/],
+    ["an empty list of nodes", "cluster: a\nnodes: []\n", /2:8: nodes must not be empty/],
+    [
+      "a node without id",
+      "cluster: a\nnodes: [{ name: a, address: ::1 }]",
+      /2:9: missing key "id" in entry 1 of nodes/,
+    ],
+    ["a node that is a word", "cluster: a\nnodes: [a]", /2:9: entry 1 of nodes must be a mapping/],
     ["a list for a value", `${GOOD}port: [1]`, /5:7: port must be a single value, but this is a list/],
     ["nothing for a value", `${GOOD}port:\n`, /5:\d+: port must be a single value, but nothing is there/],
-    ["a bare number of seconds", `${GOOD}token: 1000`, /token is 1000s, .*bare number counts seconds/],
+    ["a bare number of seconds", `${GOOD}token: 1000`, /token is "1000", .*without a unit means seconds/],
     ["another word than a duration", `${GOOD}token: fast`, /5:8: token is "fast"/],
     ["another word than yes or no", `${GOOD}quorum: { wait_for_all: maybe }`, /5:25: wait_for_all is "maybe"/],
     [
@@ -192,18 +196,18 @@ nodes:
       `${GOOD}quorum: { witness: 198.18.0.9, auto_tie_breaker: 1 }`,
       /5:50: auto_tie_breaker cannot be combined with a witness/,
     ],
-    ["too many votes", "cluster: a\nnodes: [{ name: a, id: 1, address: ::1, votes: 1001 }]", /2:48: votes of a node/],
+    ["too many votes", "cluster: a\nnodes: [{ name: a, id: 1, address: ::1, votes: 1001 }]", /2:48: votes is "1001"/],
     ["an unlisted own node", `${GOOD}node: lb`, /5:7: node is "lb", .*mean "lb1"/],
-    ["a multicast address", "cluster: a\nnodes: [{ name: a, id: 1, address: 239.1.1.1 }]", /no host can have/],
+    ["a multicast address", "cluster: a\nnodes: [{ name: a, id: 1, address: 239.1.1.1 }]", /must be a unicast/],
     [
       "one address more on one node",
       "cluster: a\nnodes:\n- { name: a, id: 1, address: 198.18.0.1 }\n- { name: b, id: 2, addresses: [198.18.0.2, 198.18.1.2] }",
-      /4:32: b has 2 addresses, but a has 1 address: one a link, for every node/,
+      /4:32: b has 2 addresses, but a has 1 address: every node needs one address per link/,
     ],
     [
       "an address that is there twice",
       "cluster: a\nnodes:\n- { name: a, id: 1, addresses: [::1, 0::1] }",
-      /3:38: address 0::1 is that of another link of the node already/,
+      /3:38: address 0::1 is already used on line 3/,
     ],
     [
       "two families on one link",
@@ -213,25 +217,31 @@ nodes:
     [
       "nine addresses",
       `cluster: a\nnodes: [{ name: a, id: 1, addresses: [${Array.from({ length: 9 }, (_, n) => `198.18.0.${n + 1}`)}] }]`,
-      /2:127: a node has at most 8 addresses, one a link; here are 9/,
+      /2:38: addresses must have at most 8 entries/,
     ],
     [
       "no address at all",
       "cluster: a\nnodes: [{ name: a, id: 1, addresses: [] }]",
-      /2:38: addresses of a node must name/,
+      /2:38: addresses must not be empty/,
     ],
     [
       "address and addresses",
       "cluster: a\nnodes: [{ name: a, id: 1, address: ::1, addresses: [::2] }]",
-      /2:52: a node has "address" or "addresses", not both/,
+      /2:52: a node must have "address" or "addresses", not both/,
     ],
-    ["a watchdog without a device", `${GOOD}watchdog: { timeout: 5s }`, /5:11: "device" of the watchdog is missing/],
+    ["a watchdog without a device", `${GOOD}watchdog: { timeout: 5s }`, /5:11: missing key "device" in watchdog/],
     [
       "a watchdog that is too quick",
       `${GOOD}watchdog: { device: /dev/watchdog, timeout: 200ms }`,
-      /5:45: timeout of the watchdog is "200ms", but must be a duration of a second or more/,
+      /5:45: timeout is "200ms", but must be a duration of at least 1s/,
     ],
     ["another link mode", `${GOOD}link_mode: activ`, /5:12: link_mode is "activ", .*mean "active"/],
+    ["the key __proto__", `${GOOD}__proto__: 1`, /5:1: unknown key "__proto__"/],
+    [
+      "a duplicate id beside another error",
+      `${GOOD}  - { name: c, id: 1, address: 198.18.0.3, votes: x }`,
+      /id 1 is already used.*\n.*votes is "x"/,
+    ],
     ["a reserved name", "cluster: constructor\nnodes: [{ name: a, id: 1, address: ::1 }]", /1:10: cluster is/],
   ] as const) {
     it(`refuses ${what}, and says where`, () => assert.match(problems(text).join("\n"), expected));

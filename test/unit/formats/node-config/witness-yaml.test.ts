@@ -49,18 +49,27 @@ test("all of it, and what is left out", () => {
 });
 
 const wrong: readonly [readonly string[], string][] = [
-  [["port: 5403"], '1:1: "clusters" is missing: the list of the clusters that this witness arbitrates'],
-  [["clusters: []"], "1:11: clusters must name at least one cluster"],
-  [["clusters: [{ name: web }]"], '1:12: "key" of the cluster is missing'],
-  [["clusters: [{ name: a/b, key: /k }]"], '1:12: name of a cluster is "a/b": use letters, digits, ".", "_" and "-"'],
-  [["clusters: [{ name: web, key: k }]"], '1:12: key of a cluster is "k", but must be a path that begins with "/"'],
-  [["clusters: [{ name: web, key: /k }, { name: web, key: /l }]"], "1:36: the cluster web is there twice"],
+  [["port: 5403"], '1:1: missing key "clusters" in witness.yaml'],
+  [["clusters: []"], "1:11: clusters must not be empty"],
+  [["clusters: [{ name: web }]"], '1:12: missing key "key" in entry 1 of clusters'],
+  [
+    ["clusters: [{ name: a/b, key: /k }]"],
+    '1:20: name is "a/b", but must be a name made of letters, digits, ".", "_" and "-"',
+  ],
+  [["clusters: [{ name: web, key: k }]"], '1:30: key is "k", but must be an absolute path'],
+  [["clusters: [{ name: web, key: /k }, { name: web, key: /l }]"], "1:36: cluster web is listed twice"],
   [[CLUSTERS, "prot: 1"], '2:1: unknown key "prot" in witness.yaml (did you mean "port"?)'],
-  [[CLUSTERS, "port: 70000"], '2:7: port is "70000", but must be a whole number from 1 to 65535'],
-  [[CLUSTERS, "listen: here"], '2:9: listen is "here", which is no IPv4 or IPv6 address'],
-  [[CLUSTERS, "longest_lease: 1h"], "2:16: longest_lease is 3600s, but must be between 1s and 180s"],
-  [[CLUSTERS, "longest_lease: soon"], '2:16: longest_lease is "soon", which is no duration such as 10s'],
-  [[CLUSTERS, "state: here"], '2:8: state is "here", but must be a path that begins with "/"'],
+  [[CLUSTERS, "port: 70000"], '2:7: port is "70000", but must be an integer from 1 to 65535'],
+  [[CLUSTERS, "listen: here"], '2:9: listen is "here", but must be an IPv4 or IPv6 address'],
+  [
+    [CLUSTERS, "longest_lease: 1h"],
+    '2:16: longest_lease is "1h", but must be a duration from 1s to 180s (a number without a unit means seconds)',
+  ],
+  [
+    [CLUSTERS, "longest_lease: soon"],
+    '2:16: longest_lease is "soon", but must be a duration from 1s to 180s (a number without a unit means seconds)',
+  ],
+  [[CLUSTERS, "state: here"], '2:8: state is "here", but must be an absolute path'],
   [[CLUSTERS, "log: inf"], '2:6: log is "inf", but must be one of debug, info, warn, error (did you mean "info"?)'],
 ];
 for (const [lines, expected] of wrong) {
