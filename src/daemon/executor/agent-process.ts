@@ -78,8 +78,8 @@ function shouldRetry({ args }: AgentRun, result: AgentResult): boolean {
 }
 
 function runOnce(run: AgentRun): Promise<AgentResult> {
-  const { path, args, environment, input, user, captureTrace: withThird } = run;
-  const request = { path, args, environment, input, descriptors: withThird ? 3 : 2, ...(user ? { user } : {}) };
+  const { path, args, environment, input, user, captureTrace } = run;
+  const request = { path, args, environment, input, descriptors: captureTrace ? 3 : 2, ...(user ? { user } : {}) };
   return new Promise((resolve) => launch(request, new RunningAgent(run, resolve)));
 }
 
@@ -138,7 +138,7 @@ class RunningAgent implements LaunchEvents {
   }
 
   private finish(status: ExitStatus): void {
-    const trace = this.run.captureTrace ? { third: this.trace.text() } : {};
+    const trace = this.run.captureTrace ? { trace: this.trace.text() } : {};
     const output = { stdout: this.stdout.text(), stderr: this.stderr.text(), ...trace };
     if (this.limit?.reached) this.resolve({ kind: "timed-out", ...output });
     else if ("signal" in status) this.resolve({ kind: "signalled", ...status, ...output });

@@ -37,12 +37,12 @@ export function oneLine(text: string): string {
 /** Also searches the shell trace, which includes standard error under dash (run-traces.ts). */
 function reportedReason({
   stderr,
-  third = "",
+  trace = "",
 }: {
   readonly stderr: string;
-  readonly third?: string;
+  readonly trace?: string;
 }): string | undefined {
-  return [...`${third}\n${stderr}`.matchAll(/^ocf[-_]exit[-_]reason:(.*)$/gm)].at(-1)?.[1]?.trim();
+  return [...`${trace}\n${stderr}`.matchAll(/^ocf[-_]exit[-_]reason:(.*)$/gm)].at(-1)?.[1]?.trim();
 }
 
 function lastError(stderr: string): string | undefined {

@@ -68,7 +68,7 @@ const STAMP = /^\d{8}T\d{6}\.\d{3}Z$/;
 
 function formatTrace(run: AgentRun, spec: OperationRun, result: AgentResult, startedAt: Date, ended: Date): string {
   const environment = Object.entries(run.environment).map(([name, value]) => `${name}=${value}`);
-  const { stdout = "", stderr = "", trace: third = "" } = result.kind === "not-run" ? {} : result;
+  const { stdout = "", stderr = "", trace = "" } = result.kind === "not-run" ? {} : result;
   return [
     `command: ${[run.path, ...run.args].join(" ")}`,
     `began:   ${startedAt.toISOString()}`,
@@ -76,7 +76,7 @@ function formatTrace(run: AgentRun, spec: OperationRun, result: AgentResult, sta
     ...section("environment", environment.sort().join("\n")),
     ...section("standard output", stdout),
     ...section("standard error", stderr),
-    ...section("what its shell did", third),
+    ...section("what its shell did", trace),
     "",
   ].join("\n");
 }

@@ -133,7 +133,7 @@ test("an address that is taken is an error at the start", async (context) => {
 test("none of its addresses on this machine is an error at the start", async () => {
   const { logger } = logLines();
   const elsewhere = { lb1: { id: 1, addresses: ["198.18.0.1", "198.18.1.1"] } };
-  const of = { ...settings("lb1", await freePort()), places: elsewhere };
+  const of = { ...settings("lb1", await freePort()), nodes: elsewhere };
   await assert.rejects(
     HeartbeatLinks.open(of, logger, () => undefined),
     { code: "EADDRNOTAVAIL" },
