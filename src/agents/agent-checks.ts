@@ -1,9 +1,9 @@
 /**
- * Does a configuration suit the agents that it names? Agents that are not installed, parameters that an agent does not
- * have, parameters that it needs and does not get, addresses that two resources claim.
+ * Validates a configuration against the metadata of its agents: missing agents, unknown or missing parameters, and
+ * addresses used by two resources.
  *
- * An agent that cannot describe itself may still run, so its parameters are then taken as they are, with a warning.
- * Looking things up (which runs agents) and judging are apart: `lookUpAgents` once, then `checkAgainstAgents`.
+ * An agent without readable metadata may still work, so its parameters are accepted with a warning. Call `lookUpAgents`
+ * once, which runs the agents, and pass the result to `checkAgainstAgents`.
  */
 import {
   type AgentName,
@@ -22,13 +22,13 @@ import type { AgentMetadata } from "./metadata.js";
 import { type AgentKnowledge, readAgentMetadata } from "./metadata-run.js";
 
 export interface AgentLookup {
-  /** By the full name of each agent: `ocf:quorate:vip`. */
+  /** By full agent name, such as `ocf:quorate:vip`. */
   readonly known: ReadonlyMap<string, AgentKnowledge>;
-  /** Full names of all that are installed, for a hint; only filled when something is not. */
+  /** Full names of all installed agents, for suggestions. Empty unless an agent is missing. */
   readonly installed: readonly string[];
 }
 
-/** An agent is a process each: a few at a time are as fast as all at once. */
+/** Each lookup starts a process, so more concurrency gains nothing. */
 const AT_ONCE = 4;
 
 export async function lookUpAgents(
@@ -48,7 +48,7 @@ export async function lookUpAgents(
   return { known, installed: missing ? installedAgents().map(formatAgent) : [] };
 }
 
-/** `whole`: what it is a part of, if it is one. */
+/** If `configuration` is a fragment, `whole` is the configuration that contains it. */
 export function checkAgainstAgents(
   configuration: Configuration,
   lookup: AgentLookup,
@@ -65,7 +65,7 @@ export function checkAgainstAgents(
         refuseAgent(issues, [...path, "agent"], resource.agent, lookup.installed);
         break;
       case "unreadable":
-        // Once for each agent, not for each resource.
+        // Warn once per agent, not per resource.
         if (!warned.has(name))
           issues.warning([...path, "agent"], `parameters of ${name} cannot be checked: ${knowledge.why}`);
         warned.add(name);
@@ -81,18 +81,18 @@ export function checkAgainstAgents(
 
 function refuseAgent(issues: Issues, path: Path, agent: AgentName, installed: readonly string[]): void {
   const name = formatAgent(agent);
-  // The same type of another provider was meant rather than a type that happens to be spelt alike.
+  // Prefer suggesting the same type from another provider over a similarly spelt type.
   const elsewhere = installed.find((other) => other.split(":").at(-1) === agent.type);
   if (elsewhere) issues.error(path, `agent ${name} is not installed on this node`, elsewhere);
   else unknownName(issues, path, "value", "agent (not installed on this node)", name, installed);
 }
 
-/** Fence agents learn from the cluster what to do to which node. */
+/** The cluster supplies these parameters. */
 const GIVEN_TO_FENCE_AGENTS: readonly string[] = ["action", "plug", "port"];
-/** Debian's agents read these without saying so in their meta-data. */
+/** Debian's agents accept these without declaring them in their metadata. */
 const TRACING: readonly string[] = ["trace_ra", "trace_dir"];
 
-/** All that may be set, its template's among them, whatever their rules say now. */
+/** The names of all parameters of a primitive and its template, regardless of rules. */
 function parametersOf(primitive: Primitive, { templates = [] }: Configuration): readonly string[] {
   const template = templates.find(({ id }) => id === primitive.template);
   const own = [primitive, ...(template ? [template] : [])];
@@ -135,8 +135,8 @@ function missingParameters(agent: AgentName, params: readonly string[], { parame
 }
 
 /**
- * Two resources with one address take it from each other, or from whoever uses it. Of other unique parameters nothing is said: agents call
- * so also what need only be unique on a node, such as a configuration file.
+ * Reports an address that two resources share. Other `unique` parameters are not checked, because agents also use that
+ * flag for values that need only be unique per node, such as a configuration file.
  */
 function checkAddresses(
   issues: Issues,
@@ -158,7 +158,7 @@ function checkAddresses(
   }
 }
 
-/** In their canonical form; a parameter may have several. */
+/** The IP addresses in a parameter value, in canonical form. */
 function addressesIn(value = ""): readonly string[] {
   return value.split(/[\s,]+/).flatMap((word) => parseIpAddress(word)?.canonical ?? []);
 }

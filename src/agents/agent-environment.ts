@@ -1,8 +1,6 @@
 /**
- * What the standard promises every OCF agent, whatever it is asked (OCF Resource Agent API 1.1, "Parameter passing").
- *
- * The tools with which it calls back into the cluster (`crm_attribute`, `attrd_updater`...) are ours, whatever else is installed: they
- * are first in its search path.
+ * The environment that every OCF action gets (OCF Resource Agent API 1.1, "Parameter passing"). Quorate's cluster tools
+ * (`crm_attribute`, `attrd_updater` and so on) come first in PATH, ahead of any other installation.
  */
 import { dirname } from "node:path";
 import type { AgentName } from "../core/cib/configuration.js";
@@ -21,7 +19,7 @@ export function agentEnvironment(agent: AgentName, instance: string): Record<str
   };
 }
 
-/** Those tools start with `node`: where the system has none, the one that runs this. */
+/** The tools need `node`. Adds the directory of the running Node.js if it is not on the standard path. */
 function ownNode(): readonly string[] {
   const directory = dirname(process.execPath);
   return SEARCH_PATH.split(":").includes(directory) ? [] : [directory];

@@ -1,6 +1,6 @@
 /**
- * Where agents are on this machine: ours beside this program (provider `quorate`), the others where their packages put
- * them (OCF Resource Agent API 1.1, "Installation"; `$OCF_ROOT` moves them).
+ * Locates installed agents. The provider `quorate` is in this package; other OCF agents are under `$OCF_ROOT` (OCF
+ * Resource Agent API 1.1, "Installation").
  */
 import { accessSync, constants, existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -12,7 +12,7 @@ import { sortedNames } from "../core/model/names.js";
 export const SEARCH_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 const OWN_PROVIDER = "quorate";
-/** A name that stays one component of a path. */
+/** Names that cannot escape their directory. */
 const SAFE = /^[A-Za-z0-9_][A-Za-z0-9._+-]*$/;
 
 export function ocfRoot(): string {
@@ -20,11 +20,11 @@ export function ocfRoot(): string {
 }
 
 export const PACKAGE = packageDirectory();
-/** Agents of our own, and the tools with which agents of others call back into the cluster. */
 const OWN_AGENTS = join(PACKAGE, "resource-agents");
+/** The cluster tools that agents call. */
 export const AGENT_TOOLS = join(PACKAGE, "bin", "agent");
 
-/** That this file is in, compiled or not. */
+/** The root of this package, for both compiled and source files. */
 function packageDirectory(): string {
   let directory = dirname(fileURLToPath(import.meta.url));
   while (!existsSync(join(directory, "package.json")) && dirname(directory) !== directory)
@@ -32,7 +32,7 @@ function packageDirectory(): string {
   return directory;
 }
 
-/** Where it is or would be; undefined for a name that no agent can have, and for units of systemd, which are asked for by name. */
+/** The agent's path, whether or not it exists. Undefined for invalid names and for systemd units. */
 export function agentPath(agent: AgentName): string | undefined {
   switch (agent.class) {
     case "ocf":
@@ -49,7 +49,7 @@ export function agentPath(agent: AgentName): string | undefined {
   }
 }
 
-/** Of class `lsb`, and of `service` where it is one (LSB 5.0, "Installation of Init Scripts"). */
+/** See LSB 5.0, "Installation of Init Scripts". Undefined for an invalid name. */
 export function initScriptPath(type: string): string | undefined {
   return SAFE.test(type) ? join(initDirectory(), type) : undefined;
 }
@@ -64,7 +64,7 @@ export function ocfAgentPath({ provider = "heartbeat", type }: AgentName): strin
   return join(provider === OWN_PROVIDER ? OWN_AGENTS : join(ocfRoot(), "resource.d", provider), type);
 }
 
-/** Ours first, then the system's. */
+/** Searches this package first, then the system path. Undefined for an invalid name. */
 export function fenceAgentPath(type: string): string | undefined {
   if (!SAFE.test(type)) return undefined;
   return (
@@ -88,14 +88,13 @@ function isExecutable(path: string): boolean {
     accessSync(path, constants.X_OK);
     return true;
   } catch {
-    // Not there, or not for us: both mean that it cannot be run.
+    // The file is missing or not executable.
     return false;
   }
 }
 
-// ---- what is installed ----
 
-/** Sorted by name; hidden files, folders and what cannot be run are no agents. */
+/** OCF and fence agents, sorted by name. Skips hidden files, directories and files that are not executable. */
 export function installedAgents(): AgentName[] {
   const ocf = ocfProviders().flatMap((provider) =>
     programsIn(providerDirectory(provider))
@@ -130,7 +129,7 @@ const UNIT_DIRECTORIES = [
   "/lib/systemd/system",
 ];
 
-/** Without templates, which are no services yet. */
+/** Excludes template units. */
 function systemdServices(): string[] {
   const names = UNIT_DIRECTORIES.flatMap((directory) => entriesOf(directory).map(({ name }) => name));
   return sortedNames(new Set(names.flatMap((name) => /^([^@]+)\.service$/.exec(name)?.[1] ?? [])));
@@ -138,7 +137,7 @@ function systemdServices(): string[] {
 
 function fenceAgents(): string[] {
   const all = fenceDirectories().flatMap((directory) => programsIn(directory));
-  // Part of fence-agents and of its API by name, but no fence devices.
+  // fence_ack_manual is an administration tool, not an agent.
   return sortedNames(new Set(all.filter((type) => type.startsWith("fence_") && type !== "fence_ack_manual")));
 }
 
@@ -162,7 +161,7 @@ function entriesOf(directory: string) {
   try {
     return readdirSync(directory, { withFileTypes: true });
   } catch {
-    // A folder that is not there holds nothing.
+    // Treat a missing directory as empty.
     return [];
   }
 }

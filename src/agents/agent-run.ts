@@ -1,6 +1,6 @@
 /**
- * Runs an agent for what it says about itself or about parameters, with a limit of time and of output. Whatever it does, there is
- * an answer, and nothing of it is left running. Operations of the cluster are run by the daemon.
+ * Runs an agent to get its metadata or to validate parameters, with limits on time and output. On hitting a limit, the
+ * whole process group is killed. Cluster operations use daemon/executor instead.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { trySpawn } from "./try-spawn.js";
@@ -14,10 +14,10 @@ export interface AgentRun {
 
 export type RunEnd =
   | { readonly kind: "exited"; readonly rc: number; readonly output: string; readonly errors: string }
-  /** `why` goes on after the agent's name. */
+  /** `reason` is a clause to print after the agent's name. */
   | { readonly kind: "failed"; readonly why: string };
 
-export const LARGEST_OUTPUT = 1024 * 1024;
+const LARGEST_OUTPUT = 1024 * 1024;
 
 export function runAgent({ path, args, env, timeLimitMs }: AgentRun): Promise<RunEnd> {
   return new Promise((resolve) => {
@@ -25,7 +25,7 @@ export function runAgent({ path, args, env, timeLimitMs }: AgentRun): Promise<Ru
     if (child instanceof Error) return resolve({ kind: "failed", why: `it cannot be run: ${child.message}` });
     const [output, errors]: [Buffer[], Buffer[]] = [[], []];
     let size = 0;
-    // The first cause decides; what comes later finds the promise settled.
+    // Only the first call takes effect.
     const end = (result: RunEnd) => {
       clearTimeout(timer);
       resolve(result);
@@ -56,13 +56,13 @@ function text(pieces: readonly Buffer[]): string {
   return Buffer.concat(pieces).toString("utf8");
 }
 
-/** The agent and what it started. */
+/** Kills the agent and its descendants. */
 function killGroup({ pid }: ChildProcess): void {
   if (pid === undefined) return;
   try {
     process.kill(-pid, "SIGKILL");
   } catch (error) {
-    // ESRCH: all of it has ended, as it should.
+    // ESRCH: the group has already exited.
     if (!(error instanceof Error && "code" in error && error.code === "ESRCH")) throw error;
   }
 }

@@ -1,6 +1,5 @@
 /**
- * What agents say of themselves, asked once in the life of this process: an agent takes a moment to describe itself, and each line of a
- * long configuration in the shell wants to know.
+ * Caches agent metadata for the life of the process. Reading it runs the agent, and the shell needs it for every line.
  */
 
 import { type AgentName, formatAgent } from "../core/cib/configuration.js";

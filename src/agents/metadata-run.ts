@@ -1,6 +1,6 @@
 /**
- * Asks an agent for its meta-data: runs `AGENT meta-data` (a fence agent: `AGENT -o metadata`). Init scripts cannot be asked; of units
- * systemd is.
+ * Reads an agent's metadata by running `AGENT meta-data`, or `AGENT -o metadata` for a fence agent. Metadata for init
+ * scripts and systemd units is synthesised.
  */
 import type { AgentName } from "../core/cib/configuration.js";
 import { agentEnvironment } from "./agent-environment.js";
@@ -9,7 +9,7 @@ import { runAgent } from "./agent-run.js";
 import { type AgentMetadata, type MetadataResult, parseMetadata } from "./metadata.js";
 import { readUnitMetadata } from "./systemd/unit-metadata.js";
 
-/** Printing a text takes an agent milliseconds; a machine under load may take seconds to start it. */
+/** Generous, because a loaded machine can take seconds to start a process. */
 const TIME_LIMIT_MS = 15_000;
 
 export type AgentKnowledge = MetadataResult | { readonly kind: "not-installed" };
@@ -24,13 +24,13 @@ export async function readAgentMetadata(agent: AgentName, timeLimitMs = TIME_LIM
   return end.kind === "failed" ? { kind: "unreadable", why: end.why } : parseMetadata(end.output);
 }
 
-/** It cannot be asked, and takes no parameters. */
+/** Init scripts have no metadata action and take no parameters. */
 function initScript({ type }: AgentName): AgentMetadata {
   const actions = ["start", "stop", "monitor"].map((name) => ({ name }));
   return { name: type, shortDescription: `init script ${type}`, longDescription: "", parameters: [], actions };
 }
 
-/** As the agent prints it, for people and other programs. */
+/** The unparsed XML, as the agent prints it. */
 export async function readMetadataText(agent: AgentName): Promise<string | { readonly why: string }> {
   const path = agentPath(agent);
   if (path === undefined || !isInstalled(agent)) return { why: `there is no agent ${agent.type} on this node` };

@@ -1,8 +1,7 @@
 /**
- * Which parameters of an agent cannot be changed by a reload: those that its meta-data does not call `reloadable`, if it has the action
- * `reload-agent` at all (OCF Resource Agent API 1.1, "Metadata"; Pacemaker Explained, "Reloading an Agent After a Definition Change").
- *
- * An agent is asked once, and again when its file has changed.
+ * Determines which parameters need a restart when they change: those not marked `reloadable`, for agents that support
+ * `reload-agent` (OCF Resource Agent API 1.1, "Metadata"; Pacemaker Explained, "Reloading an Agent After a Definition
+ * Change"). Results are cached until the agent's file changes.
  */
 import { statSync } from "node:fs";
 import { type AgentName, formatAgent } from "../core/cib/configuration.js";
@@ -10,7 +9,7 @@ import { agentPath } from "./agent-files.js";
 import type { AgentMetadata } from "./metadata.js";
 import { readAgentMetadata } from "./metadata-run.js";
 
-/** An operation that has ended waits for it. */
+/** Short, because the result of an operation waits for the metadata. */
 const TIME_LIMIT_MS = 5000;
 
 interface Asked {
@@ -21,7 +20,7 @@ interface Asked {
 export class RestartParameters {
   private readonly asked = new Map<string, Asked>();
 
-  /** Undefined: the agent cannot be reloaded, or does not say. Never rejects. */
+  /** Undefined if the agent cannot be reloaded or has no metadata. Never rejects. */
   namesOf(agent: AgentName): Promise<readonly string[] | undefined> {
     const name = formatAgent(agent);
     const modified = modifiedAt(agent);
@@ -38,7 +37,7 @@ async function ask(agent: AgentName): Promise<readonly string[] | undefined> {
   return knowledge.kind === "metadata" ? restartNames(knowledge.metadata) : undefined;
 }
 
-export function restartNames({ actions, parameters }: AgentMetadata): readonly string[] | undefined {
+function restartNames({ actions, parameters }: AgentMetadata): readonly string[] | undefined {
   if (!actions.some(({ name }) => name === "reload-agent")) return undefined;
   return parameters.filter(({ reloadable }) => !reloadable).map(({ name }) => name);
 }

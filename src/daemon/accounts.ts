@@ -22,7 +22,7 @@ export async function userIds(name: string): Promise<{ readonly uid: number; rea
   return entry && { uid: Number(entry[2]), gid: Number(entry[3]) };
 }
 
-/** `uid N` if the name cannot be found. Root is never looked up, so that it gets in whatever NSS does. */
+/** Returns `uid N` if the name cannot be found. Root is never looked up, so it has access even if NSS is broken. */
 export async function userName(uid: number): Promise<string> {
   if (uid === 0) return "root";
   const entry = await lookUp("passwd", String(uid)).catch(() => undefined);

@@ -1,6 +1,6 @@
 /**
- * The cluster key: 256 random bits that make a machine a node of this cluster. 64 hexadecimal digits in a file that only
- * its owner can read; anything else is refused with what to do, never guessed at.
+ * The cluster key: 256 random bits that authenticate a machine as a node of this cluster. The key file holds 64
+ * hexadecimal digits and must be accessible only to its owner.
  */
 
 import { hkdfSync } from "node:crypto";
@@ -71,7 +71,7 @@ export class KeyFile {
 
 export type KeyResult = { readonly ok: true; readonly key: Buffer } | { readonly ok: false; readonly why: string };
 
-/** `how`: to get one, for a person. */
+/** Reads and validates a key file. `hint` tells the user how to obtain one. */
 export async function readClusterKey(
   path: string,
   how = `make one for all nodes with: (umask 077; openssl rand -hex 32 >${path})`,

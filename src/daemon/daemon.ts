@@ -1,9 +1,9 @@
 /**
- * The daemon put together: disk, links, executor, sockets for commands, and the loop between them and the node.
+ * Wires the daemon together: store, links, executor, IPC, and the loop that connects them to the node.
  *
- * Started in the order in which each may rely on the one before: first the lock and the disk (nobody else is this node,
- * and the incarnation is new), then the links, then the sockets for commands, then the node itself. Ended in the other
- * order. Inputs that arrive while it starts wait in the loop.
+ * Components start in dependency order: the state lock and store (which make this daemon exclusive and assign its
+ * incarnation), the links, IPC, and finally the node. They close in reverse order. Inputs that arrive during startup
+ * are queued in the loop.
  */
 
 import type { NodeName } from "../core/model/names.js";
@@ -35,18 +35,18 @@ import { prestartWorker } from "./workers/worker-process.js";
 
 export interface DaemonSettings {
   readonly config: QuorateConfig;
-  /** That it was read from. */
+  /** The file that `config` was read from. */
   readonly configFile: string;
   readonly self: NodeName;
   readonly clusterKey: Buffer;
-  /** Of the program. */
+  /** The software version. */
   readonly version: string;
 }
 
 export interface DaemonEnds {
-  /** Everything is closed: the process may end. */
+  /** All components are closed, and the process may exit. `final` means that it must not be restarted. */
   readonly onExit: (why: string, final: boolean) => void;
-  /** The node is broken: the process must end now. */
+  /** An internal error has occurred, and the process must exit immediately. */
   readonly onFatal: (error: unknown) => void;
 }
 
@@ -74,7 +74,7 @@ export class Daemon {
     private readonly ends: DaemonEnds,
   ) {}
 
-  /** Rejects when something is in the way (another daemon, an address that is taken); then nothing is left open. */
+  /** Rejects if a component cannot start, for example because its address is in use. Nothing is then left open. */
   static async start(settings: DaemonSettings, logger: Logger, ends: DaemonEnds): Promise<Daemon> {
     const daemon = new Daemon(settings, logger, ends);
     try {
@@ -86,7 +86,7 @@ export class Daemon {
     }
   }
 
-  /** Asked again, it goes on with what it is doing. */
+  /** Begins a clean shutdown. Idempotent. */
   shutDown(): void {
     this.loop?.input({ kind: "shutdown" });
   }
@@ -160,7 +160,7 @@ export class Daemon {
     };
   }
 
-  /** It connects when there is a witness to be asked. */
+  /** The client connects on first use. */
   private openWitness({ clusterKey }: LinkKeys): WitnessClient {
     const { config, self } = this.settings;
     const asker = { cluster: config.cluster, node: self };
@@ -175,16 +175,16 @@ export class Daemon {
   ): Promise<Pick<Parts, "messages" | "heartbeats" | "carriers">> {
     const { config, self } = this.settings;
     const { cluster, port, tokenMs, linkMode: mode } = config;
-    // what the cluster has agreed upon counts, not the file: that may be older
+    // Use the committed membership configuration, because quorate.yaml may be out of date.
     const nodes = loop.state().layout.nodes;
     const common = { cluster, ...linkKeysOf(loop.keyring()), self, incarnation, port, nodes };
-    const guests: ListenerHost = {
+    const joinServer: ListenerHost = {
       keyFor: (identity) => this.desk?.keyFor(identity),
       accept: (socket, identity) => void this.desk?.accept(socket, identity),
     };
     const messages = await this.opened(
       PeerLinks.open(
-        { ...common, tokenMs, mode, joinServer: guests },
+        { ...common, tokenMs, mode, joinServer },
         this.logger,
         (from, sender, message) => loop.input({ kind: "message", from, incarnation: sender, message }),
         (peer, ended) => loop.input({ kind: "connection-closed", peer, incarnation: ended }),
@@ -248,7 +248,7 @@ export class Daemon {
     };
   }
 
-  /** It is closed when the daemon ends, before what was opened earlier. */
+  /** Registers a component to be closed at shutdown, in reverse order of opening. */
   private async opened<T extends { close: () => void | Promise<void> }>(opening: Promise<T>): Promise<T> {
     const part = await opening;
     this.closers.unshift(() => part.close());

@@ -1,9 +1,9 @@
 /**
  * The member's side of `crm cluster join`.
  *
- * The joining machine (the guest) connects to the message port, with the secret of a join token as the TLS pre-shared
- * key, and sends its name and addresses. The DC decides (core/node/config/credentials.ts). The guest receives the
- * cluster key only after the use of the token is on every member's disk.
+ * The joining node connects to the message port, with the secret of a join token as the TLS pre-shared key, and sends
+ * its name and addresses. The DC decides (core/node/config/credentials.ts). The joining node receives the cluster key
+ * only after the use of the token is on every member's disk.
  */
 import { randomBytes } from "node:crypto";
 import type { TLSSocket } from "node:tls";
@@ -54,7 +54,7 @@ export function newToken(
 
 export class GuestDesk implements ListenerHost {
   /** By token id, so that abuse of one token does not affect the others. */
-  private readonly quotas = new Map<string, { guests: number; readonly refusals: FailureBudget }>();
+  private readonly quotas = new Map<string, { connections: number; readonly refusals: FailureBudget }>();
   private readonly rare: RateLimitedLog;
 
   constructor(
@@ -70,13 +70,13 @@ export class GuestDesk implements ListenerHost {
     return token && Buffer.from(token.secret, "hex");
   }
 
-  /** The guest has proved the token's secret. Never rejects. */
+  /** Serves a connection that has proved a token's secret. Never rejects. */
   async accept(socket: TLSSocket, { keyId: id }: PskIdentity): Promise<void> {
     const from = socket.remoteAddress ?? "";
     const quota = this.quotaOf(id);
-    quota.guests += 1;
+    quota.connections += 1;
     try {
-      if (quota.guests > MAX_GUESTS_PER_TOKEN) throw new Error(`too many connections with join token ${id}`);
+      if (quota.connections > MAX_GUESTS_PER_TOKEN) throw new Error(`too many connections with join token ${id}`);
       const asked = joinFrameCodec.decode(await firstFrame(socket, QUESTION));
       if (!asked.ok) throw new Error(asked.reason);
       if (asked.value.kind !== "question") throw new Error(`unexpected ${asked.value.kind} frame`);
@@ -91,13 +91,13 @@ export class GuestDesk implements ListenerHost {
       this.rare.warn(from, { from }, `dropped a join request from ${from}: ${(error as Error).message}`);
       socket.destroy();
     } finally {
-      quota.guests -= 1;
+      quota.connections -= 1;
     }
   }
 
   private quotaOf(id: string) {
     for (const other of this.quotas.keys()) if (!this.keyFor({ keyId: other })) this.quotas.delete(other);
-    const quota = this.quotas.get(id) ?? { guests: 0, refusals: new FailureBudget(MAX_REFUSALS_PER_MINUTE, 60_000) };
+    const quota = this.quotas.get(id) ?? { connections: 0, refusals: new FailureBudget(MAX_REFUSALS_PER_MINUTE, 60_000) };
     this.quotas.set(id, quota);
     return quota;
   }

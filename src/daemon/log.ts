@@ -1,9 +1,8 @@
 /**
- * The daemon's log: one JSON object a line on standard error, written beside the loop and never before it.
+ * The daemon's log: JSON lines on standard error, written asynchronously.
  *
- * A reader that is slow or gone must not stop a cluster node, so lines wait in memory up to a bound and then are lost.
- * What a stranger on the network can cause is logged through `RateLimitedLog`: one line a second a subject, with the
- * number of those that were left out, and not more than a few lines a second in all, since addresses can be invented.
+ * A slow or absent reader must not block a cluster node, so lines are buffered up to a limit and then dropped. Events
+ * that anyone on the network can trigger go through `RateLimitedLog`.
  */
 import { type DestinationStream, type Logger, pino } from "pino";
 
@@ -15,18 +14,18 @@ export type WorkerLogger = Pick<Logger, "debug" | "info" | "warn" | "error">;
 const MAX_WAITING_BYTES = 4 * 1024 * 1024;
 const MIN_INTERVAL_MS = 1000;
 const MAX_SUBJECTS = 1000;
-/** In one interval, of all subjects. */
+/** Per interval, across all subjects. */
 const MAX_LINES = 20;
 
 export interface Log {
   readonly logger: Logger;
-  /** Writes what waits, at once; for the last lines of a daemon. */
+  /** Writes buffered lines synchronously. Call before exiting. */
   readonly flush: () => void;
 }
 
 export function openLog(level: string, base: Readonly<Record<string, string>>): Log {
   const destination = pino.destination({ dest: 2, sync: false, maxLength: MAX_WAITING_BYTES });
-  // A standard error that is closed is no reason to stop a node.
+  // A closed standard error must not stop the node.
   destination.on("error", () => undefined);
   return { logger: createLogger(level, base, destination), flush: () => flushQuietly(destination) };
 }
@@ -40,7 +39,7 @@ export function createLogger(
   return pino({ level, base, formatters, timestamp: pino.stdTimeFunctions.isoTime }, destination);
 }
 
-/** There is nobody left to tell that the log itself cannot be written. */
+/** Ignores errors, since there is nowhere to report them. */
 function flushQuietly(destination: { flushSync(): void }): void {
   try {
     destination.flushSync();
@@ -54,6 +53,10 @@ interface Subject {
   readonly suppressed: number;
 }
 
+/**
+ * Logs at most one line per second and subject, with the number of suppressed lines. The total rate is limited too,
+ * because subjects include source addresses, which can be spoofed.
+ */
 export class RateLimitedLog {
   private readonly subjects = new Map<string, Subject>();
   private intervalAt = Number.NEGATIVE_INFINITY;
@@ -65,7 +68,7 @@ export class RateLimitedLog {
     private readonly nowMs: () => number = () => performance.now(),
   ) {}
 
-  /** `subject` names what repeats: the reason and the address it came from. */
+  /** `subject` identifies repetitions, typically by reason and source address. */
   warn(subject: string, facts: Readonly<Record<string, unknown>>, text: string): void {
     const before = this.subjects.get(subject);
     const now = this.nowMs();

@@ -1,12 +1,11 @@
 /**
- * The loop: hands the node one input at a time, with the clocks, and carries out what it asks for, in order.
+ * The main loop: feeds the node one input at a time, with the current time, and executes its effects in order.
  *
- * Inputs that come before `run`, or while a step is being carried out, wait for their turn: a step never sees another
- * one half done. One timer is armed, for the node's next deadline. What the world refuses (a full disk, a dead link)
- * comes back as an input or is logged where it happened; only an error of the node itself ends the loop, at once and
- * for good: a decision that rests on nonsense must not be carried out.
+ * Inputs that arrive before `run` or during a step are queued, so steps never overlap. A single timer tracks the node's
+ * next deadline. I/O errors (a full disk, a dead link) come back as inputs or are logged where they occur. An exception
+ * from the node stops the loop permanently, because its state can no longer be trusted.
  *
- * A backlog is worked off in time slices (time-slice.ts). Heartbeats and the timer do not queue behind it.
+ * A backlog is processed in time slices (time-slice.ts). Heartbeats and the timer do not queue behind it.
  */
 
 import { randomBytes } from "node:crypto";
@@ -44,14 +43,14 @@ import { isSliceUsedUp, startSlice } from "./time-slice.js";
 
 const clock = new SteadyClock();
 
-/** Of setTimeout: a longer one would fire at once. */
+/** Longer delays make setTimeout fire immediately. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
-/** What carries out the effects. */
+/** Executes the node's effects. */
 export interface World {
   readonly heartbeat: (to: readonly NodeName[], heartbeat: Heartbeat) => void;
   readonly send: (to: readonly NodeName[], message: PeerMessage) => void;
-  /** Resolves with what went wrong, if something did; never rejects. */
+  /** Resolves with an error message, or undefined on success. Never rejects. */
   readonly persist: (record: DiskRecord) => Promise<string | undefined>;
   readonly runOperation: (operation: OperationRun) => Promise<OperationResult>;
   readonly runFenceAgent: (run: FenceAgentSpec) => Promise<FenceAgentResult>;
@@ -67,14 +66,14 @@ export interface World {
   readonly lease: (resource: ResourceId, seconds: number) => void;
   readonly bequest: (resource: ResourceId, text: string) => void;
   readonly alert: (run: AlertRun) => void;
-  /** What went wrong, if something did. */
+  /** Returns an error message, or undefined on success. */
   readonly watchdog: (act: WatchdogAct, empty: boolean) => string | undefined;
   readonly reboot: () => void;
   readonly changed: () => void;
   readonly trace: (event: TraceEvent) => void;
-  /** `final`: it is not to be started again by itself. */
+  /** `final` means that the daemon must not be restarted automatically. */
   readonly exit: (why: string, final: boolean) => void;
-  /** The node itself is broken. Called once, and nothing after it. */
+  /** Reports an internal error. Called at most once, and no other call follows. */
   readonly fatal: (error: unknown) => void;
 }
 
@@ -89,7 +88,7 @@ export class Loop {
   private timer: NodeJS.Timeout | undefined;
   private timerFor = Number.POSITIVE_INFINITY;
 
-  /** The node exists and can be looked at; nothing that it asks for is carried out yet. */
+  /** The node can be queried at once, but no effect is executed before `run`. */
   constructor(
     private readonly settings: NodeSettings,
     private readonly disk: DiskState,
@@ -97,7 +96,7 @@ export class Loop {
     this.node = createNode(settings, disk, now()).state;
   }
 
-  /** The node is created anew, so that the time the daemon took to start counts neither as a stall nor as silence. */
+  /** Recreates the node, so that the daemon's startup time counts neither as a stall nor as missed heartbeats. */
   run(world: World): void {
     this.world = world;
     this.step(world, () => createNode(this.settings, this.disk, now()));
@@ -276,7 +275,7 @@ export class Loop {
   }
 
   private answer<T>(result: Promise<T>, toInput: (value: T) => NodeInput): void {
-    // The promises of a world do not reject; if one does, it is a fault of the program, and as fatal as any.
+    // The host's promises never reject, so a rejection is a bug and fatal.
     result.then(
       (value) => this.input(toInput(value)),
       (error) => {

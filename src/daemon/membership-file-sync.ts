@@ -1,10 +1,11 @@
 /**
- * Keeps the nodes and quorum options in this node's quorate.yaml as the cluster has them.
+ * Keeps the nodes and quorum options in this node's quorate.yaml in step with the cluster.
  *
- * Why: that file is all that a node knows which has lost its state directory. If it named this node alone, as it does where a
- * cluster began, the node would be quorate alone, and start everything a second time.
- * Never: a file is changed that said something else than the cluster when the daemon started. Somebody has written that, and
- * is told in the log what counts.
+ * A node that has lost its state directory knows only that file. If the file still listed just the founding node, that
+ * node would be quorate alone and start every resource a second time.
+ *
+ * Never: a file is overwritten that differed from the cluster when the daemon started. An administrator has edited it,
+ * so only a warning is logged.
  */
 import { chmod, readFile, realpath, stat } from "node:fs/promises";
 import { describeMembershipChanges } from "../core/cib/membership-changes.js";
@@ -17,7 +18,7 @@ export class MembershipFileSync {
   private readonly isOurs: boolean;
   private writing: Promise<void> = Promise.resolve();
 
-  /** `written`: what the file says now. */
+  /** `written` is the configuration that the file contains now. */
   constructor(
     private readonly path: string,
     private written: MembershipConfig,
@@ -37,7 +38,7 @@ export class MembershipFileSync {
     this.writing = this.writing.then(() => this.write(layout));
   }
 
-  /** Resolves when nothing is being written. */
+  /** Resolves when pending writes have finished. */
   close(): Promise<void> {
     return this.writing;
   }

@@ -1,7 +1,7 @@
 /**
- * What the kernel tells of this machine's addresses and interfaces, as lines of `ip monitor`, which costs nothing while nothing happens.
+ * Streams address and interface events from the kernel, as lines of `ip monitor`.
  *
- * What it misses (it died, the kernel had too much to tell, there is no iproute2), its listener must find in another way.
+ * Events can be lost if `ip` dies, is not installed or overruns its buffer, so listeners need a fallback.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
@@ -16,7 +16,7 @@ export class NetworkMonitor {
 
   constructor(private readonly take: (line: string) => void) {}
 
-  /** No-op while it is open. */
+  /** Idempotent. */
   open(): void {
     if (this.monitor || this.retry) return;
     const monitor = trySpawn(() =>

@@ -4,8 +4,8 @@ const WRITABLE_BY_OTHERS = 0o022;
 const STICKY = 0o1000;
 
 /**
- * Creates a directory that no other user can write to, so that nobody can plant links or replace files in it. An
- * existing one loses its group and world write permission. Rejects if it belongs to another user or is shared, like /tmp.
+ * Creates a directory that no other user can write to, which prevents planted links and replaced files. An existing one
+ * loses its group and world write permission. Rejects if it belongs to another user or is shared, like /tmp.
  */
 export async function claimDirectory(path: string, mode: number): Promise<void> {
   await mkdir(path, { recursive: true, mode });

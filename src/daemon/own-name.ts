@@ -1,4 +1,4 @@
-/** Which node of the list this machine is: as configured, else by its host name, else by an address that it has. */
+/** Identifies the local node: by the `node` setting, else by host name, else by a local address. */
 import { hostname, networkInterfaces } from "node:os";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
 import type { QuorateConfig } from "../formats/node-config/quorate-config.js";

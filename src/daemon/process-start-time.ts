@@ -1,9 +1,8 @@
 /**
- * Which process a pid is: pids are used again, a pid with its start time is not.
+ * The start time of a process. Pids are reused, but a pid and its start time identify one process.
  *
- * In clock ticks since the boot, as text (field 22 of /proc/PID/stat, proc(5)). Undefined when there is no such process
- * or it has ended and only waits for its parent (state Z or X). Reads synchronously: /proc is memory, and a look takes
- * some ten microseconds, less than a trip through the thread pool.
+ * Returns clock ticks since boot, as text (field 22 of /proc/PID/stat, proc(5)), or undefined if the process does not
+ * exist or is a zombie. Reads synchronously, which for /proc is faster than using the thread pool.
  */
 import { readFileSync } from "node:fs";
 
@@ -14,7 +13,7 @@ export function processStartTime(pid: number): string | undefined {
   } catch {
     return undefined;
   }
-  // The second field is the program's name in brackets, and may contain anything.
+  // The second field is the program's name in parentheses, and may contain any character.
   const [state, ...rest] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   return state === "Z" || state === "X" ? undefined : rest[18];
 }

@@ -1,6 +1,6 @@
 /**
- * Resets this machine, as quorate.yaml says (`reboot`). Nobody waits for it: the command outlives a daemon that ends meanwhile, and if it
- * fails, what runs here is being stopped anyway.
+ * Runs the `reboot` command from quorate.yaml in the background, detached so that it outlives the daemon. A failure is
+ * only logged, because the node is already stopping its resources.
  */
 import { spawn } from "node:child_process";
 import { trySpawn } from "../agents/try-spawn.js";

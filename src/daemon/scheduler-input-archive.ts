@@ -1,9 +1,10 @@
 /**
- * Saves the input of each scheduler run that led to actions or failed verification, for `crm history transition N scores`
- * and for bug reports. Only the node that was DC has the file.
+ * Saves the input of each scheduler run that led to actions or failed verification, for `crm history transition N
+ * scores` and for bug reports. Only the node that was DC has the file.
  *
- * They are found beside the daemon's socket (client/decided-on.ts); what is there is a link, so that they outlast a restart of the machine.
- * Never: a decision waits for it, or anything fails with it. The files are written by the store worker.
+ * The store worker writes the files to the state directory. Clients find them through a link in the run directory.
+ *
+ * Never: a transition waits for the archive or fails because of it.
  */
 import { rmSync, symlinkSync } from "node:fs";
 import { mkdir, readdir, rm } from "node:fs/promises";
@@ -14,7 +15,7 @@ import { DECISIONS_DIRECTORY } from "../wire/frames.js";
 import { replaceFile } from "./store/durable-file.js";
 
 const KEPT = 100;
-/** By then the cluster has done most of it. */
+/** Delays writing until most of the transition has run. */
 const PAUSE_MS: Millis = 1000;
 
 function isWorthSaving(answer: SchedulerResult): boolean {
@@ -44,7 +45,7 @@ export class DecisionFiles {
     this.timer ??= setTimeout(() => void this.write(), PAUSE_MS).unref();
   }
 
-  /** Resolves when all that was noted is written, or cannot be. */
+  /** Writes all queued inputs now. Never rejects. */
   write(): Promise<void> {
     clearTimeout(this.timer);
     this.timer = undefined;
@@ -55,7 +56,7 @@ export class DecisionFiles {
   }
 
   private async writeAll(questions: readonly SchedulerJob[]): Promise<void> {
-    // There are passwords in them.
+    // The inputs contain passwords.
     await mkdir(this.directory, { recursive: true, mode: 0o700 });
     for (const { input } of questions) {
       await replaceFile(join(this.directory, `${input.now}.json`), JSON.stringify(input));
@@ -73,7 +74,7 @@ export class DecisionFiles {
     }
   }
 
-  /** Said once, and not again with each decision. */
+  /** Reports an error once, not on every scheduler run. */
   private complain(error: unknown): void {
     const why = error instanceof Error ? error.message : String(error);
     if (why !== this.trouble) this.failed(`what the cluster decides on is not kept: ${why}`);

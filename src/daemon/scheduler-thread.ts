@@ -1,4 +1,4 @@
-/** The scheduler thread (see scheduler-worker.ts). Replies to each question with an answer or an exception. */
+/** The scheduler thread (see scheduler-worker.ts). Replies to each job with a result or an exception. */
 import { parentPort } from "node:worker_threads";
 import { runSchedulerJob, type SchedulerJob, type SchedulerResult } from "../core/planner/scheduler-job.js";
 

@@ -1,7 +1,7 @@
 /**
- * Runs the scheduler on a worker thread, one question at a time, with limits on time and memory.
+ * Runs the scheduler on a worker thread, one job at a time, with limits on time and memory.
  *
- * An exception, a timeout or the death of the thread becomes a `failed` answer. There is no fallback to the main
+ * An exception, a timeout or the death of the thread becomes a `failed` result. There is no fallback to the main
  * thread, where the same input would stop heartbeats. Every node starts the thread with the daemon, so that a new DC
  * does not load the scheduler during a failover.
  */
@@ -43,7 +43,7 @@ export class Thinker {
     });
   }
 
-  /** Pending questions are never answered. */
+  /** Pending jobs never resolve. */
   async close(): Promise<void> {
     this.queue.length = 0;
     clearTimeout(this.timer);
@@ -68,7 +68,7 @@ export class Thinker {
     if (this.queue[0]) this.run(this.queue[0].question);
   }
 
-  /** Fails the running question. The next one gets a new thread. */
+  /** Fails the running job. The next one gets a new thread. */
   private abort(error: unknown): void {
     void this.stopWorker();
     this.finish({ error });

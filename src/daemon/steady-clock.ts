@@ -1,12 +1,12 @@
 /**
- * The monotonic clock of the loop: it also counts the time in which the machine was suspended.
+ * A monotonic clock that includes time during which the machine was suspended.
  *
- * `performance.now()` reads CLOCK_MONOTONIC, which stands still while a machine is suspended (clock_gettime(2)): a node
- * that was away for an hour would see no stall, and act on what it knew before. The time since boot goes on, so what
- * that is ahead by was spent suspended. It is read from /proc/uptime, in hundredths of a second (proc(5)): smaller
- * differences are its rounding. That takes longer than all that a heartbeat needs otherwise, so it is read only when the wall clock, which goes on
- * too, has not kept step.
- * What neither clock can see is a virtual machine whose host stopped its clocks, too; there only the peers can tell.
+ * `performance.now()` reads CLOCK_MONOTONIC, which stops during suspend (clock_gettime(2)), so a resumed node would not
+ * detect the pause and would act on stale state. Uptime keeps running, and the difference between the two is the time
+ * suspended. /proc/uptime has a resolution of 10 ms and is slow to read, so it is consulted only when the wall clock
+ * has jumped relative to the monotonic clock.
+ *
+ * If a hypervisor stops all clocks of a virtual machine, only the peers can detect the pause.
  */
 import { uptime } from "node:os";
 import type { Millis } from "../core/model/duration.js";
@@ -17,7 +17,7 @@ const OUT_OF_STEP_MS = 20;
 export interface Clocks {
   readonly running: () => Millis;
   readonly sinceBoot: () => Millis;
-  /** May be set at any time. */
+  /** Can jump at any time. */
   readonly wall: () => Millis;
 }
 

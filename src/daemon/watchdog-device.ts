@@ -1,13 +1,13 @@
 /**
- * The machine's watchdog: a device that resets the machine when nothing is written to it for its timeout.
+ * The watchdog device, which resets the machine unless it is fed within its timeout.
  *
- * Linux starts it when it is opened, takes any write for a feeding, and stops it only if the last byte before the close was `V`
- * ("magic close"; Documentation/watchdog/watchdog-api.rst): a daemon that dies leaves it running. Plain Node has no ioctl, so the
- * timeout cannot be set or asked for here: it is what the driver has, and is read from sysfs
- * (Documentation/ABI/testing/sysfs-class-watchdog). Where that is not there it must be in quorate.yaml, and is believed.
- * What this daemon writes goes to the device at once, from the loop itself: a loop that hangs feeds nothing.
+ * Linux arms the watchdog on open, feeds it on any write, and disarms it only if the last byte before close is `V`
+ * ("magic close", Documentation/watchdog/watchdog-api.rst), so a crashed daemon leaves it running. Node.js has no
+ * ioctl, so the timeout cannot be set. It is read from sysfs (Documentation/ABI/testing/sysfs-class-watchdog), or else
+ * taken on trust from quorate.yaml. Writes are synchronous and come from the main loop, so a hung loop stops feeding.
  *
- * A note in the run directory, which does not survive a boot, tells the next daemon whether one before it may have left something running.
+ * A marker file in the run directory tells the next daemon that an earlier one may have left resources running since
+ * the last boot.
  */
 import {
   closeSync,
@@ -44,7 +44,7 @@ export class WatchdogDevice {
     this.note = join(runDir, NOTE);
   }
 
-  /** Throws when nobody says what its timeout is. Does not touch the device. */
+  /** Throws if the timeout is unknown. Does not open the device. */
   static prepare({ device, timeoutMs: configured }: WatchdogConfig, runDir: string, logger: Logger): WatchdogDevice {
     const driver = driverTimeout(device);
     const timeoutMs = driver ?? configured;
@@ -60,7 +60,7 @@ export class WatchdogDevice {
     return new WatchdogDevice(device, { timeoutMs, emptyAtStart }, runDir, logger);
   }
 
-  /** Answers what went wrong, if something did. */
+  /** Returns an error message, or undefined on success. `empty` means that no resources run on this node. */
   act(act: WatchdogAct, empty: boolean): string | undefined {
     try {
       this.perform(act, empty);
@@ -95,7 +95,7 @@ export class WatchdogDevice {
   }
 }
 
-/** Of `/dev/watchdog`, which is another name of the first one, and of `/dev/watchdogN`. */
+/** Reads the timeout from sysfs. `/dev/watchdog` is an alias of `/dev/watchdog0`. */
 function driverTimeout(device: string): Millis | undefined {
   try {
     const name = basename(realpathSync(device));

@@ -1,9 +1,8 @@
 /**
- * Calls to systemd over the system bus (D-Bus Specification 0.42; org.freedesktop.systemd1(5)).
+ * Calls systemd over the system bus (D-Bus Specification 0.42; org.freedesktop.systemd1(5)).
  *
- * The connection is made when it is first needed, and made anew by the next call after it was lost. Every call ends by its
- * deadline (on the clock of `performance.now`), with what systemd answered or a BusFailure: whatever the bus does, nobody
- * waits longer and nothing is thrown elsewhere. `DBUS_SYSTEM_BUS_ADDRESS` names another bus, as everywhere.
+ * The connection is opened on demand, and reopened by the next call after a loss. Every call returns or rejects with a
+ * BusFailure by its deadline (in `performance.now` time). `DBUS_SYSTEM_BUS_ADDRESS` selects another bus.
  */
 import type { Message, MessageBus } from "dbus-native";
 
@@ -13,20 +12,20 @@ const MANAGER = { path: "/org/freedesktop/systemd1", interface: `${SYSTEMD}.Mana
 const JOB_REMOVED = `type='signal',sender='${SYSTEMD}',interface='${MANAGER.interface}',member='JobRemoved'`;
 
 const SIGNAL = 4;
-/** Nobody is started that would then be systemd. */
+/** Message flag: the bus must not try to activate systemd. */
 const NO_AUTO_START = 2;
-/** For what takes a bus that works a millisecond. */
+/** A healthy bus needs about a millisecond. */
 const OPENING_MS = 5000;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
-/** All properties of a unit are some ten thousand bytes. */
+/** The properties of one unit take some tens of kilobytes. */
 const LARGEST_MESSAGE = 4 * 1024 * 1024;
 
 export class BusFailure extends Error {
   constructor(
-    /** `unreachable`: no bus, or no systemd on it; another try may find them. `silent`: no answer in time. `refused`: systemd's own word. */
-    readonly kind: "unreachable" | "silent" | "refused",
+    /** `unreachable`: no bus, or no systemd on it; worth a retry. `refused`: systemd returned an error. */
+    readonly kind: "unreachable" | "timeout" | "refused",
     message: string,
-    /** As systemd called its refusal. */
+    /** The D-Bus error name. */
     readonly errorName = "",
   ) {
     super(message);
@@ -37,15 +36,15 @@ export interface Method {
   readonly member: string;
   readonly signature?: string;
   readonly body?: readonly string[];
-  /** Default: the manager's. */
+  /** Defaults to the systemd manager. */
   readonly path?: string;
   readonly interface?: string;
 }
 
 export interface BusNews {
-  /** Of every job of systemd's. */
+  /** Called for the jobs of all units. */
   readonly jobRemoved: (unit: string, result: string) => void;
-  /** The connection, while nobody may have asked anything. */
+  /** The connection was lost, possibly while idle. */
   readonly lost: () => void;
 }
 
@@ -54,7 +53,7 @@ export class SystemdBus {
 
   constructor(private readonly news: BusNews) {}
 
-  /** What systemd returned. Rejects with a BusFailure, and nothing else. */
+  /** Resolves with systemd's reply. Rejects only with a BusFailure. */
   async call(method: Method, deadline: number): Promise<unknown> {
     const bus = await within(this.connection(), deadline);
     return callSystemd(bus, method, deadline);
@@ -91,7 +90,7 @@ export class SystemdBus {
 async function connect(heard: (message: Message) => void, lost: () => void): Promise<MessageBus> {
   const { createClient } = await import("dbus-native");
   const busAddress = process.env.DBUS_SYSTEM_BUS_ADDRESS || SYSTEM_BUS;
-  // `direct`: it says Hello itself otherwise, and an answer that is an error would be thrown at nobody.
+  // Without `direct` the library sends Hello itself, and an error reply would be an uncaught exception.
   const options = { direct: true, plainValues: true, returnBigInt: true, maxMessageSize: LARGEST_MESSAGE };
   let bus: MessageBus;
   try {
@@ -118,7 +117,7 @@ async function connect(heard: (message: Message) => void, lost: () => void): Pro
   }
 }
 
-/** Signals are sent to those who asked for them; who gets none still finds out, a little later. */
+/** Subscribes to job signals. A refused subscription is tolerated, because callers also poll. */
 async function greet(bus: MessageBus): Promise<void> {
   const timeout = { timeout: OPENING_MS };
   await bus.invokeDbus({ member: "Hello" }, timeout);
@@ -145,7 +144,7 @@ async function callSystemd(bus: MessageBus, { body, ...method }: Method, deadlin
   }
 }
 
-/** Of the bus, not of systemd: there is nobody of that name, or not any more. */
+/** Errors from the bus which mean that systemd is not connected to it. */
 const NOBODY = /^org\.freedesktop\.DBus\.Error\.(?:ServiceUnknown|NameHasNoOwner|NoReply|Disconnected)$/;
 
 function failureOf(error: unknown): BusFailure {
@@ -162,14 +161,14 @@ function unreachable(cause: unknown): BusFailure {
 }
 
 function silent(): BusFailure {
-  return new BusFailure("silent", "systemd, or the system bus, does not answer");
+  return new BusFailure("timeout", "systemd, or the system bus, does not answer");
 }
 
 function disconnect({ connection }: MessageBus): void {
   connection.stream.destroy();
 }
 
-/** Rejects as `silent` at the deadline. */
+/** Rejects with a timeout BusFailure at the deadline. */
 export async function within<T>(promise: Promise<T>, deadline: number): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {

@@ -1,4 +1,4 @@
-/** A unit of systemd as an agent: it has no parameters, and says no more of itself than its description. */
+/** Synthesises agent metadata for a systemd unit: its description, and no parameters. */
 import type { AgentKnowledge } from "../metadata-run.js";
 import { BusFailure } from "./systemd-bus.js";
 import { systemdRuns, unitName } from "./unit-name.js";

@@ -1,17 +1,17 @@
 /**
- * Units as systemd knows them: their state, their jobs, and reading their files anew (org.freedesktop.systemd1(5)).
+ * Queries, starts, stops and reloads systemd units (org.freedesktop.systemd1(5)).
  *
- * A job is done when the unit says so: it has no job then, and is in no state on the way to another. That a job was removed is
- * only a reason to ask at once; whoever misses it (systemd was replaced, the bus was) asks again within a second. So no message
- * of anybody's can make a unit look started that is not.
+ * A job counts as finished only when the unit has no job and is not in a transitional state. The JobRemoved signal
+ * merely triggers an immediate check, and the state is polled every second anyway. So a lost or forged signal cannot
+ * produce a wrong result.
  */
 import { EventEmitter } from "node:events";
 import { SystemdBus, within } from "./systemd-bus.js";
 
 const ASK_AGAIN_MS = 1000;
-/** Of a machine with thousands of units. */
+/** Enough for a machine with thousands of units. */
 const RELOAD_MS = 90_000;
-/** A unit whose files change all the time is taken as it is. */
+/** Bounds the loop if the unit's files keep changing. */
 const MOST_RELOADS = 3;
 
 export interface UnitState {
@@ -21,28 +21,28 @@ export interface UnitState {
   readonly load: string;
   /** `active`, `reloading`, `inactive`, `failed`, `activating`, `deactivating`... */
   readonly active: string;
-  /** More closely: `running`, `start-pre`, `auto-restart`... */
+  /** SubState: `running`, `start-pre`, `auto-restart`... */
   readonly sub: string;
   readonly hasJob: boolean;
-  /** Its files are not those any more that systemd has read. */
+  /** The unit's files have changed since systemd read them. */
   readonly needsReload: boolean;
 }
 
 export interface JobOutcome {
   readonly state: UnitState;
-  /** `done`, `failed`, `timeout`, `dependency`, `canceled`...; undefined when nobody told. */
+  /** `done`, `failed`, `timeout`, `dependency`, `canceled`...; undefined if no signal was received. */
   readonly result: string | undefined;
 }
 
-/** What a service says beside, which other units have not. */
+/** Properties that only service units have. */
 export interface ServiceState {
-  /** 0: none. */
+  /** 0 if there is none. */
   readonly mainPid: number;
   /** `success`, `exit-code`, `signal`, `timeout`, `start-limit-hit`... */
   readonly result: string;
 }
 
-/** Not on the way from one state to another; a job of it may wait for its turn. */
+/** Not in a transitional state. A job may still be queued. */
 export function isSteady({ active }: UnitState): boolean {
   return active !== "activating" && active !== "deactivating";
 }
@@ -85,12 +85,12 @@ export class SystemdUnits {
     return { mainPid: Number(MainPID ?? 0), result: String(Result ?? "") };
   }
 
-  /** When it is steady, or time is up. */
+  /** Waits until the unit is steady or the deadline passes, and returns its state. */
   async steadyState(unit: string, deadline: number): Promise<UnitState> {
     return (await this.wait(unit, isSteady, deadline)).state;
   }
 
-  /** Until it is done, or time is up. As `systemctl start` or `stop` would: a contrary job that is under way is given up. */
+  /** Waits until the job finishes or the deadline passes. Like `systemctl start`, replaces a conflicting job. */
   start(unit: string, deadline: number): Promise<JobOutcome> {
     return this.wait(unit, isDone, deadline, "StartUnit");
   }
@@ -99,7 +99,7 @@ export class SystemdUnits {
     return this.wait(unit, isDone, deadline, "StopUnit");
   }
 
-  /** Has systemd read its units' files anew if it has not yet those of this one. One reload does for all who need it at the time. */
+  /** Runs `daemon-reload` if the unit's files have changed. Concurrent callers share one reload. */
   async reloadIfNeeded(unit: string, deadline: number): Promise<void> {
     for (let reloads = 0; reloads < MOST_RELOADS; reloads++) {
       if (!(await this.state(unit, deadline)).needsReload) return;
@@ -139,10 +139,10 @@ export class SystemdUnits {
   }
 }
 
-/** What is a reason to ask at once, from its making on: a job of the unit was removed, the bus was lost. */
+/** Collects the events that call for an immediate check: a job of the unit was removed, or the bus was lost. */
 class UnitNews {
   count = 0;
-  /** Of the job that was removed last. */
+  /** The result of the last removed job. */
   result: string | undefined;
   private wake: (heard: boolean) => void = () => undefined;
 
@@ -153,7 +153,7 @@ class UnitNews {
     news.on(removed, this.heard).on("lost", this.heard);
   }
 
-  /** Whether there is any within that time. */
+  /** Resolves with whether an event arrived before the timeout. */
   next(longestMs: number): Promise<boolean> {
     return new Promise((resolve) => {
       const timer = setTimeout(() => this.wake(false), longestMs);

@@ -149,7 +149,7 @@ async function withReconnect(action: () => Promise<UnitResult>, deadline: number
 
 function errorResult(unit: string, error: unknown, timeoutMs: number): UnitResult {
   const { message } = error as Error;
-  if (!(error instanceof BusFailure) || error.kind !== "silent") return exited(OcfRc.error, `${unit}: ${message}`);
+  if (!(error instanceof BusFailure) || error.kind !== "timeout") return exited(OcfRc.error, `${unit}: ${message}`);
   return timedOut(`${unit}: ${message}, for ${timeoutMs} ms`);
 }
 

@@ -5,7 +5,7 @@
  * is dropped and a stream with a new number begins, so the peer can detect the loss. The layer above notices missed
  * messages through the acknowledgements that each view waits for.
  */
-export const MAX_WAITING_BYTES = 32 * 1024 * 1024;
+const MAX_WAITING_BYTES = 32 * 1024 * 1024;
 
 export interface NumberedMessage {
   readonly number: number;

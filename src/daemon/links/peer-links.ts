@@ -38,7 +38,7 @@ const FAILBACK_INTERVAL_MS = 5000;
 /** A dial that has been pending this long when a heartbeat arrives was probably lost, and is restarted. */
 const STALE_DIAL_MS = 200;
 
-export type LinkMode = "passive" | "active";
+type LinkMode = "passive" | "active";
 
 export interface PeerLinksSettings extends PskSettings {
   readonly incarnation: number;

@@ -1,9 +1,9 @@
 /**
- * A node's end of the way to its witness: one connection, made when something is to be asked.
+ * A node's connection to its witness, opened on demand.
  *
- * Every question is answered once: with the answer, or with the reason why there is none, at the latest when a third of the
- * lease that it asks for has passed. The connection is then taken for dead and made anew with the next question, but not
- * more often than a pause allows that doubles with each failure up to a second. So no timer runs here but those of questions.
+ * Every request resolves exactly once, with the response or an error, within a third of the lease that it asks for.
+ * After a timeout the connection is dropped. The next request reconnects, with an exponential backoff of up to one
+ * second.
  */
 import { connect } from "node:tls";
 import type { WitnessOptions } from "../../core/cib/membership-config.js";
@@ -61,7 +61,7 @@ export class WitnessClient {
     });
   }
 
-  /** Reconnects with this witness key for the next question, unless it is already in use. */
+  /** Uses this witness key from the next request on. Closes the connection if the key has changed. */
   setKey(key: Buffer): void {
     if (key.equals(this.key)) return;
     this.key = key;
@@ -88,7 +88,7 @@ export class WitnessClient {
     this.connection?.stream.end("this daemon ends");
   }
 
-  /** Undefined while it would be too early to try again. */
+  /** Returns the connection, opening it if necessary. Undefined during the backoff. */
   private streamTo({ address, port }: WitnessOptions): WitnessStream | undefined {
     const known = this.connection;
     if (known?.address === address && known.port === port) return known.stream;

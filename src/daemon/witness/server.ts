@@ -1,9 +1,9 @@
 /**
- * A witness: the arbiter behind a port.
+ * The witness's network server, which drives the arbiter (core/witness/arbiter.ts).
  *
- * Each connection speaks for one node of one cluster, which its key and identity say; a second one of the same node takes
- * the place of the first. A stranger gets as far as the handshake and is counted against a bound, as are all connections; a
- * node that asks nothing for a minute is hung up on. Leases are kept in memory only: after a start the arbiter waits.
+ * The TLS identity ties each connection to one node of one cluster, and a new connection of that node replaces the old
+ * one. Handshakes and connections are limited in number, and idle connections are closed after a minute. Leases are
+ * kept only in memory, so after a start the arbiter waits for earlier ones to expire.
  */
 import type { TLSSocket } from "node:tls";
 import type { Millis } from "../../core/model/duration.js";
@@ -29,7 +29,7 @@ const MAX_CONNECTIONS = 2048;
 const IDLE_MS = 60_000;
 
 export interface WitnessSettings {
-  /** Undefined: every address of this machine. */
+  /** Undefined means all local addresses. */
   readonly listen: string | undefined;
   readonly port: number;
   readonly longestLeaseMs: Millis;
@@ -56,7 +56,7 @@ export class WitnessServer {
     this.arbiter = createArbiter(settings.longestLeaseMs, oldest.oldest, performance.now());
   }
 
-  /** Rejects when the address cannot be bound, or the state directory is of no use. */
+  /** Rejects if the address cannot be bound or the state directory is unusable. */
   static async open(settings: WitnessSettings, logger: Logger): Promise<WitnessServer> {
     const oldest = await OldestFile.open(settings.stateDir);
     const keys = await WitnessKeyStore.open(settings.stateDir, settings.keys);

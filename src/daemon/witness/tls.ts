@@ -1,3 +1,4 @@
+/** The TLS pre-shared key and identity with which a node connects to its witness. */
 import type { ConnectionOptions } from "node:tls";
 import type { NodeName } from "../../core/model/names.js";
 import { pskClientAs } from "../../wire/psk.js";

@@ -1,21 +1,20 @@
 /**
- * Frames between a node and its witness on one connection, for either end.
+ * Frames on one connection between a node and its witness. Used by both sides.
  *
- * Whatever is no frame of ours ends the connection with a reason; so does an end that sends without reading, which would
- * cost memory here.
+ * An invalid frame closes the connection. So does a peer that stops reading, which would otherwise consume memory.
  */
 import type { TLSSocket } from "node:tls";
 import { witnessFrameCodec } from "../../wire/codec.js";
 import { FrameReader, FrameTooLarge, frame } from "../../wire/framing.js";
 import type { WitnessFrame } from "../../wire/witness-shapes.js";
 
-/** A question of a cluster of some hundred nodes. */
+/** Enough for a request from a cluster of several hundred nodes. */
 const MAX_FRAME_BYTES = 64 * 1024;
 const MAX_UNSENT_BYTES = 256 * 1024;
 
 export interface StreamEvents {
   readonly onFrame: (frame: WitnessFrame) => void;
-  /** Once. Nothing comes after it. */
+  /** Called once, as the last event. */
   readonly onEnd: (why: string) => void;
 }
 
@@ -38,7 +37,7 @@ export class WitnessStream {
     if (this.socket.writableLength > MAX_UNSENT_BYTES) this.end("the other side does not read");
   }
 
-  /** Says why, as far as the other side still reads. */
+  /** Sends a goodbye with the reason, then closes the connection. */
   refuse(reason: string): void {
     this.send({ kind: "goodbye", reason });
     if (this.ended) return;

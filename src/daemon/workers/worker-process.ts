@@ -22,7 +22,7 @@ interface LogSink {
 }
 
 function spawnWorker(program: string): ChildProcess {
-  // A worker of a killed daemon must not write to the state directory or start an agent behind its successor's back.
+  // When the daemon is killed its workers must die too, or they could interfere with the next daemon.
   const args = ["--pdeathsig", "KILL", process.execPath, ...NODE_OPTIONS, join(PACKAGE, "bin/tool.js"), program];
   const child = trySpawn(() =>
     spawn("setpriv", args, {
