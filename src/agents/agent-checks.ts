@@ -19,31 +19,31 @@ import { placedResources } from "../core/cib/placed-resource.js";
 import { parseIpAddress } from "../core/model/ip-address.js";
 import { installedAgents } from "./agent-files.js";
 import type { AgentMetadata } from "./metadata.js";
-import { type AgentKnowledge, readAgentMetadata } from "./metadata-run.js";
+import { type MetadataLookup, readAgentMetadata } from "./metadata-run.js";
 
 export interface AgentLookup {
   /** By full agent name, such as `ocf:quorate:vip`. */
-  readonly known: ReadonlyMap<string, AgentKnowledge>;
+  readonly known: ReadonlyMap<string, MetadataLookup>;
   /** Full names of all installed agents, for suggestions. Empty unless an agent is missing. */
   readonly installed: readonly string[];
 }
 
 /** Each lookup starts a process, so more concurrency gains nothing. */
-const AT_ONCE = 4;
+const MAX_CONCURRENT = 4;
 
 export async function lookUpAgents(
   configuration: Configuration,
-  read: (agent: AgentName) => Promise<AgentKnowledge> = readAgentMetadata,
+  read: (agent: AgentName) => Promise<MetadataLookup> = readAgentMetadata,
 ): Promise<AgentLookup> {
   const agents = new Map<string, AgentName>();
   for (const resource of allResources(configuration))
     if (resource.kind === "primitive") agents.set(formatAgent(resource.agent), resource.agent);
   const queue = [...agents];
-  const known = new Map<string, AgentKnowledge>();
+  const known = new Map<string, MetadataLookup>();
   const work = async () => {
     for (let next = queue.shift(); next; next = queue.shift()) known.set(next[0], await read(next[1]));
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, work));
+  await Promise.all(Array.from({ length: MAX_CONCURRENT }, work));
   const missing = [...known.values()].some(({ kind }) => kind === "not-installed");
   return { known, installed: missing ? installedAgents().map(formatAgent) : [] };
 }
@@ -59,41 +59,41 @@ export function checkAgainstAgents(
   for (const { path, resource } of placedResources(configuration)) {
     if (resource.kind !== "primitive") continue;
     const name = formatAgent(resource.agent);
-    const knowledge = lookup.known.get(name) ?? { kind: "not-installed" };
-    switch (knowledge.kind) {
+    const result = lookup.known.get(name) ?? { kind: "not-installed" };
+    switch (result.kind) {
       case "not-installed":
-        refuseAgent(issues, [...path, "agent"], resource.agent, lookup.installed);
+        reportMissingAgent(issues, [...path, "agent"], resource.agent, lookup.installed);
         break;
       case "unreadable":
         // Warn once per agent, not per resource.
         if (!warned.has(name))
-          issues.warning([...path, "agent"], `parameters of ${name} cannot be checked: ${knowledge.why}`);
+          issues.warning([...path, "agent"], `parameters of ${name} cannot be checked: ${result.why}`);
         warned.add(name);
         break;
       case "metadata":
-        checkParameters(issues, path, resource, parametersOf(resource, configuration), knowledge.metadata);
-        checkAddresses(issues, path, resource, whole, knowledge.metadata);
+        checkParameters(issues, path, resource, parameterNames(resource, configuration), result.metadata);
+        checkAddresses(issues, path, resource, whole, result.metadata);
         break;
     }
   }
   return issues.list;
 }
 
-function refuseAgent(issues: Issues, path: Path, agent: AgentName, installed: readonly string[]): void {
+function reportMissingAgent(issues: Issues, path: Path, agent: AgentName, installed: readonly string[]): void {
   const name = formatAgent(agent);
   // Prefer suggesting the same type from another provider over a similarly spelt type.
-  const elsewhere = installed.find((other) => other.split(":").at(-1) === agent.type);
-  if (elsewhere) issues.error(path, `agent ${name} is not installed on this node`, elsewhere);
+  const sameType = installed.find((other) => other.split(":").at(-1) === agent.type);
+  if (sameType) issues.error(path, `agent ${name} is not installed on this node`, sameType);
   else unknownName(issues, path, "value", "agent (not installed on this node)", name, installed);
 }
 
 /** The cluster supplies these parameters. */
-const GIVEN_TO_FENCE_AGENTS: readonly string[] = ["action", "plug", "port"];
+const CLUSTER_SUPPLIED_PARAMS: readonly string[] = ["action", "plug", "port"];
 /** Debian's agents accept these without declaring them in their metadata. */
-const TRACING: readonly string[] = ["trace_ra", "trace_dir"];
+const TRACE_PARAMS: readonly string[] = ["trace_ra", "trace_dir"];
 
 /** The names of all parameters of a primitive and its template, regardless of rules. */
-function parametersOf(primitive: Primitive, { templates = [] }: Configuration): readonly string[] {
+function parameterNames(primitive: Primitive, { templates = [] }: Configuration): readonly string[] {
   const template = templates.find(({ id }) => id === primitive.template);
   const own = [primitive, ...(template ? [template] : [])];
   return own.flatMap(({ params, paramSets = [] }) =>
@@ -111,9 +111,9 @@ function checkParameters(
   const { agent } = primitive;
   const fencing = agent.class === "stonith";
   const known = metadata.parameters.map(({ name }) => name);
-  const others = fencing ? FENCE_DEVICE_PARAMS.map(({ name }) => name) : TRACING;
+  const others = fencing ? FENCE_DEVICE_PARAMS.map(({ name }) => name) : TRACE_PARAMS;
   for (const name of params) {
-    if (known.includes(name) || others.includes(name) || (fencing && GIVEN_TO_FENCE_AGENTS.includes(name))) continue;
+    if (known.includes(name) || others.includes(name) || (fencing && CLUSTER_SUPPLIED_PARAMS.includes(name))) continue;
     unknownName(issues, [...path, "params", name], "key", `parameter of ${formatAgent(agent)}`, name, [
       ...known,
       ...others,
@@ -125,7 +125,7 @@ function checkParameters(
 
 /** Required, without a default, and set under neither its new nor its old name. */
 function missingParameters(agent: AgentName, params: readonly string[], { parameters }: AgentMetadata): string[] {
-  const given = agent.class === "stonith" ? GIVEN_TO_FENCE_AGENTS : [];
+  const given = agent.class === "stonith" ? CLUSTER_SUPPLIED_PARAMS : [];
   const old = parameters.map(({ obsoletes }) => obsoletes);
   return parameters.flatMap(({ name, required, byDefault, obsoletes }) => {
     const needed = required && !byDefault && !given.includes(name) && !old.includes(name);
@@ -146,19 +146,20 @@ function checkAddresses(
   { parameters }: AgentMetadata,
 ): void {
   for (const { name } of parameters.filter(({ unique }) => unique)) {
-    const own = addressesIn(params[name]);
-    const rival = allResources(whole).find(
+    const own = parseAddresses(params[name]);
+    const duplicate = allResources(whole).find(
       (other) =>
         other.kind === "primitive" &&
         other.id !== id &&
         formatAgent(other.agent) === formatAgent(agent) &&
-        addressesIn(other.params[name]).some((address) => own.includes(address)),
+        parseAddresses(other.params[name]).some((address) => own.includes(address)),
     );
-    if (rival) issues.error([...path, "params", name], `${id} and ${rival.id} claim one address: ${params[name]}`);
+    if (duplicate)
+      issues.error([...path, "params", name], `${id} and ${duplicate.id} claim one address: ${params[name]}`);
   }
 }
 
 /** The IP addresses in a parameter value, in canonical form. */
-function addressesIn(value = ""): readonly string[] {
+function parseAddresses(value = ""): readonly string[] {
   return value.split(/[\s,]+/).flatMap((word) => parseIpAddress(word)?.canonical ?? []);
 }

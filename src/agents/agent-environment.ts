@@ -8,7 +8,7 @@ import { AGENT_TOOLS, ocfRoot, SEARCH_PATH } from "./agent-files.js";
 
 export function agentEnvironment(agent: AgentName, instance: string): Record<string, string> {
   return {
-    PATH: [AGENT_TOOLS, SEARCH_PATH, ...ownNode()].join(":"),
+    PATH: [AGENT_TOOLS, SEARCH_PATH, ...nodejsDirectory()].join(":"),
     LC_ALL: "C",
     OCF_ROOT: ocfRoot(),
     OCF_RA_VERSION_MAJOR: "1",
@@ -20,7 +20,7 @@ export function agentEnvironment(agent: AgentName, instance: string): Record<str
 }
 
 /** The tools need `node`. Adds the directory of the running Node.js if it is not on the standard path. */
-function ownNode(): readonly string[] {
+function nodejsDirectory(): readonly string[] {
   const directory = dirname(process.execPath);
   return SEARCH_PATH.split(":").includes(directory) ? [] : [directory];
 }

@@ -13,16 +13,16 @@ export const SEARCH_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/s
 
 const OWN_PROVIDER = "quorate";
 /** Names that cannot escape their directory. */
-const SAFE = /^[A-Za-z0-9_][A-Za-z0-9._+-]*$/;
+const SAFE_NAME = /^[A-Za-z0-9_][A-Za-z0-9._+-]*$/;
 
 export function ocfRoot(): string {
   return process.env.OCF_ROOT || "/usr/lib/ocf";
 }
 
-export const PACKAGE = packageDirectory();
-const OWN_AGENTS = join(PACKAGE, "resource-agents");
+export const PACKAGE_ROOT = packageDirectory();
+const OWN_AGENTS = join(PACKAGE_ROOT, "resource-agents");
 /** The cluster tools that agents call. */
-export const AGENT_TOOLS = join(PACKAGE, "bin", "agent");
+export const AGENT_TOOLS = join(PACKAGE_ROOT, "bin", "agent");
 
 /** The root of this package, for both compiled and source files. */
 function packageDirectory(): string {
@@ -51,7 +51,7 @@ export function agentPath(agent: AgentName): string | undefined {
 
 /** See LSB 5.0, "Installation of Init Scripts". Undefined for an invalid name. */
 export function initScriptPath(type: string): string | undefined {
-  return SAFE.test(type) ? join(initDirectory(), type) : undefined;
+  return SAFE_NAME.test(type) ? join(initDirectory(), type) : undefined;
 }
 
 /** `QUORATE_INIT_D` is for tests. */
@@ -60,13 +60,13 @@ function initDirectory(): string {
 }
 
 export function ocfAgentPath({ provider = "heartbeat", type }: AgentName): string | undefined {
-  if (!SAFE.test(provider) || !SAFE.test(type)) return undefined;
+  if (!SAFE_NAME.test(provider) || !SAFE_NAME.test(type)) return undefined;
   return join(provider === OWN_PROVIDER ? OWN_AGENTS : join(ocfRoot(), "resource.d", provider), type);
 }
 
 /** Searches this package first, then the system path. Undefined for an invalid name. */
 export function fenceAgentPath(type: string): string | undefined {
-  if (!SAFE.test(type)) return undefined;
+  if (!SAFE_NAME.test(type)) return undefined;
   return (
     fenceDirectories()
       .map((directory) => join(directory, type))
@@ -93,11 +93,10 @@ function isExecutable(path: string): boolean {
   }
 }
 
-
 /** OCF and fence agents, sorted by name. Skips hidden files, directories and files that are not executable. */
 export function installedAgents(): AgentName[] {
   const ocf = ocfProviders().flatMap((provider) =>
-    programsIn(providerDirectory(provider))
+    listExecutables(providerDirectory(provider))
       .filter((type) => !type.startsWith("fence_"))
       .map((type): AgentName => ({ class: "ocf", provider, type })),
   );
@@ -109,16 +108,16 @@ export function installedTypes(agentClass: AgentClass, provider?: string): strin
   switch (agentClass) {
     case "ocf":
       return sortedNames(
-        new Set((provider ? [provider] : ocfProviders()).flatMap((each) => programsIn(providerDirectory(each)))),
+        new Set((provider ? [provider] : ocfProviders()).flatMap((each) => listExecutables(providerDirectory(each)))),
       );
     case "stonith":
       return fenceAgents();
     case "lsb":
-      return programsIn(initDirectory());
+      return listExecutables(initDirectory());
     case "systemd":
       return systemdServices();
     case "service":
-      return sortedNames(new Set([...programsIn(initDirectory()), ...systemdServices()]));
+      return sortedNames(new Set([...listExecutables(initDirectory()), ...systemdServices()]));
   }
 }
 
@@ -131,33 +130,35 @@ const UNIT_DIRECTORIES = [
 
 /** Excludes template units. */
 function systemdServices(): string[] {
-  const names = UNIT_DIRECTORIES.flatMap((directory) => entriesOf(directory).map(({ name }) => name));
+  const names = UNIT_DIRECTORIES.flatMap((directory) => listDirectory(directory).map(({ name }) => name));
   return sortedNames(new Set(names.flatMap((name) => /^([^@]+)\.service$/.exec(name)?.[1] ?? [])));
 }
 
 function fenceAgents(): string[] {
-  const all = fenceDirectories().flatMap((directory) => programsIn(directory));
+  const all = fenceDirectories().flatMap((directory) => listExecutables(directory));
   // fence_ack_manual is an administration tool, not an agent.
   return sortedNames(new Set(all.filter((type) => type.startsWith("fence_") && type !== "fence_ack_manual")));
 }
 
 export function ocfProviders(): string[] {
-  const others = entriesOf(join(ocfRoot(), "resource.d")).filter(
+  const others = listDirectory(join(ocfRoot(), "resource.d")).filter(
     (entry) => entry.isDirectory() || entry.isSymbolicLink(),
   );
-  return sortedNames(new Set([OWN_PROVIDER, ...others.map(({ name }) => name)])).filter((name) => SAFE.test(name));
+  return sortedNames(new Set([OWN_PROVIDER, ...others.map(({ name }) => name)])).filter((name) => SAFE_NAME.test(name));
 }
 
 function providerDirectory(provider: string): string {
   return provider === OWN_PROVIDER ? OWN_AGENTS : join(ocfRoot(), "resource.d", provider);
 }
 
-function programsIn(directory: string): string[] {
-  const names = entriesOf(directory).flatMap((entry) => (entry.isFile() || entry.isSymbolicLink() ? [entry.name] : []));
-  return sortedNames(names.filter((name) => SAFE.test(name) && isExecutable(join(directory, name))));
+function listExecutables(directory: string): string[] {
+  const names = listDirectory(directory).flatMap((entry) =>
+    entry.isFile() || entry.isSymbolicLink() ? [entry.name] : [],
+  );
+  return sortedNames(names.filter((name) => SAFE_NAME.test(name) && isExecutable(join(directory, name))));
 }
 
-function entriesOf(directory: string) {
+function listDirectory(directory: string) {
   try {
     return readdirSync(directory, { withFileTypes: true });
   } catch {

@@ -12,48 +12,48 @@ export interface AgentRun {
   readonly timeLimitMs: number;
 }
 
-export type RunEnd =
+export type RunResult =
   | { readonly kind: "exited"; readonly rc: number; readonly output: string; readonly errors: string }
   /** `reason` is a clause to print after the agent's name. */
-  | { readonly kind: "failed"; readonly why: string };
+  | { readonly kind: "failed"; readonly reason: string };
 
-const LARGEST_OUTPUT = 1024 * 1024;
+const MAX_OUTPUT_BYTES = 1024 * 1024;
 
-export function runAgent({ path, args, env, timeLimitMs }: AgentRun): Promise<RunEnd> {
+export function runAgent({ path, args, env, timeLimitMs }: AgentRun): Promise<RunResult> {
   return new Promise((resolve) => {
     const child = trySpawn(() => spawn(path, args, { detached: true, stdio: ["ignore", "pipe", "pipe"], env }));
-    if (child instanceof Error) return resolve({ kind: "failed", why: `it cannot be run: ${child.message}` });
+    if (child instanceof Error) return resolve({ kind: "failed", reason: `it cannot be run: ${child.message}` });
     const [output, errors]: [Buffer[], Buffer[]] = [[], []];
     let size = 0;
     // Only the first call takes effect.
-    const end = (result: RunEnd) => {
+    const finish = (result: RunResult) => {
       clearTimeout(timer);
       resolve(result);
     };
-    const giveUp = (why: string) => {
+    const abort = (reason: string) => {
       killGroup(child);
       child.stdout.destroy();
       child.stderr.destroy();
-      end({ kind: "failed", why });
+      finish({ kind: "failed", reason });
     };
-    const collect = (pieces: Buffer[]) => (piece: Buffer) => {
-      size += piece.length;
-      if (size > LARGEST_OUTPUT) giveUp("it printed more than 1 MiB");
-      else pieces.push(piece);
+    const collect = (chunks: Buffer[]) => (chunk: Buffer) => {
+      size += chunk.length;
+      if (size > MAX_OUTPUT_BYTES) abort("it printed more than 1 MiB");
+      else chunks.push(chunk);
     };
-    const timer = setTimeout(() => giveUp(`it did not answer within ${timeLimitMs} ms`), timeLimitMs);
+    const timer = setTimeout(() => abort(`it did not answer within ${timeLimitMs} ms`), timeLimitMs);
     child.stdout.on("data", collect(output));
     child.stderr.on("data", collect(errors));
-    child.once("error", (error) => end({ kind: "failed", why: `it cannot be run: ${error.message}` }));
+    child.once("error", (error) => finish({ kind: "failed", reason: `it cannot be run: ${error.message}` }));
     child.once("close", (rc, signal) => {
-      if (rc === null) end({ kind: "failed", why: `it was killed by ${signal}` });
-      else end({ kind: "exited", rc, output: text(output), errors: text(errors) });
+      if (rc === null) finish({ kind: "failed", reason: `it was killed by ${signal}` });
+      else finish({ kind: "exited", rc, output: text(output), errors: text(errors) });
     });
   });
 }
 
-function text(pieces: readonly Buffer[]): string {
-  return Buffer.concat(pieces).toString("utf8");
+function text(chunks: readonly Buffer[]): string {
+  return Buffer.concat(chunks).toString("utf8");
 }
 
 /** Kills the agent and its descendants. */

@@ -3,13 +3,13 @@
  */
 
 import { type AgentName, formatAgent } from "../core/cib/configuration.js";
-import { type AgentKnowledge, readAgentMetadata } from "./metadata-run.js";
+import { type MetadataLookup, readAgentMetadata } from "./metadata-run.js";
 
-const known = new Map<string, Promise<AgentKnowledge>>();
+const cache = new Map<string, Promise<MetadataLookup>>();
 
-export function agentKnowledge(agent: AgentName): Promise<AgentKnowledge> {
+export function cachedAgentMetadata(agent: AgentName): Promise<MetadataLookup> {
   const name = formatAgent(agent);
-  const answer = known.get(name) ?? readAgentMetadata(agent);
-  known.set(name, answer);
-  return answer;
+  const result = cache.get(name) ?? readAgentMetadata(agent);
+  cache.set(name, result);
+  return result;
 }

@@ -12,20 +12,21 @@ import { readUnitMetadata } from "./systemd/unit-metadata.js";
 /** Generous, because a loaded machine can take seconds to start a process. */
 const TIME_LIMIT_MS = 15_000;
 
-export type AgentKnowledge = MetadataResult | { readonly kind: "not-installed" };
+export type MetadataLookup = MetadataResult | { readonly kind: "not-installed" };
 
-export async function readAgentMetadata(agent: AgentName, timeLimitMs = TIME_LIMIT_MS): Promise<AgentKnowledge> {
+export async function readAgentMetadata(agent: AgentName, timeLimitMs = TIME_LIMIT_MS): Promise<MetadataLookup> {
   const path = agentPath(agent);
   if (agent.class === "systemd" || (agent.class === "service" && !isInstalled(agent)))
     return readUnitMetadata(agent.type, timeLimitMs);
   if (path === undefined || !isInstalled(agent)) return { kind: "not-installed" };
-  if (agent.class === "lsb" || agent.class === "service") return { kind: "metadata", metadata: initScript(agent) };
-  const end = await print(path, agent, timeLimitMs);
-  return end.kind === "failed" ? { kind: "unreadable", why: end.why } : parseMetadata(end.output);
+  if (agent.class === "lsb" || agent.class === "service")
+    return { kind: "metadata", metadata: initScriptMetadata(agent) };
+  const result = await runMetadataAction(path, agent, timeLimitMs);
+  return result.kind === "failed" ? { kind: "unreadable", why: result.reason } : parseMetadata(result.output);
 }
 
 /** Init scripts have no metadata action and take no parameters. */
-function initScript({ type }: AgentName): AgentMetadata {
+function initScriptMetadata({ type }: AgentName): AgentMetadata {
   const actions = ["start", "stop", "monitor"].map((name) => ({ name }));
   return { name: type, shortDescription: `init script ${type}`, longDescription: "", parameters: [], actions };
 }
@@ -34,18 +35,18 @@ function initScript({ type }: AgentName): AgentMetadata {
 export async function readMetadataText(agent: AgentName): Promise<string | { readonly why: string }> {
   const path = agentPath(agent);
   if (path === undefined || !isInstalled(agent)) return { why: `there is no agent ${agent.type} on this node` };
-  const end = await print(path, agent, TIME_LIMIT_MS);
-  return end.kind === "failed" ? end : end.output;
+  const result = await runMetadataAction(path, agent, TIME_LIMIT_MS);
+  return result.kind === "failed" ? { why: result.reason } : result.output;
 }
 
-type Printed =
-  | { readonly kind: "printed"; readonly output: string }
-  | { readonly kind: "failed"; readonly why: string };
+type MetadataOutput =
+  | { readonly kind: "output"; readonly output: string }
+  | { readonly kind: "failed"; readonly reason: string };
 
-async function print(path: string, agent: AgentName, timeLimitMs: number): Promise<Printed> {
+async function runMetadataAction(path: string, agent: AgentName, timeLimitMs: number): Promise<MetadataOutput> {
   const args = agent.class === "stonith" ? ["-o", "metadata"] : ["meta-data"];
-  const end = await runAgent({ path, args, env: agentEnvironment(agent, "meta-data"), timeLimitMs });
-  if (end.kind === "failed") return end;
-  if (end.rc !== 0) return { kind: "failed", why: `meta-data ended with exit status ${end.rc}` };
-  return { kind: "printed", output: end.output };
+  const result = await runAgent({ path, args, env: agentEnvironment(agent, "meta-data"), timeLimitMs });
+  if (result.kind === "failed") return result;
+  if (result.rc !== 0) return { kind: "failed", reason: `meta-data ended with exit status ${result.rc}` };
+  return { kind: "output", output: result.output };
 }

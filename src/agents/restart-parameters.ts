@@ -12,29 +12,29 @@ import { readAgentMetadata } from "./metadata-run.js";
 /** Short, because the result of an operation waits for the metadata. */
 const TIME_LIMIT_MS = 5000;
 
-interface Asked {
+interface CacheEntry {
   readonly modified: number;
   readonly names: Promise<readonly string[] | undefined>;
 }
 
 export class RestartParameters {
-  private readonly asked = new Map<string, Asked>();
+  private readonly cache = new Map<string, CacheEntry>();
 
   /** Undefined if the agent cannot be reloaded or has no metadata. Never rejects. */
-  namesOf(agent: AgentName): Promise<readonly string[] | undefined> {
+  lookUp(agent: AgentName): Promise<readonly string[] | undefined> {
     const name = formatAgent(agent);
     const modified = modifiedAt(agent);
-    const known = this.asked.get(name);
+    const known = this.cache.get(name);
     if (known?.modified === modified) return known.names;
-    const names = ask(agent);
-    this.asked.set(name, { modified, names });
+    const names = readRestartNames(agent);
+    this.cache.set(name, { modified, names });
     return names;
   }
 }
 
-async function ask(agent: AgentName): Promise<readonly string[] | undefined> {
-  const knowledge = await readAgentMetadata(agent, TIME_LIMIT_MS);
-  return knowledge.kind === "metadata" ? restartNames(knowledge.metadata) : undefined;
+async function readRestartNames(agent: AgentName): Promise<readonly string[] | undefined> {
+  const result = await readAgentMetadata(agent, TIME_LIMIT_MS);
+  return result.kind === "metadata" ? restartNames(result.metadata) : undefined;
 }
 
 function restartNames({ actions, parameters }: AgentMetadata): readonly string[] | undefined {

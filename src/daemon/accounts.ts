@@ -39,8 +39,8 @@ function lookUp(database: "passwd" | "group", key: string): Promise<Entry> {
   if (cached) return cached;
   const entry = getent(database, key);
   cache.set(id, entry);
-  const forget = () => cache.delete(id);
-  entry.then(() => setTimeout(forget, CACHE_MS).unref(), forget);
+  const evict = () => cache.delete(id);
+  entry.then(() => setTimeout(evict, CACHE_MS).unref(), evict);
   return entry;
 }
 

@@ -19,7 +19,7 @@ export interface LinkKeys {
   readonly alternateKey?: Buffer | undefined;
 }
 
-export function linkKeysOf({ current, alternate }: Keyring): LinkKeys {
+export function toLinkKeys({ current, alternate }: Keyring): LinkKeys {
   return {
     clusterKey: Buffer.from(current, "hex"),
     alternateKey: alternate ? Buffer.from(alternate, "hex") : undefined,
@@ -74,29 +74,29 @@ export type KeyResult = { readonly ok: true; readonly key: Buffer } | { readonly
 /** Reads and validates a key file. `hint` tells the user how to obtain one. */
 export async function readClusterKey(
   path: string,
-  how = `make one for all nodes with: (umask 077; openssl rand -hex 32 >${path})`,
+  hint = `make one for all nodes with: (umask 077; openssl rand -hex 32 >${path})`,
 ): Promise<KeyResult> {
   try {
-    return judge(path, await stat(path), await readFile(path, "latin1"), how);
+    return validateKeyFile(path, await stat(path), await readFile(path, "latin1"), hint);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    const what = code === "ENOENT" ? `there is no key file ${path}` : `the key file cannot be read: ${message}`;
-    return { ok: false, why: `${what}; ${how}` };
+    const problem = code === "ENOENT" ? `there is no key file ${path}` : `the key file cannot be read: ${message}`;
+    return { ok: false, why: `${problem}; ${hint}` };
   }
 }
 
-function judge(path: string, file: Stats, text: string, how: string): KeyResult {
-  const open = file.mode & 0o077;
+function validateKeyFile(path: string, file: Stats, text: string, hint: string): KeyResult {
+  const isAccessibleToOthers = file.mode & 0o077;
   const digits = text.trim();
-  if (open)
+  if (isAccessibleToOthers)
     return { ok: false, why: `the key file ${path} is open to others (mode ${octal(file.mode)}): chmod 600 ${path}` };
   if (!/^[0-9a-fA-F]*$/.test(digits)) {
-    return { ok: false, why: `the key file ${path} contains something else than hexadecimal digits; ${how}` };
+    return { ok: false, why: `the key file ${path} contains something else than hexadecimal digits; ${hint}` };
   }
   if (digits.length !== DIGITS) {
     return {
       ok: false,
-      why: `the key file ${path} has ${digits.length} hexadecimal digits instead of ${DIGITS}; ${how}`,
+      why: `the key file ${path} has ${digits.length} hexadecimal digits instead of ${DIGITS}; ${hint}`,
     };
   }
   return { ok: true, key: Buffer.from(digits, "hex") };

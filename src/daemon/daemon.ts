@@ -11,19 +11,19 @@ import type { TraceEvent } from "../core/model/trace.js";
 import type { Request } from "../core/protocol/client-api.js";
 import type { NodeSettings } from "../core/protocol/host-io.js";
 import type { QuorateConfig } from "../formats/node-config/quorate-config.js";
-import { KeyFile, type LinkKeys, linkKeysOf } from "./cluster-key.js";
+import { KeyFile, type LinkKeys, toLinkKeys } from "./cluster-key.js";
 import { AddressLifetimes } from "./executor/address-lifetimes.js";
 import { ExecutorProxy } from "./executor/executor-proxy.js";
 import type { ExecutorEvents } from "./executor/executor-worker.js";
 import { IpcProxy, type IpcProxyHost } from "./ipc/ipc-proxy.js";
 import { IpcServer } from "./ipc/ipc-server.js";
-import { GuestDesk, newToken } from "./join-server.js";
+import { JoinServer, newToken } from "./join-server.js";
 import { CarrierWatch } from "./links/carrier-watch.js";
 import { HeartbeatLinks } from "./links/heartbeat-links.js";
 import { PeerLinks } from "./links/peer-links.js";
 import type { ListenerHost } from "./links/psk-listener.js";
 import type { Logger } from "./log.js";
-import { Loop, type World } from "./loop.js";
+import { type EffectHost, Loop } from "./loop.js";
 import { MembershipFileSync } from "./membership-file-sync.js";
 import { claimDirectory } from "./own-directory.js";
 import { rebootMachine } from "./reboot.js";
@@ -43,21 +43,21 @@ export interface DaemonSettings {
   readonly version: string;
 }
 
-export interface DaemonEnds {
+export interface DaemonCallbacks {
   /** All components are closed, and the process may exit. `final` means that it must not be restarted. */
-  readonly onExit: (why: string, final: boolean) => void;
+  readonly onExit: (reason: string, final: boolean) => void;
   /** An internal error has occurred, and the process must exit immediately. */
   readonly onFatal: (error: unknown) => void;
 }
 
-interface Parts {
+interface Components {
   readonly store: StoreProxy;
   readonly messages: PeerLinks;
   readonly heartbeats: HeartbeatLinks;
   readonly carriers: CarrierWatch;
   readonly executor: ExecutorProxy;
   readonly lifetimes: AddressLifetimes;
-  readonly commands: IpcProxy;
+  readonly ipc: IpcProxy;
   readonly witness: WitnessClient;
   readonly watchdog: WatchdogDevice | undefined;
   readonly file: MembershipFileSync;
@@ -65,18 +65,18 @@ interface Parts {
 
 export class Daemon {
   private loop: Loop | undefined;
-  private desk: GuestDesk | undefined;
+  private joinServer: JoinServer | undefined;
   private readonly closers: (() => void | Promise<void>)[] = [];
 
   private constructor(
     private readonly settings: DaemonSettings,
     private readonly logger: Logger,
-    private readonly ends: DaemonEnds,
+    private readonly callbacks: DaemonCallbacks,
   ) {}
 
   /** Rejects if a component cannot start, for example because its address is in use. Nothing is then left open. */
-  static async start(settings: DaemonSettings, logger: Logger, ends: DaemonEnds): Promise<Daemon> {
-    const daemon = new Daemon(settings, logger, ends);
+  static async start(settings: DaemonSettings, logger: Logger, callbacks: DaemonCallbacks): Promise<Daemon> {
+    const daemon = new Daemon(settings, logger, callbacks);
     try {
       await daemon.open();
       return daemon;
@@ -96,8 +96,8 @@ export class Daemon {
     // Peers wait only a few seconds for a restarted daemon, so its workers start in parallel.
     for (const program of ["ipc-worker", "executor-worker"]) prestartWorker(program);
     const owner = { cluster: config.cluster, node: self };
-    const store = await this.opened(
-      StoreProxy.open({ stateDir: config.stateDir, owner }, this.logger, this.ends.onFatal),
+    const store = await this.register(
+      StoreProxy.open({ stateDir: config.stateDir, owner }, this.logger, this.callbacks.onFatal),
     );
     await claimDirectory(config.runDir, 0o755);
     const watchdog = config.watchdog && WatchdogDevice.prepare(config.watchdog, config.runDir, this.logger);
@@ -116,22 +116,22 @@ export class Daemon {
       journal: () => loop.journal(),
       invite: () => newToken({ ...config, self }, loop.state().layout),
     };
-    const commands = await this.opened(IpcProxy.open(config.runDir, host, this.logger));
+    const commands = await this.register(IpcProxy.open(config.runDir, host, this.logger));
     await executor.open();
-    const deskHost = {
+    const joinHost = {
       layout: () => loop.state().layout,
       credentials: () => loop.credentials(),
       keyring: () => loop.keyring(),
       request: (author: string, request: Request) => commands.request(author, request),
     };
-    this.desk = new GuestDesk({ ...config, self }, deskHost, this.logger);
-    const witness = this.openWitness(linkKeysOf(loop.keyring()));
+    this.joinServer = new JoinServer({ ...config, self }, joinHost, this.logger);
+    const witness = this.openWitness(toLinkKeys(loop.keyring()));
     const { epoch, revisions } = store.disk;
-    const facts = { incarnation: store.incarnation, epoch, revisions: revisions.length };
-    this.logger.info(facts, `quorated ${version} starts`);
+    const fields = { incarnation: store.incarnation, epoch, revisions: revisions.length };
+    this.logger.info(fields, `quorated ${version} starts`);
     const file = new MembershipFileSync(configFile, config.layout, loop.state().layout, this.logger);
     this.closers.unshift(() => file.close());
-    loop.run(this.world({ store, ...links, executor, lifetimes, commands, witness, watchdog, file }));
+    loop.run(this.effectHost({ store, ...links, executor, lifetimes, ipc: commands, witness, watchdog, file }));
   }
 
   /** Agents run in a worker process. Lease renewals are as urgent as heartbeats and stay in this one. */
@@ -144,7 +144,7 @@ export class Daemon {
     };
     const { runDir, stateDir } = this.settings.config;
     const paths = { runDirectory: runDir, stateDirectory: stateDir, socket: IpcServer.socketPath(runDir) };
-    const executor = new ExecutorProxy(paths, events, this.logger, this.ends.onFatal);
+    const executor = new ExecutorProxy(paths, events, this.logger, this.callbacks.onFatal);
     this.closers.unshift(() => executor.close());
     return executor;
   }
@@ -163,8 +163,8 @@ export class Daemon {
   /** The client connects on first use. */
   private openWitness({ clusterKey }: LinkKeys): WitnessClient {
     const { config, self } = this.settings;
-    const asker = { cluster: config.cluster, node: self };
-    const witness = new WitnessClient(asker, witnessKey(config.cluster, clusterKey), this.logger);
+    const identity = { cluster: config.cluster, node: self };
+    const witness = new WitnessClient(identity, witnessKey(config.cluster, clusterKey), this.logger);
     this.closers.unshift(() => witness.close());
     return witness;
   }
@@ -172,17 +172,17 @@ export class Daemon {
   private async openLinks(
     loop: Loop,
     incarnation: number,
-  ): Promise<Pick<Parts, "messages" | "heartbeats" | "carriers">> {
+  ): Promise<Pick<Components, "messages" | "heartbeats" | "carriers">> {
     const { config, self } = this.settings;
     const { cluster, port, tokenMs, linkMode: mode } = config;
     // Use the committed membership configuration, because quorate.yaml may be out of date.
     const nodes = loop.state().layout.nodes;
-    const common = { cluster, ...linkKeysOf(loop.keyring()), self, incarnation, port, nodes };
+    const common = { cluster, ...toLinkKeys(loop.keyring()), self, incarnation, port, nodes };
     const joinServer: ListenerHost = {
-      keyFor: (identity) => this.desk?.keyFor(identity),
-      accept: (socket, identity) => void this.desk?.accept(socket, identity),
+      keyFor: (identity) => this.joinServer?.keyFor(identity),
+      accept: (socket, identity) => void this.joinServer?.accept(socket, identity),
     };
-    const messages = await this.opened(
+    const messages = await this.register(
       PeerLinks.open(
         { ...common, tokenMs, mode, joinServer },
         this.logger,
@@ -190,7 +190,7 @@ export class Daemon {
         (peer, ended) => loop.input({ kind: "connection-closed", peer, incarnation: ended }),
       ),
     );
-    const heartbeats = await this.opened(
+    const heartbeats = await this.register(
       HeartbeatLinks.open(common, this.logger, (from, link, heartbeat) => {
         messages.onHeartbeat(from, heartbeat.incarnation);
         loop.input({ kind: "heartbeat", from, link, heartbeat, connection: messages.sample(from) });
@@ -201,8 +201,8 @@ export class Daemon {
     return { messages, heartbeats, carriers };
   }
 
-  private world(parts: Parts): World {
-    const { store, messages, heartbeats, carriers, executor, commands, witness, watchdog, file } = parts;
+  private effectHost(components: Components): EffectHost {
+    const { store, messages, heartbeats, carriers, executor, ipc: commands, witness, watchdog, file } = components;
     const { config, clusterKey } = this.settings;
     const keyFile = new KeyFile(config.keyFile, clusterKey, this.logger);
     this.closers.unshift(() => keyFile.close());
@@ -217,7 +217,7 @@ export class Daemon {
       askWitness: (options, question) => witness.ask(options, question),
       updateWitnessKey: (update) => witness.updateKey(update),
       keyring: (keyring) => {
-        const keys = linkKeysOf(keyring);
+        const keys = toLinkKeys(keyring);
         heartbeats.setKeys(keys);
         messages.setKeys(keys);
         witness.setKey(witnessKey(config.cluster, keys.clusterKey));
@@ -225,7 +225,7 @@ export class Daemon {
       },
       layout: (layout) => {
         const { nodes } = layout;
-        file.follow(layout);
+        file.update(layout);
         this.logger.info({ nodes }, "the nodes and their addresses as the cluster has agreed upon them");
         heartbeats.setNodes(nodes);
         messages.setNodes(nodes);
@@ -238,21 +238,21 @@ export class Daemon {
       },
       route: (peer, links) => messages.route(peer, links),
       announce: () => executor.notify("announceAddresses"),
-      lease: (resource, seconds) => parts.lifetimes.set(resource, seconds),
+      lease: (resource, seconds) => components.lifetimes.set(resource, seconds),
       bequest: (resource, text) => executor.notify("storeHandoverData", resource, text),
       alert: (run) => executor.notify("alert", run),
       changed: () => commands.changed(),
       trace: (event) => logTrace(this.logger, event),
-      exit: (why, final) => void this.close().then(() => this.ends.onExit(why, final)),
-      fatal: (error) => this.ends.onFatal(error),
+      exit: (reason, final) => void this.close().then(() => this.callbacks.onExit(reason, final)),
+      fatal: (error) => this.callbacks.onFatal(error),
     };
   }
 
   /** Registers a component to be closed at shutdown, in reverse order of opening. */
-  private async opened<T extends { close: () => void | Promise<void> }>(opening: Promise<T>): Promise<T> {
-    const part = await opening;
-    this.closers.unshift(() => part.close());
-    return part;
+  private async register<T extends { close: () => void | Promise<void> }>(opening: Promise<T>): Promise<T> {
+    const component = await opening;
+    this.closers.unshift(() => component.close());
+    return component;
   }
 
   private async close(): Promise<void> {

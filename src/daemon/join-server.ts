@@ -25,44 +25,44 @@ import { FailureBudget } from "./failure-budget.js";
 import type { ListenerHost } from "./links/psk-listener.js";
 import { type Logger, RateLimitedLog } from "./log.js";
 
-const QUESTION = { sizeBytes: 1024, withinMs: 10_000 };
-const MAX_GUESTS_PER_TOKEN = 8;
+const REQUEST_LIMITS = { sizeBytes: 1024, withinMs: 10_000 };
+const MAX_CONNECTIONS_PER_TOKEN = 8;
 /** Refusals are journalled, and a used token must not be a way to flood the journal. */
 const MAX_REFUSALS_PER_MINUTE = 10;
 const SECRET_BYTES = 16;
 
-export interface DeskSettings extends Pick<Welcome, "cluster" | "tokenMs" | "port" | "linkMode"> {
+export interface JoinServerSettings extends Pick<Welcome, "cluster" | "tokenMs" | "port" | "linkMode"> {
   readonly self: NodeName;
 }
 
-export interface DeskHost {
+export interface JoinServerHost {
   readonly layout: () => MembershipConfig;
   readonly credentials: () => Credentials;
   readonly keyring: () => Keyring;
   readonly request: (author: string, request: Request) => Promise<Response>;
 }
 
-type Answer = Exclude<JoinFrame, { kind: "question" }>;
+type JoinResponse = Exclude<JoinFrame, { kind: "question" }>;
 
 /** A random token that points to this node. It is valid only after the cluster has recorded it. */
 export function newToken(
-  { cluster, self, port }: Pick<DeskSettings, "cluster" | "self" | "port">,
+  { cluster, self, port }: Pick<JoinServerSettings, "cluster" | "self" | "port">,
   { nodes }: MembershipConfig,
 ): string {
   return printJoinToken({ cluster, secret: randomBytes(SECRET_BYTES), addresses: nodes[self]?.addresses ?? [], port });
 }
 
-export class GuestDesk implements ListenerHost {
+export class JoinServer implements ListenerHost {
   /** By token id, so that abuse of one token does not affect the others. */
   private readonly quotas = new Map<string, { connections: number; readonly refusals: FailureBudget }>();
-  private readonly rare: RateLimitedLog;
+  private readonly limitedLog: RateLimitedLog;
 
   constructor(
-    private readonly settings: DeskSettings,
-    private readonly host: DeskHost,
+    private readonly settings: JoinServerSettings,
+    private readonly host: JoinServerHost,
     private readonly logger: Logger,
   ) {
-    this.rare = new RateLimitedLog(logger);
+    this.limitedLog = new RateLimitedLog(logger);
   }
 
   keyFor(identity: Pick<PskIdentity, "keyId">): Buffer | undefined {
@@ -73,39 +73,42 @@ export class GuestDesk implements ListenerHost {
   /** Serves a connection that has proved a token's secret. Never rejects. */
   async accept(socket: TLSSocket, { keyId: id }: PskIdentity): Promise<void> {
     const from = socket.remoteAddress ?? "";
-    const quota = this.quotaOf(id);
+    const quota = this.quotaFor(id);
     quota.connections += 1;
     try {
-      if (quota.connections > MAX_GUESTS_PER_TOKEN) throw new Error(`too many connections with join token ${id}`);
-      const asked = joinFrameCodec.decode(await firstFrame(socket, QUESTION));
-      if (!asked.ok) throw new Error(asked.reason);
-      if (asked.value.kind !== "question") throw new Error(`unexpected ${asked.value.kind} frame`);
-      const answer: Answer = quota.refusals.isExhausted
+      if (quota.connections > MAX_CONNECTIONS_PER_TOKEN) throw new Error(`too many connections with join token ${id}`);
+      const request = joinFrameCodec.decode(await firstFrame(socket, REQUEST_LIMITS));
+      if (!request.ok) throw new Error(request.reason);
+      if (request.value.kind !== "question") throw new Error(`unexpected ${request.value.kind} frame`);
+      const answer: JoinResponse = quota.refusals.isExhausted
         ? { kind: "refused", code: "failed", message: "too many failed attempts with this token: wait a minute" }
-        : await this.redeem(id, asked.value, from);
+        : await this.redeem(id, request.value, from);
       if (answer.kind === "refused" && !["try-again", "not-connected"].includes(answer.code))
         quota.refusals.recordFailure();
       socket.write(frame(joinFrameCodec.encode(answer)));
       socket.destroySoon();
     } catch (error) {
-      this.rare.warn(from, { from }, `dropped a join request from ${from}: ${(error as Error).message}`);
+      this.limitedLog.warn(from, { from }, `dropped a join request from ${from}: ${(error as Error).message}`);
       socket.destroy();
     } finally {
       quota.connections -= 1;
     }
   }
 
-  private quotaOf(id: string) {
+  private quotaFor(id: string) {
     for (const other of this.quotas.keys()) if (!this.keyFor({ keyId: other })) this.quotas.delete(other);
-    const quota = this.quotas.get(id) ?? { connections: 0, refusals: new FailureBudget(MAX_REFUSALS_PER_MINUTE, 60_000) };
+    const quota = this.quotas.get(id) ?? {
+      connections: 0,
+      refusals: new FailureBudget(MAX_REFUSALS_PER_MINUTE, 60_000),
+    };
     this.quotas.set(id, quota);
     return quota;
   }
 
-  private async redeem(id: string, guest: Guest & ProtocolVersion, from: string): Promise<Answer> {
-    const invalid = versionRefusal(guest) ?? checkGuest(guest, from);
+  private async redeem(id: string, joiner: Guest & ProtocolVersion, from: string): Promise<JoinResponse> {
+    const invalid = versionRefusal(joiner) ?? checkJoiningNode(joiner, from);
     if (invalid !== undefined) return { kind: "refused", code: "invalid", message: invalid };
-    const { node, addresses } = guest;
+    const { node, addresses } = joiner;
     const response = await this.host.request(`${node}@${from}`, {
       kind: "change-credentials",
       change: { kind: "redeem-token", id, node, addresses },
@@ -121,7 +124,7 @@ export class GuestDesk implements ListenerHost {
   }
 }
 
-function checkGuest({ node, addresses }: Guest, from: string): string | undefined {
+function checkJoiningNode({ node, addresses }: Guest, from: string): string | undefined {
   if (!isNodeName(node)) return `${JSON.stringify(node)} is not a valid node name: change the host name`;
   if (addresses.includes(from)) return undefined;
   return `${node} claims the address ${addresses.join(", ")} but connects from ${from}: nodes must reach each other directly`;

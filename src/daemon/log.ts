@@ -61,7 +61,7 @@ export class RateLimitedLog {
   private readonly subjects = new Map<string, Subject>();
   private intervalAt = Number.NEGATIVE_INFINITY;
   private lines = 0;
-  private unheard = 0;
+  private droppedLines = 0;
 
   constructor(
     private readonly logger: Logger,
@@ -69,7 +69,7 @@ export class RateLimitedLog {
   ) {}
 
   /** `subject` identifies repetitions, typically by reason and source address. */
-  warn(subject: string, facts: Readonly<Record<string, unknown>>, text: string): void {
+  warn(subject: string, fields: Readonly<Record<string, unknown>>, text: string): void {
     const before = this.subjects.get(subject);
     const now = this.nowMs();
     if (before && now - before.lastMs < MIN_INTERVAL_MS) {
@@ -80,9 +80,9 @@ export class RateLimitedLog {
     if (this.subjects.size >= MAX_SUBJECTS) this.subjects.clear();
     this.subjects.set(subject, { lastMs: now, suppressed: 0 });
     const suppressed = before?.suppressed ? { suppressed: before.suppressed } : {};
-    const unheard = this.unheard > 0 ? { othersSuppressed: this.unheard } : {};
-    this.unheard = 0;
-    this.logger.warn({ ...facts, ...suppressed, ...unheard }, text);
+    const others = this.droppedLines > 0 ? { othersSuppressed: this.droppedLines } : {};
+    this.droppedLines = 0;
+    this.logger.warn({ ...fields, ...suppressed, ...others }, text);
   }
 
   private mayWrite(now: number): boolean {
@@ -91,7 +91,7 @@ export class RateLimitedLog {
       this.lines = 0;
     }
     this.lines += 1;
-    if (this.lines > MAX_LINES) this.unheard += 1;
+    if (this.lines > MAX_LINES) this.droppedLines += 1;
     return this.lines <= MAX_LINES;
   }
 }

@@ -44,10 +44,10 @@ import { isSliceUsedUp, startSlice } from "./time-slice.js";
 const clock = new SteadyClock();
 
 /** Longer delays make setTimeout fire immediately. */
-const LONGEST_TIMER_MS = 2 ** 31 - 1;
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** Executes the node's effects. */
-export interface World {
+export interface EffectHost {
   readonly heartbeat: (to: readonly NodeName[], heartbeat: Heartbeat) => void;
   readonly send: (to: readonly NodeName[], message: PeerMessage) => void;
   /** Resolves with an error message, or undefined on success. Never rejects. */
@@ -72,7 +72,7 @@ export interface World {
   readonly changed: () => void;
   readonly trace: (event: TraceEvent) => void;
   /** `final` means that the daemon must not be restarted automatically. */
-  readonly exit: (why: string, final: boolean) => void;
+  readonly exit: (reason: string, final: boolean) => void;
   /** Reports an internal error. Called at most once, and no other call follows. */
   readonly fatal: (error: unknown) => void;
 }
@@ -82,7 +82,7 @@ export class Loop {
   private readonly urgent: NodeInput[] = [];
   private continuation: NodeJS.Immediate | undefined;
   private node: NodeState;
-  private world: World | undefined;
+  private host: EffectHost | undefined;
   private stepping = false;
   private ended = false;
   private timer: NodeJS.Timeout | undefined;
@@ -97,9 +97,9 @@ export class Loop {
   }
 
   /** Recreates the node, so that the daemon's startup time counts neither as a stall nor as missed heartbeats. */
-  run(world: World): void {
-    this.world = world;
-    this.step(world, () => createNode(this.settings, this.disk, now()));
+  run(host: EffectHost): void {
+    this.host = host;
+    this.step(host, () => createNode(this.settings, this.disk, now()));
     this.drain();
   }
 
@@ -135,10 +135,10 @@ export class Loop {
   }
 
   private drain(): void {
-    while (this.world && !this.stepping && !this.ended) {
+    while (this.host && !this.stepping && !this.ended) {
       const input = this.urgent.shift() ?? this.nextWithinSlice();
       if (!input) return;
-      this.step(this.world, () => stepNode(this.node, input, now()));
+      this.step(this.host, () => stepNode(this.node, input, now()));
     }
   }
 
@@ -155,69 +155,69 @@ export class Loop {
     return undefined;
   }
 
-  private step(world: World, take: () => Step<NodeState, NodeEffect>): void {
+  private step(host: EffectHost, compute: () => Step<NodeState, NodeEffect>): void {
     this.stepping = true;
     try {
-      const { state, effects } = take();
+      const { state, effects } = compute();
       this.node = state;
-      for (const effect of effects) if (!this.ended) this.carryOut(effect, world);
-      this.arm(nextDeadline(state));
+      for (const effect of effects) if (!this.ended) this.execute(effect, host);
+      this.armTimer(nextDeadline(state));
     } catch (error) {
       this.stop();
-      world.fatal(error);
+      host.fatal(error);
     } finally {
       this.stepping = false;
     }
   }
 
-  private arm(deadline: number): void {
+  private armTimer(deadline: number): void {
     if (this.ended || (deadline === this.timerFor && this.timer)) return;
     clearTimeout(this.timer);
     this.timer = undefined;
     this.timerFor = deadline;
     if (deadline === Number.POSITIVE_INFINITY) return;
-    const delay = Math.min(Math.max(0, Math.ceil(deadline - clock.now())), LONGEST_TIMER_MS);
+    const delay = Math.min(Math.max(0, Math.ceil(deadline - clock.now())), MAX_TIMER_MS);
     this.timer = setTimeout(() => {
       this.timer = undefined;
       this.input({ kind: "time" });
     }, delay);
   }
 
-  private carryOut(effect: NodeEffect, world: World): void {
+  private execute(effect: NodeEffect, host: EffectHost): void {
     switch (effect.kind) {
       case "heartbeat":
-        world.heartbeat(effect.to, effect.heartbeat);
+        host.heartbeat(effect.to, effect.heartbeat);
         break;
       case "send":
-        world.send(effect.to, effect.message);
+        host.send(effect.to, effect.message);
         break;
       case "persist":
-        this.answer(world.persist(effect.record), (error) => {
+        this.inputWhenDone(host.persist(effect.record), (error) => {
           return { kind: "persisted", ticket: effect.ticket, ...(error === undefined ? {} : { error }) };
         });
         break;
       case "run-operation":
-        this.answer(world.runOperation(effect.operation), (result) => {
+        this.inputWhenDone(host.runOperation(effect.operation), (result) => {
           return { kind: "operation-finished", ticket: effect.ticket, result };
         });
         break;
       case "run-fence-agent":
-        this.answer(world.runFenceAgent(effect.run), (result) => {
+        this.inputWhenDone(host.runFenceAgent(effect.run), (result) => {
           return { kind: "fence-agent-finished", ticket: effect.ticket, result };
         });
         break;
       case "think":
-        this.answer(world.think(effect.question), (answer) => {
+        this.inputWhenDone(host.think(effect.question), (answer) => {
           return { kind: "thought", ticket: effect.ticket, answer };
         });
         break;
       case "ask-witness":
-        this.answer(world.askWitness(effect.witness, effect.question), (outcome) => {
+        this.inputWhenDone(host.askWitness(effect.witness, effect.question), (outcome) => {
           return { kind: "witness", number: effect.question.number, outcome };
         });
         break;
       case "update-witness-key":
-        this.answer(world.updateWitnessKey(effect.update), (stored) => {
+        this.inputWhenDone(host.updateWitnessKey(effect.update), (stored) => {
           return { kind: "witness-key-updated", ticket: effect.ticket, stored };
         });
         break;
@@ -225,62 +225,62 @@ export class Loop {
         this.input({ kind: "key-generated", key: randomBytes(32).toString("hex") });
         break;
       case "keyring":
-        world.keyring(effect.keyring);
+        host.keyring(effect.keyring);
         break;
       case "reply":
-        world.reply(effect.id, effect.response);
+        host.reply(effect.id, effect.response);
         break;
       case "layout":
-        world.layout(effect.layout);
+        host.layout(effect.layout);
         break;
       case "route":
-        world.route(effect.peer, effect.links);
+        host.route(effect.peer, effect.links);
         break;
       case "network-healed":
-        world.announce();
+        host.announce();
         break;
       case "lease":
-        world.lease(effect.resource, effect.seconds);
+        host.lease(effect.resource, effect.seconds);
         break;
       case "bequest":
-        world.bequest(effect.resource, effect.text);
+        host.bequest(effect.resource, effect.text);
         break;
       case "alert":
-        world.alert(effect.run);
+        host.alert(effect.run);
         break;
       case "watchdog":
-        this.watchdog(effect.act, effect.empty ?? false, world);
+        this.watchdog(effect.act, effect.empty ?? false, host);
         break;
       case "reboot":
-        world.reboot();
+        host.reboot();
         break;
       case "changed":
-        world.changed();
+        host.changed();
         break;
       case "trace":
-        world.trace(effect.event);
+        host.trace(effect.event);
         break;
       case "exit":
         this.stop();
-        world.exit(effect.why, effect.final ?? false);
+        host.exit(effect.why, effect.final ?? false);
         break;
       default:
         assertNever(effect);
     }
   }
 
-  private watchdog(act: WatchdogAct, empty: boolean, world: World): void {
-    const error = world.watchdog(act, empty);
+  private watchdog(act: WatchdogAct, empty: boolean, host: EffectHost): void {
+    const error = host.watchdog(act, empty);
     if (act === "open") this.waiting.push({ kind: "watchdog-opened", ...(error === undefined ? {} : { error }) });
   }
 
-  private answer<T>(result: Promise<T>, toInput: (value: T) => NodeInput): void {
+  private inputWhenDone<T>(result: Promise<T>, toInput: (value: T) => NodeInput): void {
     // The host's promises never reject, so a rejection is a bug and fatal.
     result.then(
       (value) => this.input(toInput(value)),
       (error) => {
         this.stop();
-        this.world?.fatal(error);
+        this.host?.fatal(error);
       },
     );
   }

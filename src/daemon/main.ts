@@ -10,7 +10,7 @@ import { parseQuorateYaml } from "../formats/node-config/quorate-yaml.js";
 import { readClusterKey } from "./cluster-key.js";
 import { Daemon, type DaemonSettings } from "./daemon.js";
 import { type Log, openLog } from "./log.js";
-import { ownName, thisMachine } from "./own-name.js";
+import { findLocalNode, thisMachine } from "./own-name.js";
 import { setRealtimePriority } from "./priority.js";
 import { ExitCode, handleUncaught, programVersion, Refusal, readConfigFile, runProgram } from "./program.js";
 import { holderOf, StateDirectoryInUse } from "./store/state-lock.js";
@@ -65,7 +65,7 @@ async function readSettings(file: string): Promise<DaemonSettings> {
   if (parsed.kind === "problems") {
     throw new Refusal(ExitCode.configuration, parsed.problems.map(formatProblem).join("\n"));
   }
-  const self = ownName(parsed.config, thisMachine());
+  const self = findLocalNode(parsed.config, thisMachine());
   const key = await readClusterKey(parsed.config.keyFile);
   const wrong = [self, key].flatMap((each) => (each.ok ? [] : [`${file}: ${each.why}`]));
   if (!self.ok || !key.ok) throw new Refusal(ExitCode.configuration, wrong.join("\n"));

@@ -15,27 +15,27 @@ import type { Logger } from "./log.js";
 import { replaceFile } from "./store/durable-file.js";
 
 export class MembershipFileSync {
-  private readonly isOurs: boolean;
+  private readonly mayOverwrite: boolean;
   private writing: Promise<void> = Promise.resolve();
 
   /** `written` is the configuration that the file contains now. */
   constructor(
     private readonly path: string,
     private written: MembershipConfig,
-    inForce: MembershipConfig,
+    committed: MembershipConfig,
     private readonly logger: Logger,
   ) {
-    const differences = describeMembershipChanges(written, inForce);
-    this.isOurs = differences.length === 0;
-    if (this.isOurs) return;
+    const differences = describeMembershipChanges(written, committed);
+    this.mayOverwrite = differences.length === 0;
+    if (this.mayOverwrite) return;
     const text = `the cluster has other nodes or votes than ${path}, and goes by its own: ${differences.join("; ")}`;
     logger.warn({ differences }, text);
   }
 
-  follow(layout: MembershipConfig): void {
-    if (!this.isOurs || describeMembershipChanges(this.written, layout).length === 0) return;
-    this.written = layout;
-    this.writing = this.writing.then(() => this.write(layout));
+  update(membership: MembershipConfig): void {
+    if (!this.mayOverwrite || describeMembershipChanges(this.written, membership).length === 0) return;
+    this.written = membership;
+    this.writing = this.writing.then(() => this.write(membership));
   }
 
   /** Resolves when pending writes have finished. */
@@ -43,15 +43,18 @@ export class MembershipFileSync {
     return this.writing;
   }
 
-  private async write(layout: MembershipConfig): Promise<void> {
+  private async write(membership: MembershipConfig): Promise<void> {
     try {
       const path = await realpath(this.path);
       const [{ mode }, text] = await Promise.all([stat(path), readFile(path, "utf8")]);
-      await replaceFile(path, withMembership(text, layout));
+      await replaceFile(path, withMembership(text, membership));
       await chmod(path, mode & 0o777);
     } catch (error) {
-      const why = (error as Error).message;
-      this.logger.warn({ why }, `${this.path} does not name the nodes as they are now, and cannot be changed: ${why}`);
+      const reason = (error as Error).message;
+      this.logger.warn(
+        { reason },
+        `${this.path} does not name the nodes as they are now, and cannot be changed: ${reason}`,
+      );
     }
   }
 }

@@ -8,13 +8,13 @@ import { createInterface } from "node:readline";
 import { SEARCH_PATH } from "../agents/agent-files.js";
 import { trySpawn } from "../agents/try-spawn.js";
 
-const AGAIN_MS = 1000;
+const RESTART_DELAY_MS = 1000;
 
 export class NetworkMonitor {
   private monitor: ChildProcess | undefined;
   private retry: NodeJS.Timeout | undefined;
 
-  constructor(private readonly take: (line: string) => void) {}
+  constructor(private readonly onLine: (line: string) => void) {}
 
   /** Idempotent. */
   open(): void {
@@ -26,16 +26,16 @@ export class NetworkMonitor {
       }),
     );
     if (monitor instanceof Error) {
-      this.openAgain();
+      this.scheduleRestart();
       return;
     }
     this.monitor = monitor;
-    const ended = () => {
-      if (this.monitor === monitor) this.openAgain();
+    const onExit = () => {
+      if (this.monitor === monitor) this.scheduleRestart();
     };
-    monitor.once("error", ended).once("exit", ended);
+    monitor.once("error", onExit).once("exit", onExit);
     createInterface({ input: monitor.stdout }).on("line", (line) => {
-      if (this.monitor === monitor) this.take(line);
+      if (this.monitor === monitor) this.onLine(line);
     });
   }
 
@@ -46,11 +46,11 @@ export class NetworkMonitor {
     this.monitor = undefined;
   }
 
-  private openAgain(): void {
+  private scheduleRestart(): void {
     this.monitor = undefined;
     this.retry = setTimeout(() => {
       this.retry = undefined;
       this.open();
-    }, AGAIN_MS).unref();
+    }, RESTART_DELAY_MS).unref();
   }
 }

@@ -8,24 +8,28 @@ export interface Machine {
   readonly addresses: readonly string[];
 }
 
-export type OwnName = { readonly ok: true; readonly name: NodeName } | { readonly ok: false; readonly why: string };
+export type LocalNodeResult =
+  | { readonly ok: true; readonly name: NodeName }
+  | { readonly ok: false; readonly why: string };
 
 export function thisMachine(): Machine {
   const addresses = Object.values(networkInterfaces()).flatMap((each) => each ?? []);
   return { hostname: hostname(), addresses: addresses.map((each) => each.address) };
 }
 
-export function ownName(config: QuorateConfig, machine: Machine): OwnName {
+export function findLocalNode(config: QuorateConfig, machine: Machine): LocalNodeResult {
   if (config.node !== undefined) return { ok: true, name: config.node };
   const short = machine.hostname.split(".")[0];
   const { nodes } = config.layout;
   const names = sortedKeys(nodes);
-  const named = names.filter((name) => name === machine.hostname || name === short);
-  const placed = names.filter((name) => nodes[name]?.addresses.some((address) => machine.addresses.includes(address)));
-  const [found, ...others] = named.length > 0 ? named : placed;
+  const byName = names.filter((name) => name === machine.hostname || name === short);
+  const byAddress = names.filter((name) =>
+    nodes[name]?.addresses.some((address) => machine.addresses.includes(address)),
+  );
+  const [found, ...others] = byName.length > 0 ? byName : byAddress;
   if (found !== undefined && others.length === 0) return { ok: true, name: found };
-  const what = found
+  const problem = found
     ? "several nodes of the list have an address of this machine"
     : "no node of the list is this machine";
-  return { ok: false, why: `${what} (host name ${machine.hostname}): say which one it is with "node: NAME"` };
+  return { ok: false, why: `${problem} (host name ${machine.hostname}): say which one it is with "node: NAME"` };
 }

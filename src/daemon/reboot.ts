@@ -8,7 +8,7 @@ import type { Logger } from "./log.js";
 
 export function rebootMachine(command: string, logger: Logger): void {
   logger.error({ command }, "this machine is reset");
-  const failed = (why: string) => logger.error({ command }, `this machine could not be reset: ${why}`);
+  const failed = (reason: string) => logger.error({ command }, `this machine could not be reset: ${reason}`);
   const shell = trySpawn(() => spawn("/bin/sh", ["-c", command], { detached: true, stdio: "ignore", cwd: "/" }));
   if (shell instanceof Error) {
     failed(shell.message);

@@ -14,55 +14,55 @@ import type { SchedulerJob, SchedulerResult } from "../core/planner/scheduler-jo
 import { DECISIONS_DIRECTORY } from "../wire/frames.js";
 import { replaceFile } from "./store/durable-file.js";
 
-const KEPT = 100;
+const MAX_FILES = 100;
 /** Delays writing until most of the transition has run. */
-const PAUSE_MS: Millis = 1000;
+const WRITE_DELAY_MS: Millis = 1000;
 
-function isWorthSaving(answer: SchedulerResult): boolean {
-  return answer.kind === "decided" && (answer.decision.graph.actions.length > 0 || answer.decision.error !== undefined);
+function isWorthSaving(result: SchedulerResult): boolean {
+  return result.kind === "decided" && (result.decision.graph.actions.length > 0 || result.decision.error !== undefined);
 }
 
-export class DecisionFiles {
+export class SchedulerInputArchive {
   private waiting: SchedulerJob[] = [];
   private writing: Promise<void> = Promise.resolve();
   private timer: NodeJS.Timeout | undefined;
-  private trouble: string | undefined;
+  private lastError: string | undefined;
 
   constructor(
     private readonly directory: string,
-    private readonly failed: (why: string) => void,
+    private readonly onError: (reason: string) => void,
   ) {}
 
-  static open(stateDirectory: string, runDirectory: string, failed: (why: string) => void): DecisionFiles {
-    const files = new DecisionFiles(join(stateDirectory, DECISIONS_DIRECTORY), failed);
-    files.linkFrom(join(runDirectory, DECISIONS_DIRECTORY));
-    return files;
+  static open(stateDirectory: string, runDirectory: string, onError: (reason: string) => void): SchedulerInputArchive {
+    const archive = new SchedulerInputArchive(join(stateDirectory, DECISIONS_DIRECTORY), onError);
+    archive.linkFrom(join(runDirectory, DECISIONS_DIRECTORY));
+    return archive;
   }
 
-  note(question: SchedulerJob, answer: SchedulerResult): void {
-    if (!isWorthSaving(answer)) return;
-    this.waiting.push(question);
-    this.timer ??= setTimeout(() => void this.write(), PAUSE_MS).unref();
+  record(job: SchedulerJob, result: SchedulerResult): void {
+    if (!isWorthSaving(result)) return;
+    this.waiting.push(job);
+    this.timer ??= setTimeout(() => void this.write(), WRITE_DELAY_MS).unref();
   }
 
   /** Writes all queued inputs now. Never rejects. */
   write(): Promise<void> {
     clearTimeout(this.timer);
     this.timer = undefined;
-    const questions = this.waiting;
+    const jobs = this.waiting;
     this.waiting = [];
-    this.writing = this.writing.then(() => this.writeAll(questions)).catch((error) => this.complain(error));
+    this.writing = this.writing.then(() => this.writeAll(jobs)).catch((error) => this.reportError(error));
     return this.writing;
   }
 
-  private async writeAll(questions: readonly SchedulerJob[]): Promise<void> {
+  private async writeAll(jobs: readonly SchedulerJob[]): Promise<void> {
     // The inputs contain passwords.
     await mkdir(this.directory, { recursive: true, mode: 0o700 });
-    for (const { input } of questions) {
+    for (const { input } of jobs) {
       await replaceFile(join(this.directory, `${input.now}.json`), JSON.stringify(input));
     }
     const names = (await readdir(this.directory)).sort();
-    for (const name of names.slice(0, -KEPT)) await rm(join(this.directory, name));
+    for (const name of names.slice(0, -MAX_FILES)) await rm(join(this.directory, name));
   }
 
   private linkFrom(path: string): void {
@@ -70,14 +70,14 @@ export class DecisionFiles {
       rmSync(path, { force: true });
       symlinkSync(this.directory, path);
     } catch (error) {
-      this.complain(error);
+      this.reportError(error);
     }
   }
 
   /** Reports an error once, not on every scheduler run. */
-  private complain(error: unknown): void {
-    const why = error instanceof Error ? error.message : String(error);
-    if (why !== this.trouble) this.failed(`what the cluster decides on is not kept: ${why}`);
-    this.trouble = why;
+  private reportError(error: unknown): void {
+    const reason = error instanceof Error ? error.message : String(error);
+    if (reason !== this.lastError) this.onError(`what the cluster decides on is not kept: ${reason}`);
+    this.lastError = reason;
   }
 }

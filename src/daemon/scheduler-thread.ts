@@ -4,9 +4,9 @@ import { runSchedulerJob, type SchedulerJob, type SchedulerResult } from "../cor
 
 export type Reply = { readonly answer: SchedulerResult } | { readonly error: unknown };
 
-parentPort?.on("message", (question: SchedulerJob) => {
+parentPort?.on("message", (job: SchedulerJob) => {
   try {
-    parentPort?.postMessage({ answer: runSchedulerJob(question) } satisfies Reply);
+    parentPort?.postMessage({ answer: runSchedulerJob(job) } satisfies Reply);
   } catch (error) {
     parentPort?.postMessage({ error } satisfies Reply);
   }

@@ -20,12 +20,11 @@ const DEFAULTS = {
   script: new URL("./scheduler-thread.js", import.meta.url),
 };
 
-export class Thinker {
+export class SchedulerWorker {
   private readonly settings: typeof DEFAULTS;
   private worker: Worker | undefined;
   /** The first entry is running. */
-  private readonly queue: { readonly question: SchedulerJob; readonly resolve: (answer: SchedulerResult) => void }[] =
-    [];
+  private readonly queue: { readonly job: SchedulerJob; readonly resolve: (answer: SchedulerResult) => void }[] = [];
   private timer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -37,9 +36,9 @@ export class Thinker {
   }
 
   /** Never rejects. */
-  think(question: SchedulerJob): Promise<SchedulerResult> {
+  submit(job: SchedulerJob): Promise<SchedulerResult> {
     return new Promise((resolve) => {
-      if (this.queue.push({ question, resolve }) === 1) this.run(question);
+      if (this.queue.push({ job, resolve }) === 1) this.run(job);
     });
   }
 
@@ -50,12 +49,12 @@ export class Thinker {
     await this.stopWorker();
   }
 
-  private run(question: SchedulerJob): void {
+  private run(job: SchedulerJob): void {
     const { timeoutMs } = this.settings;
     this.timer = setTimeout(() => this.abort(new Error(`timed out after ${formatDuration(timeoutMs)}`)), timeoutMs);
     try {
       this.worker ??= this.startWorker();
-      this.worker.postMessage(question);
+      this.worker.postMessage(job);
     } catch (error) {
       this.abort(error);
     }
@@ -65,7 +64,7 @@ export class Thinker {
     clearTimeout(this.timer);
     if ("error" in reply) this.logger.error({ err: reply.error }, "error in the scheduler thread");
     this.queue.shift()?.resolve("error" in reply ? { kind: "failed", error: errorSummary(reply.error) } : reply.answer);
-    if (this.queue[0]) this.run(this.queue[0].question);
+    if (this.queue[0]) this.run(this.queue[0].job);
   }
 
   /** Fails the running job. The next one gets a new thread. */

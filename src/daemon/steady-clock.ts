@@ -12,39 +12,39 @@ import { uptime } from "node:os";
 import type { Millis } from "../core/model/duration.js";
 
 const ROUNDING_MS = 50;
-const OUT_OF_STEP_MS = 20;
+const WALL_JUMP_MS = 20;
 
 export interface Clocks {
-  readonly running: () => Millis;
+  readonly monotonic: () => Millis;
   readonly sinceBoot: () => Millis;
   /** Can jump at any time. */
   readonly wall: () => Millis;
 }
 
-const REAL: Clocks = { running: () => performance.now(), sinceBoot: () => uptime() * 1000, wall: Date.now };
+const SYSTEM_CLOCKS: Clocks = { monotonic: () => performance.now(), sinceBoot: () => uptime() * 1000, wall: Date.now };
 
 export class SteadyClock {
-  private readonly ahead: Millis;
-  private wallAhead: Millis;
+  private readonly bootOffset: Millis;
+  private wallOffset: Millis;
   private suspended: Millis = 0;
 
-  constructor(private readonly clocks: Clocks = REAL) {
-    this.ahead = clocks.sinceBoot() - clocks.running();
-    this.wallAhead = clocks.wall() - clocks.running();
+  constructor(private readonly clocks: Clocks = SYSTEM_CLOCKS) {
+    this.bootOffset = clocks.sinceBoot() - clocks.monotonic();
+    this.wallOffset = clocks.wall() - clocks.monotonic();
   }
 
   now(): Millis {
-    const running = this.clocks.running();
-    const wallAhead = this.clocks.wall() - running;
-    if (Math.abs(wallAhead - this.wallAhead) > OUT_OF_STEP_MS) {
-      this.wallAhead = wallAhead;
-      this.countSuspended(running);
+    const monotonic = this.clocks.monotonic();
+    const wallOffset = this.clocks.wall() - monotonic;
+    if (Math.abs(wallOffset - this.wallOffset) > WALL_JUMP_MS) {
+      this.wallOffset = wallOffset;
+      this.countSuspended(monotonic);
     }
-    return running + this.suspended;
+    return monotonic + this.suspended;
   }
 
-  private countSuspended(running: Millis): void {
-    const suspended = this.clocks.sinceBoot() - running - this.ahead;
+  private countSuspended(monotonic: Millis): void {
+    const suspended = this.clocks.sinceBoot() - monotonic - this.bootOffset;
     if (suspended - this.suspended > ROUNDING_MS) this.suspended = suspended;
   }
 }

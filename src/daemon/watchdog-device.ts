@@ -27,13 +27,13 @@ import type { WatchdogConfig } from "../formats/node-config/quorate-config.js";
 import type { Logger } from "./log.js";
 
 const SYSFS = "/sys/class/watchdog";
-const NOTE = "daemon-since-boot";
+const MARKER_FILE = "daemon-since-boot";
 const FEED = "\n";
 const MAGIC_CLOSE = "V";
 
 export class WatchdogDevice {
   private fd: number | undefined;
-  private readonly note: string;
+  private readonly marker: string;
 
   private constructor(
     private readonly device: string,
@@ -41,7 +41,7 @@ export class WatchdogDevice {
     runDir: string,
     private readonly logger: Logger,
   ) {
-    this.note = join(runDir, NOTE);
+    this.marker = join(runDir, MARKER_FILE);
   }
 
   /** Throws if the timeout is unknown. Does not open the device. */
@@ -55,8 +55,8 @@ export class WatchdogDevice {
       const text = `the watchdog ${device} has a timeout of ${formatDuration(driver)}, whatever quorate.yaml says`;
       logger.warn({ configured }, text);
     }
-    const emptyAtStart = !existsSync(join(runDir, NOTE));
-    writeFileSync(join(runDir, NOTE), "", { mode: 0o600 });
+    const emptyAtStart = !existsSync(join(runDir, MARKER_FILE));
+    writeFileSync(join(runDir, MARKER_FILE), "", { mode: 0o600 });
     return new WatchdogDevice(device, { timeoutMs, emptyAtStart }, runDir, logger);
   }
 
@@ -82,7 +82,7 @@ export class WatchdogDevice {
         if (this.fd !== undefined) writeSync(this.fd, FEED);
         return;
       case "disarm":
-        if (empty) rmSync(this.note, { force: true });
+        if (empty) rmSync(this.marker, { force: true });
         this.stop();
     }
   }

@@ -15,10 +15,10 @@ const SIGNAL = 4;
 /** Message flag: the bus must not try to activate systemd. */
 const NO_AUTO_START = 2;
 /** A healthy bus needs about a millisecond. */
-const OPENING_MS = 5000;
-const LONGEST_TIMER_MS = 2 ** 31 - 1;
+const CONNECT_TIMEOUT_MS = 5000;
+const MAX_TIMER_MS = 2 ** 31 - 1;
 /** The properties of one unit take some tens of kilobytes. */
-const LARGEST_MESSAGE = 4 * 1024 * 1024;
+const MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
 
 export class BusFailure extends Error {
   constructor(
@@ -41,7 +41,7 @@ export interface Method {
   readonly interface?: string;
 }
 
-export interface BusNews {
+export interface BusEvents {
   /** Called for the jobs of all units. */
   readonly jobRemoved: (unit: string, result: string) => void;
   /** The connection was lost, possibly while idle. */
@@ -51,11 +51,11 @@ export interface BusNews {
 export class SystemdBus {
   private opened: Promise<MessageBus> | undefined;
 
-  constructor(private readonly news: BusNews) {}
+  constructor(private readonly events: BusEvents) {}
 
   /** Resolves with systemd's reply. Rejects only with a BusFailure. */
   async call(method: Method, deadline: number): Promise<unknown> {
-    const bus = await within(this.connection(), deadline);
+    const bus = await withDeadline(this.connection(), deadline);
     return callSystemd(bus, method, deadline);
   }
 
@@ -73,25 +73,25 @@ export class SystemdBus {
     const lost = () => {
       if (this.opened !== opening) return;
       this.opened = undefined;
-      this.news.lost();
+      this.events.lost();
     };
-    const opening = connect((message) => this.heard(message), lost);
+    const opening = connect((message) => this.handleMessage(message), lost);
     opening.catch(lost);
     return opening;
   }
 
-  private heard({ type, member, interface: from, body = [] }: Message): void {
+  private handleMessage({ type, member, interface: from, body = [] }: Message): void {
     const [, , unit, result] = body;
     const ended = type === SIGNAL && member === "JobRemoved" && from === MANAGER.interface;
-    if (ended && typeof unit === "string" && typeof result === "string") this.news.jobRemoved(unit, result);
+    if (ended && typeof unit === "string" && typeof result === "string") this.events.jobRemoved(unit, result);
   }
 }
 
-async function connect(heard: (message: Message) => void, lost: () => void): Promise<MessageBus> {
+async function connect(onMessage: (message: Message) => void, lost: () => void): Promise<MessageBus> {
   const { createClient } = await import("dbus-native");
   const busAddress = process.env.DBUS_SYSTEM_BUS_ADDRESS || SYSTEM_BUS;
   // Without `direct` the library sends Hello itself, and an error reply would be an uncaught exception.
-  const options = { direct: true, plainValues: true, returnBigInt: true, maxMessageSize: LARGEST_MESSAGE };
+  const options = { direct: true, plainValues: true, returnBigInt: true, maxMessageSize: MAX_MESSAGE_BYTES };
   let bus: MessageBus;
   try {
     bus = createClient({ busAddress, authMethods: ["EXTERNAL"], ...options });
@@ -107,9 +107,9 @@ async function connect(heard: (message: Message) => void, lost: () => void): Pro
     };
     connection.on("error", end).on("close", end).on("handlerError", end);
   });
-  connection.on("message", heard);
+  connection.on("message", onMessage);
   try {
-    await Promise.race([greet(bus), ended]);
+    await Promise.race([subscribe(bus), ended]);
     return bus;
   } catch (error) {
     disconnect(bus);
@@ -118,18 +118,18 @@ async function connect(heard: (message: Message) => void, lost: () => void): Pro
 }
 
 /** Subscribes to job signals. A refused subscription is tolerated, because callers also poll. */
-async function greet(bus: MessageBus): Promise<void> {
-  const timeout = { timeout: OPENING_MS };
+async function subscribe(bus: MessageBus): Promise<void> {
+  const timeout = { timeout: CONNECT_TIMEOUT_MS };
   await bus.invokeDbus({ member: "Hello" }, timeout);
   await bus.invokeDbus({ member: "AddMatch", signature: "s", body: [JOB_REMOVED] }, timeout);
-  await callSystemd(bus, { member: "Subscribe" }, performance.now() + OPENING_MS).catch((error) => {
+  await callSystemd(bus, { member: "Subscribe" }, performance.now() + CONNECT_TIMEOUT_MS).catch((error) => {
     if (!(error instanceof BusFailure && error.kind === "refused")) throw error;
   });
 }
 
 async function callSystemd(bus: MessageBus, { body, ...method }: Method, deadline: number): Promise<unknown> {
-  const timeout = Math.min(deadline - performance.now(), LONGEST_TIMER_MS);
-  if (timeout <= 0) throw silent();
+  const timeout = Math.min(deadline - performance.now(), MAX_TIMER_MS);
+  if (timeout <= 0) throw timedOut();
   const message = {
     ...MANAGER,
     ...method,
@@ -140,27 +140,27 @@ async function callSystemd(bus: MessageBus, { body, ...method }: Method, deadlin
   try {
     return await bus.invoke(message, { timeout });
   } catch (error) {
-    throw failureOf(error);
+    throw toBusFailure(error);
   }
 }
 
 /** Errors from the bus which mean that systemd is not connected to it. */
-const NOBODY = /^org\.freedesktop\.DBus\.Error\.(?:ServiceUnknown|NameHasNoOwner|NoReply|Disconnected)$/;
+const NO_SYSTEMD_ERRORS = /^org\.freedesktop\.DBus\.Error\.(?:ServiceUnknown|NameHasNoOwner|NoReply|Disconnected)$/;
 
-function failureOf(error: unknown): BusFailure {
+function toBusFailure(error: unknown): BusFailure {
   const { code, dbusName, message } = error as { code?: string; dbusName?: string; message: string };
-  if (code === "ETIMEDOUT") return silent();
-  if (dbusName === undefined || NOBODY.test(dbusName)) return unreachable(error);
+  if (code === "ETIMEDOUT") return timedOut();
+  if (dbusName === undefined || NO_SYSTEMD_ERRORS.test(dbusName)) return unreachable(error);
   return new BusFailure("refused", message, dbusName);
 }
 
 function unreachable(cause: unknown): BusFailure {
   if (cause instanceof BusFailure && cause.kind === "unreachable") return cause;
-  const why = cause instanceof Error ? cause.message : "the connection was closed";
-  return new BusFailure("unreachable", `systemd cannot be reached over the system bus: ${why}`);
+  const reason = cause instanceof Error ? cause.message : "the connection was closed";
+  return new BusFailure("unreachable", `systemd cannot be reached over the system bus: ${reason}`);
 }
 
-function silent(): BusFailure {
+function timedOut(): BusFailure {
   return new BusFailure("timeout", "systemd, or the system bus, does not answer");
 }
 
@@ -169,10 +169,10 @@ function disconnect({ connection }: MessageBus): void {
 }
 
 /** Rejects with a timeout BusFailure at the deadline. */
-export async function within<T>(promise: Promise<T>, deadline: number): Promise<T> {
+export async function withDeadline<T>(promise: Promise<T>, deadline: number): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(silent()), Math.min(Math.max(deadline - performance.now(), 0), LONGEST_TIMER_MS));
+    timer = setTimeout(() => reject(timedOut()), Math.min(Math.max(deadline - performance.now(), 0), MAX_TIMER_MS));
   });
   return Promise.race([promise, late]).finally(() => clearTimeout(timer));
 }

@@ -12,11 +12,11 @@ export function unitName(type: string): string | undefined {
 }
 
 /** Cleared on reboot. `QUORATE_SYSTEMD_RUN` is for tests. */
-export function runtimeUnits(): string {
+export function runtimeUnitDirectory(): string {
   return process.env.QUORATE_SYSTEMD_RUN || "/run/systemd/system";
 }
 
 /** The same test as sd_booted(3). */
-export function systemdRuns(): boolean {
-  return existsSync(runtimeUnits());
+export function isSystemdRunning(): boolean {
+  return existsSync(runtimeUnitDirectory());
 }

@@ -6,13 +6,13 @@
  * produce a wrong result.
  */
 import { EventEmitter } from "node:events";
-import { SystemdBus, within } from "./systemd-bus.js";
+import { SystemdBus, withDeadline } from "./systemd-bus.js";
 
-const ASK_AGAIN_MS = 1000;
+const POLL_INTERVAL_MS = 1000;
 /** Enough for a machine with thousands of units. */
-const RELOAD_MS = 90_000;
+const RELOAD_TIMEOUT_MS = 90_000;
 /** Bounds the loop if the unit's files keep changing. */
-const MOST_RELOADS = 3;
+const MAX_RELOADS = 3;
 
 export interface UnitState {
   readonly path: string;
@@ -52,10 +52,10 @@ export function isDone(state: UnitState): boolean {
 }
 
 export class SystemdUnits {
-  private readonly news = new EventEmitter().setMaxListeners(0);
+  private readonly events = new EventEmitter().setMaxListeners(0);
   private readonly bus = new SystemdBus({
-    jobRemoved: (unit, result) => this.news.emit(`removed ${unit}`, result),
-    lost: () => this.news.emit("lost"),
+    jobRemoved: (unit, result) => this.events.emit(`removed ${unit}`, result),
+    lost: () => this.events.emit("lost"),
   });
   private reloading: Promise<unknown> | undefined;
 
@@ -101,74 +101,74 @@ export class SystemdUnits {
 
   /** Runs `daemon-reload` if the unit's files have changed. Concurrent callers share one reload. */
   async reloadIfNeeded(unit: string, deadline: number): Promise<void> {
-    for (let reloads = 0; reloads < MOST_RELOADS; reloads++) {
+    for (let reloads = 0; reloads < MAX_RELOADS; reloads++) {
       if (!(await this.state(unit, deadline)).needsReload) return;
-      this.reloading ??= this.bus.call({ member: "Reload" }, performance.now() + RELOAD_MS).finally(() => {
+      this.reloading ??= this.bus.call({ member: "Reload" }, performance.now() + RELOAD_TIMEOUT_MS).finally(() => {
         this.reloading = undefined;
       });
-      await within(this.reloading, deadline);
+      await withDeadline(this.reloading, deadline);
     }
   }
 
   private async wait(
     unit: string,
-    over: (state: UnitState) => boolean,
+    isFinished: (state: UnitState) => boolean,
     deadline: number,
     job?: string,
   ): Promise<JobOutcome> {
-    const news = new UnitNews(this.news, `removed ${unit}`);
+    const listener = new UnitListener(this.events, `removed ${unit}`);
     try {
       if (job) await this.bus.call({ member: job, signature: "ss", body: [unit, "replace"] }, deadline);
       for (;;) {
-        const asked = news.count;
+        const countBefore = listener.count;
         const state = await this.state(unit, deadline);
         const left = deadline - performance.now();
-        if (over(state)) return { state, result: news.result };
-        const asks = news.count !== asked || (await news.next(Math.min(left, ASK_AGAIN_MS)));
-        if (!asks && left <= ASK_AGAIN_MS) return { state, result: news.result };
+        if (isFinished(state)) return { state, result: listener.result };
+        const woken = listener.count !== countBefore || (await listener.next(Math.min(left, POLL_INTERVAL_MS)));
+        if (!woken && left <= POLL_INTERVAL_MS) return { state, result: listener.result };
       }
     } finally {
-      news.close();
+      listener.close();
     }
   }
 
   private async properties(path: string, kind: string, deadline: number): Promise<Readonly<Record<string, unknown>>> {
     const body = [`org.freedesktop.systemd1.${kind}`];
-    const asked = { member: "GetAll", interface: "org.freedesktop.DBus.Properties", path, signature: "s", body };
-    return Object(await this.bus.call(asked, deadline));
+    const method = { member: "GetAll", interface: "org.freedesktop.DBus.Properties", path, signature: "s", body };
+    return Object(await this.bus.call(method, deadline));
   }
 }
 
 /** Collects the events that call for an immediate check: a job of the unit was removed, or the bus was lost. */
-class UnitNews {
+class UnitListener {
   count = 0;
   /** The result of the last removed job. */
   result: string | undefined;
-  private wake: (heard: boolean) => void = () => undefined;
+  private wake: (received: boolean) => void = () => undefined;
 
   constructor(
-    private readonly news: EventEmitter,
+    private readonly events: EventEmitter,
     private readonly removed: string,
   ) {
-    news.on(removed, this.heard).on("lost", this.heard);
+    events.on(removed, this.onEvent).on("lost", this.onEvent);
   }
 
   /** Resolves with whether an event arrived before the timeout. */
-  next(longestMs: number): Promise<boolean> {
+  next(timeoutMs: number): Promise<boolean> {
     return new Promise((resolve) => {
-      const timer = setTimeout(() => this.wake(false), longestMs);
-      this.wake = (heard) => {
+      const timer = setTimeout(() => this.wake(false), timeoutMs);
+      this.wake = (received) => {
         clearTimeout(timer);
-        resolve(heard);
+        resolve(received);
       };
     });
   }
 
   close(): void {
-    this.news.off(this.removed, this.heard).off("lost", this.heard);
+    this.events.off(this.removed, this.onEvent).off("lost", this.onEvent);
   }
 
-  private readonly heard = (result?: string) => {
+  private readonly onEvent = (result?: string) => {
     this.count++;
     this.result = result ?? this.result;
     this.wake(true);

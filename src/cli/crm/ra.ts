@@ -167,7 +167,7 @@ export async function askAgent(agent: AgentName, parameters: Values, session: Se
     env: { ...agentEnvironment(agent, "validate"), ...variablesOf(parameters) },
     timeLimitMs: VALIDATION_LIMIT_MS,
   });
-  if (end.kind === "failed") throw new CommandError(ExitCode.error, `${formatAgent(agent)}: ${end.why}`);
+  if (end.kind === "failed") throw new CommandError(ExitCode.error, `${formatAgent(agent)}: ${end.reason}`);
   for (const line of `${end.output}${end.errors}`.split("\n").filter(Boolean)) session.info(line);
   if (end.rc !== 0) throw new CommandError(end.rc, `${formatAgent(agent)} could not run so on this node`);
   return ExitCode.ok;

@@ -10,12 +10,12 @@ import { constants } from "node:os";
 import { join } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { getSystemErrorName } from "node:util";
-import { PACKAGE } from "../../agents/agent-files.js";
+import { PACKAGE_ROOT } from "../../agents/agent-files.js";
 import { trySpawn } from "../../agents/try-spawn.js";
 import type { Millis } from "../../core/model/duration.js";
 import { FrameReader, frame } from "../../wire/framing.js";
 
-const PROGRAM = join(PACKAGE, "bin", "agent-launcher");
+const PROGRAM = join(PACKAGE_ROOT, "bin", "agent-launcher");
 /** A launcher that does not confirm a start within this time is considered hung. */
 const START_TIMEOUT_MS: Millis = 10_000;
 

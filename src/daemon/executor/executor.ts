@@ -193,7 +193,7 @@ export class Executor {
   }
 
   private async restartNames({ agent }: OperationSpec): Promise<readonly string[] | undefined> {
-    return agent.class === "ocf" ? this.restartParameters.namesOf(agent) : undefined;
+    return agent.class === "ocf" ? this.restartParameters.lookUp(agent) : undefined;
   }
 
   private runByClass(spec: OperationRun): Promise<AgentResult> {

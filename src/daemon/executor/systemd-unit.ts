@@ -10,7 +10,7 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { BusFailure } from "../../agents/systemd/systemd-bus.js";
-import { systemdRuns, unitName } from "../../agents/systemd/unit-name.js";
+import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
 import { isDone, isSteady, type JobOutcome, SystemdUnits, type UnitState } from "../../agents/systemd/units.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { OcfRc } from "../../core/model/ocf.js";
@@ -48,7 +48,7 @@ export class SystemdExecutor {
     if (unit === undefined) return notRun("EINVAL", `${JSON.stringify(agent.type)} cannot be the name of a unit`);
     const action = Object.hasOwn(this.actions, operation) ? this.actions[operation] : undefined;
     if (action === undefined) return exited(OcfRc.unimplemented, `a unit of systemd has no ${operation}`);
-    if (!systemdRuns()) return missing(operation, "systemd does not run on this machine");
+    if (!isSystemdRunning()) return missing(operation, "systemd does not run on this machine");
     const deadline = performance.now() + timeoutMs;
     try {
       return await withReconnect(() => action(unit, deadline), deadline);

@@ -9,7 +9,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
 import { join } from "node:path";
-import { PACKAGE } from "../../agents/agent-files.js";
+import { PACKAGE_ROOT } from "../../agents/agent-files.js";
 import type { WorkerLogger } from "../log.js";
 
 export class ToolProcess {
@@ -63,7 +63,7 @@ export class ToolProcess {
   private startHelper(): ChildProcess {
     const env = { ...process.env, QUORATE_SOCKET: this.socket };
     // Detached, so that Ctrl-C on a foreground daemon leaves it to the agents that run during shutdown.
-    return fork(join(PACKAGE, "bin/tool.js"), ["tool-server"], { env, execArgv: [], detached: true })
+    return fork(join(PACKAGE_ROOT, "bin/tool.js"), ["tool-server"], { env, execArgv: [], detached: true })
       .on("error", (error) => this.warn(error))
       .on("exit", () => {
         for (const connection of this.inTransit) connection.destroy();

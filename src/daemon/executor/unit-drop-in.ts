@@ -5,7 +5,7 @@
  */
 import { mkdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { runtimeUnits } from "../../agents/systemd/unit-name.js";
+import { runtimeUnitDirectory } from "../../agents/systemd/unit-name.js";
 
 const CONTENT = `# While this file is here the cluster starts, stops and recovers this unit (quorated).
 [Service]
@@ -35,7 +35,7 @@ export function removeDropIn(unit: string): boolean {
 }
 
 function dropInPath(unit: string): string {
-  return join(runtimeUnits(), `${unit}.d`, "50-quorate.conf");
+  return join(runtimeUnitDirectory(), `${unit}.d`, "50-quorate.conf");
 }
 
 function readIfExists(file: string): string | undefined {

@@ -501,7 +501,7 @@ export class PeerLinks {
       return;
     }
     if (peer.connections.get(info.link) === connection) peer.connections.delete(info.link);
-    this.logger.info({ peer: peer.name, link: info.link, why: reason }, `connection with ${peer.name} lost: ${reason}`);
+    this.logger.info({ peer: peer.name, link: info.link, reason }, `connection with ${peer.name} lost: ${reason}`);
     const last = peer.connections.size === 0;
     if (connection.closedByPeer && last && !this.closed) this.onPeerExit(peer.name, info.incarnation ?? 0);
     // Continue sending on the remaining connections.

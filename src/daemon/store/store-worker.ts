@@ -2,8 +2,8 @@
 import type { Revision } from "../../core/cib/revision.js";
 import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
 import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
-import { DecisionFiles } from "../scheduler-input-archive.js";
-import { Thinker } from "../scheduler-worker.js";
+import { SchedulerInputArchive } from "../scheduler-input-archive.js";
+import { SchedulerWorker } from "../scheduler-worker.js";
 import { type Delta, DeltaDecoder } from "../workers/delta.js";
 import { connectToMain } from "../workers/worker-process.js";
 import type { Owner } from "./state-refused.js";
@@ -29,7 +29,7 @@ export function runStoreWorker(): void {
   const revisions = new DeltaDecoder<Revision>();
   const questions = new DeltaDecoder<SchedulerJob>();
   let store: Store;
-  let decisions: DecisionFiles;
+  let decisions: SchedulerInputArchive;
   const service: StoreService = {
     open: async ({ stateDir, owner }) => {
       store = await Store.open(stateDir, owner, logger, Date.now(), process.ppid);
@@ -39,18 +39,18 @@ export function runStoreWorker(): void {
       await service.open(settings);
     },
     openDecisions: (stateDir, runDir) => {
-      decisions = DecisionFiles.open(stateDir, runDir, (why) => logger.warn(why));
+      decisions = SchedulerInputArchive.open(stateDir, runDir, (why) => logger.warn(why));
     },
     persist: (record) => store.persist(record),
     persistRevision: (delta) => store.persist({ kind: "revision", revision: revisions.decode(delta) }),
     think: async (delta) => {
       const question = questions.decode(delta);
-      const answer = await thinker.think(question);
-      decisions.note(question, answer);
+      const answer = await thinker.submit(question);
+      decisions.record(question, answer);
       return answer;
     },
     close: () => store.close(),
   };
   const { logger } = connectToMain(service);
-  const thinker = new Thinker(logger);
+  const thinker = new SchedulerWorker(logger);
 }

@@ -12,14 +12,14 @@ import type { WitnessQuestion } from "../../core/witness/question.js";
 import { PROTOCOL, versionRefusal } from "../../wire/frames.js";
 import type { WitnessFrame } from "../../wire/witness-shapes.js";
 import type { Logger } from "../log.js";
-import { type Asker, clientOptions, witnessKey } from "./tls.js";
+import { type ClientIdentity, clientOptions, witnessKey } from "./tls.js";
 import { WitnessStream } from "./witness-stream.js";
 
-const FIRST_PAUSE_MS = 50;
-const LONGEST_PAUSE_MS = 1000;
+const MIN_BACKOFF_MS = 50;
+const MAX_BACKOFF_MS = 1000;
 const KEY_UPDATE_TIMEOUT_MS = 10_000;
 
-interface Waiting {
+interface PendingRequest {
   readonly settle: (outcome: AskOutcome) => void;
   readonly timeout: NodeJS.Timeout;
 }
@@ -32,16 +32,16 @@ interface Connection {
 
 export class WitnessClient {
   private connection: Connection | undefined;
-  private readonly waiting = new Map<number, Waiting>();
+  private readonly waiting = new Map<number, PendingRequest>();
   /** Unanswered key updates, by number. */
   private readonly keyUpdates = new Map<number, (stored: boolean) => void>();
   private lastKeyUpdate = 0;
-  private pauseMs = 0;
-  private pausedUntil = 0;
-  private lastTrouble = "";
+  private backoffMs = 0;
+  private retryAt = 0;
+  private lastError = "";
 
   constructor(
-    private readonly asker: Asker,
+    private readonly identity: ClientIdentity,
     private key: Buffer,
     private readonly logger: Logger,
   ) {}
@@ -51,7 +51,7 @@ export class WitnessClient {
     return new Promise((settle) => {
       const stream = this.streamTo(witness);
       if (!stream) {
-        settle({ kind: "failed", why: this.lastTrouble });
+        settle({ kind: "failed", why: this.lastError });
         return;
       }
       const timeoutMs = question.leaseMs / 3;
@@ -66,7 +66,7 @@ export class WitnessClient {
     if (key.equals(this.key)) return;
     this.key = key;
     this.connection?.stream.end("the key was rotated");
-    this.pausedUntil = 0;
+    this.retryAt = 0;
   }
 
   /** Resolves with whether the witness has stored the update. Never rejects. */
@@ -77,7 +77,7 @@ export class WitnessClient {
     const timeout = setTimeout(() => stream.end("the key update timed out"), KEY_UPDATE_TIMEOUT_MS);
     const stored = await new Promise<boolean>((settle) => {
       this.keyUpdates.set(number, settle);
-      stream.send({ kind: `${action}-key`, number, key: witnessKey(this.asker.cluster, Buffer.from(key, "hex")) });
+      stream.send({ kind: `${action}-key`, number, key: witnessKey(this.identity.cluster, Buffer.from(key, "hex")) });
     });
     clearTimeout(timeout);
     this.keyUpdates.delete(number);
@@ -94,24 +94,24 @@ export class WitnessClient {
     if (known?.address === address && known.port === port) return known.stream;
     if (known) {
       known.stream.end("another witness is asked from now on");
-      this.pausedUntil = 0;
+      this.retryAt = 0;
     }
-    if (performance.now() < this.pausedUntil) return undefined;
-    const socket = connect({ ...clientOptions(this.asker, this.key), host: address, port });
+    if (performance.now() < this.retryAt) return undefined;
+    const socket = connect({ ...clientOptions(this.identity, this.key), host: address, port });
     socket.setNoDelay(true);
     // Nothing may be sent before the server has proved the key.
     socket.cork();
     socket.once("secureConnect", () => socket.uncork());
     const stream: WitnessStream = new WitnessStream(socket, {
-      onFrame: (frame) => this.take(stream, frame),
-      onEnd: (why) => this.lost(stream, why),
+      onFrame: (frame) => this.handleFrame(stream, frame),
+      onEnd: (reason) => this.handleClosed(stream, reason),
     });
     this.connection = { address, port, stream };
     stream.send({ kind: "hello", ...PROTOCOL });
     return stream;
   }
 
-  private take(stream: WitnessStream, frame: WitnessFrame): void {
+  private handleFrame(stream: WitnessStream, frame: WitnessFrame): void {
     if (frame.kind === "key-stored") {
       this.keyUpdates.get(frame.number)?.(true);
       return;
@@ -121,26 +121,26 @@ export class WitnessClient {
       if (!waiting) return;
       clearTimeout(waiting.timeout);
       this.waiting.delete(frame.number);
-      this.pauseMs = 0;
+      this.backoffMs = 0;
       waiting.settle({ kind: "answered", answer: frame });
       return;
     }
-    const refusal = frame.kind === "hello" ? versionRefusal(frame) : `a witness says no ${frame.kind}`;
-    if (refusal) stream.end(refusal);
+    const error = frame.kind === "hello" ? versionRefusal(frame) : `a witness says no ${frame.kind}`;
+    if (error) stream.end(error);
     else this.logger.info({ address: this.connection?.address }, "connected with the witness");
   }
 
-  private lost(stream: WitnessStream, why: string): void {
+  private handleClosed(stream: WitnessStream, reason: string): void {
     if (this.connection?.stream !== stream) return;
     const { address } = this.connection;
     this.connection = undefined;
-    this.pausedUntil = performance.now() + this.pauseMs;
-    this.pauseMs = Math.min(LONGEST_PAUSE_MS, Math.max(FIRST_PAUSE_MS, 2 * this.pauseMs));
-    if (why !== this.lastTrouble) this.logger.info({ address, why }, `connection with the witness lost: ${why}`);
-    this.lastTrouble = why;
+    this.retryAt = performance.now() + this.backoffMs;
+    this.backoffMs = Math.min(MAX_BACKOFF_MS, Math.max(MIN_BACKOFF_MS, 2 * this.backoffMs));
+    if (reason !== this.lastError) this.logger.info({ address, reason }, `connection with the witness lost: ${reason}`);
+    this.lastError = reason;
     for (const { settle, timeout } of this.waiting.values()) {
       clearTimeout(timeout);
-      settle({ kind: "failed", why });
+      settle({ kind: "failed", why: reason });
     }
     this.waiting.clear();
     for (const settle of this.keyUpdates.values()) settle(false);

@@ -22,7 +22,7 @@ import { type ListenerHost, PskListener } from "../links/psk-listener.js";
 import { type Logger, RateLimitedLog } from "../log.js";
 import { WitnessKeyStore } from "./key-store.js";
 import { OldestFile } from "./oldest-file.js";
-import type { Asker } from "./tls.js";
+import type { ClientIdentity } from "./tls.js";
 import { WitnessStream } from "./witness-stream.js";
 
 const MAX_CONNECTIONS = 2048;
@@ -41,7 +41,7 @@ export interface WitnessSettings {
 export class WitnessServer {
   private arbiter: ArbiterState;
   private listener: PskListener | undefined;
-  private readonly rare: RateLimitedLog;
+  private readonly limitedLog: RateLimitedLog;
   private readonly identities = new WeakMap<WitnessStream, PskIdentity>();
   /** By cluster and node. */
   private readonly streams = new Map<string, WitnessStream>();
@@ -52,7 +52,7 @@ export class WitnessServer {
     private readonly keys: WitnessKeyStore,
     private readonly logger: Logger,
   ) {
-    this.rare = new RateLimitedLog(logger);
+    this.limitedLog = new RateLimitedLog(logger);
     this.arbiter = createArbiter(settings.longestLeaseMs, oldest.oldest, performance.now());
   }
 
@@ -75,8 +75,8 @@ export class WitnessServer {
   }
 
   private accept(socket: TLSSocket, identity: PskIdentity): void {
-    const asker = { cluster: identity.cluster, node: identity.name };
-    const name = nameOf(asker);
+    const client = { cluster: identity.cluster, node: identity.name };
+    const name = formatClient(client);
     const known = this.streams.get(name);
     if (!known && this.streams.size >= MAX_CONNECTIONS) {
       socket.destroy();
@@ -85,15 +85,15 @@ export class WitnessServer {
     const stream: WitnessStream = new WitnessStream(socket, {
       onFrame: (frame) => {
         if ("key" in frame) void this.updateKey(identity, stream, frame);
-        else this.take(asker, stream, frame);
+        else this.handleFrame(client, stream, frame);
       },
-      onEnd: (why) => this.lost(asker, stream, why),
+      onEnd: (reason) => this.handleClosed(client, stream, reason),
     });
     this.streams.set(name, stream);
     this.identities.set(stream, identity);
     known?.refuse("replaced by a newer connection");
     socket.setTimeout(IDLE_MS, () => stream.refuse("silent for a minute"));
-    if (!known) this.logger.info({ ...asker, address: socket.remoteAddress }, `${name} is here`);
+    if (!known) this.logger.info({ ...client, address: socket.remoteAddress }, `${name} is here`);
     stream.send({ kind: "hello", ...PROTOCOL });
   }
 
@@ -118,30 +118,30 @@ export class WitnessServer {
     }
   }
 
-  private take(asker: Asker, stream: WitnessStream, frame: WitnessFrame): void {
+  private handleFrame(client: ClientIdentity, stream: WitnessStream, frame: WitnessFrame): void {
     if (frame.kind === "question") {
-      this.step({ kind: "asked", ...asker, question: frame });
+      this.step({ kind: "asked", ...client, question: frame });
       return;
     }
     const refusal = frame.kind === "hello" ? versionRefusal(frame) : `a node says no ${frame.kind}`;
     if (refusal) stream.refuse(refusal);
   }
 
-  private lost(asker: Asker, stream: WitnessStream, why: string): void {
-    const name = nameOf(asker);
+  private handleClosed(client: ClientIdentity, stream: WitnessStream, reason: string): void {
+    const name = formatClient(client);
     if (this.streams.get(name) !== stream) return;
     this.streams.delete(name);
-    this.logger.info({ ...asker, why }, `${name} is gone: ${why}`);
-    this.step({ kind: "disconnected", ...asker });
+    this.logger.info({ ...client, reason }, `${name} is gone: ${reason}`);
+    this.step({ kind: "disconnected", ...client });
   }
 
   private step(input: ArbiterInput): void {
     const { state, effects } = stepArbiter(this.arbiter, input, performance.now());
     this.arbiter = state;
-    for (const effect of effects) this.carryOut(effect);
+    for (const effect of effects) this.execute(effect);
   }
 
-  private carryOut(effect: ArbiterEffect): void {
+  private execute(effect: ArbiterEffect): void {
     switch (effect.kind) {
       case "trace":
         this.logger.info({ cluster: effect.cluster }, `${effect.cluster}: ${effect.text}`);
@@ -158,8 +158,8 @@ export class WitnessServer {
     }
   }
 
-  private answer({ answer, ...asker }: Extract<ArbiterEffect, { kind: "answer" }>): void {
-    this.streams.get(nameOf(asker))?.send({ ...answer, kind: "answer" });
+  private answer({ answer, ...client }: Extract<ArbiterEffect, { kind: "answer" }>): void {
+    this.streams.get(formatClient(client))?.send({ ...answer, kind: "answer" });
   }
 
   private async answerWhenSaved(effect: Extract<ArbiterEffect, { kind: "answer" }>): Promise<void> {
@@ -168,12 +168,12 @@ export class WitnessServer {
       this.answer(effect);
     } catch (error) {
       const text = `answers nobody: the state directory cannot be written: ${(error as Error).message}`;
-      this.rare.warn("state", {}, text);
-      this.streams.get(nameOf(effect))?.refuse("the witness cannot write its state directory");
+      this.limitedLog.warn("state", {}, text);
+      this.streams.get(formatClient(effect))?.refuse("the witness cannot write its state directory");
     }
   }
 }
 
-function nameOf({ cluster, node }: Asker): string {
+function formatClient({ cluster, node }: ClientIdentity): string {
   return `${cluster}/${node}`;
 }

@@ -4,7 +4,7 @@ import type { NodeName } from "../../core/model/names.js";
 import { pskClientAs } from "../../wire/psk.js";
 import { deriveKey } from "../cluster-key.js";
 
-export interface Asker {
+export interface ClientIdentity {
   readonly cluster: string;
   readonly node: NodeName;
 }
@@ -13,6 +13,6 @@ export function witnessKey(cluster: string, clusterKey: Buffer): Buffer {
   return deriveKey(clusterKey, "quorate witness", cluster);
 }
 
-export function clientOptions({ cluster, node }: Asker, key: Buffer): ConnectionOptions {
+export function clientOptions({ cluster, node }: ClientIdentity, key: Buffer): ConnectionOptions {
   return pskClientAs(cluster, node, key);
 }

@@ -15,7 +15,7 @@ const MAX_UNSENT_BYTES = 256 * 1024;
 export interface StreamEvents {
   readonly onFrame: (frame: WitnessFrame) => void;
   /** Called once, as the last event. */
-  readonly onEnd: (why: string) => void;
+  readonly onEnd: (reason: string) => void;
 }
 
 export class WitnessStream {
@@ -26,7 +26,7 @@ export class WitnessStream {
     private readonly socket: TLSSocket,
     private readonly events: StreamEvents,
   ) {
-    socket.on("data", (piece: Buffer) => this.read(piece));
+    socket.on("data", (chunk: Buffer) => this.read(chunk));
     socket.on("error", (error) => this.end(error.message));
     socket.on("close", () => this.end("the other side closed the connection"));
   }
@@ -46,25 +46,25 @@ export class WitnessStream {
     this.events.onEnd(reason);
   }
 
-  end(why: string): void {
+  end(reason: string): void {
     if (this.ended) return;
     this.ended = true;
     this.socket.destroy();
-    this.events.onEnd(why);
+    this.events.onEnd(reason);
   }
 
-  private read(piece: Buffer): void {
+  private read(chunk: Buffer): void {
     if (this.ended) return;
-    this.reader.push(piece);
+    this.reader.push(chunk);
     try {
-      for (let bytes = this.reader.next(); bytes && !this.ended; bytes = this.reader.next()) this.take(bytes);
+      for (let bytes = this.reader.next(); bytes && !this.ended; bytes = this.reader.next()) this.handleFrame(bytes);
     } catch (error) {
       if (!(error instanceof FrameTooLarge)) throw error;
       this.end(error.message);
     }
   }
 
-  private take(bytes: Buffer): void {
+  private handleFrame(bytes: Buffer): void {
     const decoded = witnessFrameCodec.decode(bytes);
     if (!decoded.ok) this.end(`an unreadable frame: ${decoded.reason}`);
     else if (decoded.value.kind === "goodbye") this.end(`the other side ended it: ${decoded.value.reason}`);

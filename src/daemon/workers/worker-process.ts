@@ -6,7 +6,7 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
-import { PACKAGE } from "../../agents/agent-files.js";
+import { PACKAGE_ROOT } from "../../agents/agent-files.js";
 import { trySpawn } from "../../agents/try-spawn.js";
 import type { WorkerLogger } from "../log.js";
 import { Channel } from "./channel.js";
@@ -23,7 +23,7 @@ interface LogSink {
 
 function spawnWorker(program: string): ChildProcess {
   // When the daemon is killed its workers must die too, or they could interfere with the next daemon.
-  const args = ["--pdeathsig", "KILL", process.execPath, ...NODE_OPTIONS, join(PACKAGE, "bin/tool.js"), program];
+  const args = ["--pdeathsig", "KILL", process.execPath, ...NODE_OPTIONS, join(PACKAGE_ROOT, "bin/tool.js"), program];
   const child = trySpawn(() =>
     spawn("setpriv", args, {
       stdio: ["ignore", "ignore", "inherit", "ipc"],

@@ -12,7 +12,7 @@ import { runSchedulerJob } from "../../../src/core/planner/scheduler-job.js";
 import type { ClusterState, Request, Response } from "../../../src/core/protocol/client-api.js";
 import { IpcServer } from "../../../src/daemon/ipc/ipc-server.js";
 import { newToken } from "../../../src/daemon/join-server.js";
-import { DecisionFiles } from "../../../src/daemon/scheduler-input-archive.js";
+import { SchedulerInputArchive } from "../../../src/daemon/scheduler-input-archive.js";
 import { readConfiguration } from "../../../src/sim/configuration-text.js";
 import { type NodeCore, productionCore } from "../../../src/sim/host.js";
 import { WORLD_BEGAN } from "../../../src/sim/machine.js";
@@ -32,7 +32,7 @@ interface Asker {
 
 export class SimulatedCluster {
   private readonly askers = new Map<Request, Asker>();
-  private readonly decisions: DecisionFiles;
+  private readonly decisions: SchedulerInputArchive;
   private readonly story: Story<NodeState>;
   private readonly clock: NodeJS.Timeout;
   private ipc: IpcServer | undefined;
@@ -41,7 +41,7 @@ export class SimulatedCluster {
     private readonly directory: string,
     configuration: string,
   ) {
-    this.decisions = DecisionFiles.open(join(directory, "state"), directory, () => undefined);
+    this.decisions = SchedulerInputArchive.open(join(directory, "state"), directory, () => undefined);
     this.story = new Story(this.answeringCore(), false);
     this.story.found(
       {
@@ -143,7 +143,7 @@ export class SimulatedCluster {
 
   private delivering(step: ReturnType<typeof productionCore.step>, asked: Map<number, Request>): typeof step {
     for (const effect of step.effects) {
-      if (effect.kind === "think") this.decisions.note(effect.question, runSchedulerJob(effect.question));
+      if (effect.kind === "think") this.decisions.record(effect.question, runSchedulerJob(effect.question));
       const request = effect.kind === "reply" ? asked.get(effect.id) : undefined;
       if (effect.kind !== "reply" || !request) continue;
       const asker = this.askers.get(request);

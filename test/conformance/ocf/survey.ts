@@ -9,7 +9,7 @@
  */
 import { installedAgents } from "../../../src/agents/agent-files.js";
 import type { AgentMetadata } from "../../../src/agents/metadata.js";
-import { type AgentKnowledge, readAgentMetadata } from "../../../src/agents/metadata-run.js";
+import { type MetadataLookup, readAgentMetadata } from "../../../src/agents/metadata-run.js";
 import { type AgentName, formatAgent } from "../../../src/core/cib/configuration.js";
 import { OcfRc, ocfWord } from "../../../src/core/model/ocf.js";
 import type { OperationResult } from "../../../src/core/protocol/host-io.js";
@@ -24,7 +24,7 @@ export type Verdict = "valid" | "orderly" | "failed";
 export interface Finding {
   /** `ocf:heartbeat:IPaddr2`. */
   readonly agent: string;
-  readonly metadata: AgentKnowledge;
+  readonly metadata: MetadataLookup;
   readonly answer: OperationResult;
   readonly verdict: Verdict;
 }
@@ -77,7 +77,7 @@ export function answerInWords({ kind, rc, exitReason }: OperationResult): string
   return exitReason ? `${code}: ${exitReason}` : code;
 }
 
-export function metadataInWords(metadata: AgentKnowledge): string {
+export function metadataInWords(metadata: MetadataLookup): string {
   if (metadata.kind === "unreadable") return metadata.why;
   return metadata.kind === "metadata" ? "parsed" : "not installed";
 }

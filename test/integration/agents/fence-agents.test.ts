@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { before, describe, it } from "node:test";
 import { checkAgainstAgents } from "../../../src/agents/agent-checks.js";
 import { installedAgents } from "../../../src/agents/agent-files.js";
-import { type AgentKnowledge, readAgentMetadata } from "../../../src/agents/metadata-run.js";
+import { type MetadataLookup, readAgentMetadata } from "../../../src/agents/metadata-run.js";
 import { formatAgent } from "../../../src/core/cib/configuration.js";
 import { parseCrmText } from "../../../src/formats/crm/parser.js";
 
@@ -25,7 +25,7 @@ const DEVICES = [
 ];
 
 describe("all of fence-agents", { skip }, () => {
-  const known = new Map<string, AgentKnowledge>();
+  const known = new Map<string, MetadataLookup>();
 
   before(async () => {
     const queue = [...AGENTS];

@@ -7,7 +7,7 @@ import { connect } from "node:tls";
 import { askToJoin, readJoinToken } from "../../../src/client/joining.js";
 import { DEFAULT_QUORUM, type MembershipConfig } from "../../../src/core/cib/membership-config.js";
 import type { Request, Response } from "../../../src/core/protocol/client-api.js";
-import { type DeskHost, GuestDesk, newToken } from "../../../src/daemon/join-server.js";
+import { JoinServer, type JoinServerHost, newToken } from "../../../src/daemon/join-server.js";
 import { PeerLinks } from "../../../src/daemon/links/peer-links.js";
 import { joinFrameCodec } from "../../../src/wire/codec.js";
 import { PROTOCOL } from "../../../src/wire/frames.js";
@@ -42,7 +42,7 @@ async function member(context: TestContext, response: Response = { kind: "done",
     pending: [],
   };
   const requests: Request[] = [];
-  const host: DeskHost = {
+  const host: JoinServerHost = {
     layout: () => layout,
     credentials: () => ({ tokens: [record], rotationRequested: false, excluded: [] }),
     keyring: () => ({ current: KEY.toString("hex") }),
@@ -52,7 +52,7 @@ async function member(context: TestContext, response: Response = { kind: "done",
     },
   };
   const { logger, lines } = logLines();
-  const guests = new GuestDesk(settings, host, logger);
+  const guests = new JoinServer(settings, host, logger);
   const linkSettings = {
     ...settings,
     clusterKey: KEY,

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, closeSync, fstatSync, openSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { PACKAGE } from "../../../src/agents/agent-files.js";
+import { PACKAGE_ROOT } from "../../../src/agents/agent-files.js";
 import { groupId, userName } from "../../../src/daemon/accounts.js";
 import { listenAt, READERS } from "../../../src/daemon/ipc/ipc-sockets.js";
 import { claimDirectory } from "../../../src/daemon/own-directory.js";
@@ -32,7 +32,7 @@ test("a launcher lock that others could open is replaced by a private one", (con
   const old = openSync(lock, "w");
   context.after(() => closeSync(old));
   chmodSync(lock, 0o644);
-  execFileSync(join(PACKAGE, "bin", "agent-launcher"), [lock], { input: "" });
+  execFileSync(join(PACKAGE_ROOT, "bin", "agent-launcher"), [lock], { input: "" });
   assert.equal(modeOf(lock), 0o600);
   assert.notEqual(statSync(lock).ino, fstatSync(old).ino);
 });

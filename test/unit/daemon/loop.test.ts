@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
 import { runSchedulerJob } from "../../../src/core/planner/scheduler-job.js";
 import type { DiskRecord } from "../../../src/core/protocol/host-io.js";
-import { Loop, type World } from "../../../src/daemon/loop.js";
+import { type EffectHost, Loop } from "../../../src/daemon/loop.js";
 import { eventually } from "../../lab/support/eventually.js";
 import { Inbox } from "./inbox.js";
 
@@ -22,12 +22,12 @@ interface Write {
   readonly done: (error?: string) => void;
 }
 
-function play(change: Partial<World> = {}) {
+function play(change: Partial<EffectHost> = {}) {
   const writes = new Inbox<Write>();
   const traces = new Inbox<string>();
   const ends = new Inbox<string>();
   const nothing = () => undefined;
-  const world: World = {
+  const world: EffectHost = {
     heartbeat: nothing,
     send: nothing,
     persist: (record) => new Promise((done) => writes.put({ record, done })),

@@ -24,7 +24,7 @@ async function after(
   symlinkSync("real.yaml", path);
   const { logger, lines } = logLines();
   const file = new MembershipFileSync(path, written, inForce, logger);
-  for (const layout of later) file.follow(layout);
+  for (const layout of later) file.update(layout);
   await file.close();
   const parsed = parseQuorateYaml(readFileSync(join(directory, "real.yaml"), "utf8"), path);
   assert.ok(parsed.kind === "ok");

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { decidedOn } from "../../../src/client/decided-on.js";
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
 import { runSchedulerJob, type SchedulerJob } from "../../../src/core/planner/scheduler-job.js";
-import { DecisionFiles } from "../../../src/daemon/scheduler-input-archive.js";
+import { SchedulerInputArchive } from "../../../src/daemon/scheduler-input-archive.js";
 import { temporaryDirectory } from "./temporary-directory.js";
 
 const BEGAN = 1_800_000_000_000;
@@ -23,8 +23,8 @@ function question(now: number, resources: readonly (typeof vip)[] = [vip]): Sche
 
 test("the question of each decision that led to something, and no more than a hundred", async (context) => {
   const directory = temporaryDirectory(context);
-  const files = DecisionFiles.open(join(directory, "state"), directory, assert.fail);
-  const note = (asked: SchedulerJob) => files.note(asked, runSchedulerJob(asked));
+  const files = SchedulerInputArchive.open(join(directory, "state"), directory, assert.fail);
+  const note = (asked: SchedulerJob) => files.record(asked, runSchedulerJob(asked));
   for (let index = 0; index < 102; index++) note(question(BEGAN + 10 * index));
   note(question(BEGAN + 5000, []));
   await files.write();
@@ -39,9 +39,9 @@ test("the question of each decision that led to something, and no more than a hu
 
 test("the input of a run that failed verification is saved even if no action remains", async (context) => {
   const directory = temporaryDirectory(context);
-  const files = DecisionFiles.open(join(directory, "state"), directory, assert.fail);
+  const files = SchedulerInputArchive.open(join(directory, "state"), directory, assert.fail);
   const decision = { graph: { actions: [] }, summary: [], warnings: [], recheckAt: undefined, error: "unsafe start" };
-  files.note(question(BEGAN), { kind: "decided", decision });
+  files.record(question(BEGAN), { kind: "decided", decision });
   await files.write();
   assert.deepEqual(readdirSync(join(directory, "decisions")), [`${BEGAN}.json`]);
 });
@@ -51,9 +51,9 @@ test("where they cannot be written that is said once, and nobody is kept waiting
   mkdirSync(join(directory, "state"));
   writeFileSync(join(directory, "state", "decisions"), "a file where the folder should be");
   const said: string[] = [];
-  const files = DecisionFiles.open(join(directory, "state"), directory, (why) => said.push(why));
+  const files = SchedulerInputArchive.open(join(directory, "state"), directory, (why) => said.push(why));
   for (const now of [BEGAN, BEGAN + 1]) {
-    files.note(question(now), runSchedulerJob(question(now)));
+    files.record(question(now), runSchedulerJob(question(now)));
     await files.write();
   }
   assert.equal(said.length, 1);

@@ -5,7 +5,7 @@ import pino from "pino";
 import { EMPTY_CONFIGURATION, type Primitive } from "../../../src/core/cib/configuration.js";
 import type { NodeStatus } from "../../../src/core/cib/status.js";
 import { runSchedulerJob, type SchedulerJob } from "../../../src/core/planner/scheduler-job.js";
-import { Thinker } from "../../../src/daemon/scheduler-worker.js";
+import { SchedulerWorker } from "../../../src/daemon/scheduler-worker.js";
 
 const NODES = ["lb1", "lb2", "lb3"];
 
@@ -31,9 +31,9 @@ function question(resources: number): SchedulerJob {
 const logger = pino({ level: "silent" });
 
 test("questions are answered in order, also after an exception", async (t) => {
-  const thinker = new Thinker(logger);
+  const thinker = new SchedulerWorker(logger);
   t.after(() => thinker.close());
-  const [first, failed, last] = await Promise.all([3, 10_001, 4].map((size) => thinker.think(question(size))));
+  const [first, failed, last] = await Promise.all([3, 10_001, 4].map((size) => thinker.submit(question(size))));
   assert.deepEqual(first, runSchedulerJob(question(3)));
   assert.deepEqual(failed, { kind: "failed", error: "too many resource instances: 10001, and the limit is 10000" });
   assert.deepEqual(last, runSchedulerJob(question(4)));
@@ -52,11 +52,11 @@ for (const [name, fault, error] of [
         parentPort.postMessage({ answer: { kind: "move-judged" } });
       });`;
     const script = new URL(`data:text/javascript,${encodeURIComponent(source)}`);
-    const thinker = new Thinker(logger, { script, heapMiB: 32 });
+    const thinker = new SchedulerWorker(logger, { script, heapMiB: 32 });
     const keepAlive = setInterval(() => undefined, 1000);
     t.after(() => thinker.close().then(() => clearInterval(keepAlive)));
-    await thinker.think(question(0));
-    const [bad, good] = [thinker.think(question(1)), thinker.think(question(0))];
+    await thinker.submit(question(0));
+    const [bad, good] = [thinker.submit(question(1)), thinker.submit(question(0))];
     if (name === "hangs") t.mock.timers.tick(30_000);
     assert.match(JSON.stringify(await bad), error);
     assert.deepEqual(await good, { kind: "move-judged" });

@@ -7,7 +7,7 @@ test("it runs as the monotonic clock does, and jumps by what the machine was sus
   let sinceBoot = 700_000;
   let wall = 1_800_000_000_000;
   const clock = new SteadyClock({
-    running: () => running,
+    monotonic: () => running,
     sinceBoot: () => Math.floor(sinceBoot / 10) * 10,
     wall: () => wall,
   });

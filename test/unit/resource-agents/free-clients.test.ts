@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { PACKAGE } from "../../../src/agents/agent-files.js";
+import { PACKAGE_ROOT } from "../../../src/agents/agent-files.js";
 import { eventually } from "../../lab/support/eventually.js";
 import { temporaryDirectory } from "../daemon/temporary-directory.js";
 
@@ -17,7 +17,7 @@ test("the list of a lost holder's connections is read whole, although a monitor 
   // In place of the program that tells the clients: one that is slow to start.
   writeFileSync(join(directory, "lib", "free-clients"), `#!/bin/sh\nsleep 0.3\ncat >"${heard}"\n`, { mode: 0o755 });
   const script = `self=$1 ocf_instance=vip; . "$2"; free_clients "$3"; : >"$3"`;
-  const handover = join(PACKAGE, "resource-agents", "lib", "handover.sh");
+  const handover = join(PACKAGE_ROOT, "resource-agents", "lib", "handover.sh");
   execFileSync("/bin/sh", ["-c", script, "sh", join(directory, "vip"), handover, list]);
   await eventually("it has read", () => existsSync(heard) && readFileSync(heard, "utf8") !== "");
   assert.equal(readFileSync(heard, "utf8"), connection);

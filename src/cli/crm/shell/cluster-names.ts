@@ -2,7 +2,7 @@
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { AgentMetadata } from "../../../agents/metadata.js";
-import { agentKnowledge } from "../../../agents/metadata-cache.js";
+import { cachedAgentMetadata } from "../../../agents/metadata-cache.js";
 import { EMPTY_CONFIGURATION, formatAgent, parseAgent } from "../../../core/cib/configuration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import { CommandError } from "../../common/command-error.js";
@@ -29,7 +29,7 @@ export async function clusterNames(session: Session): Promise<Names> {
 
 async function metadata(name: string): Promise<AgentMetadata | undefined> {
   const agent = parseAgent(name);
-  const answer = agent && (await agentKnowledge(agent));
+  const answer = agent && (await cachedAgentMetadata(agent));
   return answer?.kind === "metadata" ? answer.metadata : undefined;
 }
 
