@@ -8,7 +8,7 @@ export default {
     ...commands,
     "scripts/*.{js,cjs}",
     "{src,lab,test}/**/main.ts",
-    "src/daemon/scheduler-thread.ts",
+    "src/daemon/scheduler/scheduler-thread.ts",
     "src/sim/seed-worker.ts",
     "lab/programs/*.ts",
     "test/**/*.test.ts",

@@ -1,4 +1,4 @@
-/** What a transition was decided on, as the daemon of this node has kept it if it was the DC then (daemon/scheduler-input-archive.ts). */
+/** What a transition was decided on, as the daemon of this node has kept it if it was the DC then (daemon/scheduler/scheduler-input-archive.ts). */
 import { readdir, readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { TableFacts } from "../core/scheduler/table-input.js";

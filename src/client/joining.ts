@@ -1,5 +1,5 @@
 /**
- * How a machine asks to become a node, with nothing but a token: the other end of daemon/join-server.ts, where the whole
+ * How a machine asks to become a node, with nothing but a token: the other end of daemon/links/join-server.ts, where the whole
  * conversation is argued.
  *
  * The member is tried on each of its links. What it answers, refusals included, is the answer; `NoMember` says that none

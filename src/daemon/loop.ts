@@ -38,7 +38,7 @@ import type {
 } from "../core/protocol/host-io.js";
 import type { PeerMessage } from "../core/protocol/peer-messages.js";
 import type { WitnessQuestion } from "../core/witness/question.js";
-import { SteadyClock } from "./steady-clock.js";
+import { SteadyClock } from "./system/steady-clock.js";
 import { isSliceUsedUp, startSlice } from "./time-slice.js";
 
 const clock = new SteadyClock();

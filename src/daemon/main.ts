@@ -7,14 +7,14 @@ import { setTimeout as delay } from "node:timers/promises";
 import { formatProblem } from "../formats/common/problem.js";
 import { type QuorateConfig, STANDARD_PLACES } from "../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../formats/node-config/quorate-yaml.js";
-import { readClusterKey } from "./cluster-key.js";
+import { readClusterKey } from "./config/cluster-key.js";
+import { findLocalNode, thisMachine } from "./config/local-node.js";
 import { Daemon, type DaemonSettings } from "./daemon.js";
 import { type Log, openLog } from "./log.js";
-import { findLocalNode, thisMachine } from "./own-name.js";
-import { setRealtimePriority } from "./priority.js";
 import { ExitCode, handleUncaught, programVersion, Refusal, readConfigFile, runProgram } from "./program.js";
 import { holderOf, StateDirectoryInUse } from "./store/state-lock.js";
 import { StateRefused } from "./store/state-refused.js";
+import { setRealtimePriority } from "./system/priority.js";
 import { witnessKey } from "./witness/tls.js";
 
 const DEFAULT_CONFIG = STANDARD_PLACES.configFile;

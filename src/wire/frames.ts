@@ -42,7 +42,7 @@ export type PeerFrame =
 /** Beside the sockets: where a client shows who it is (daemon/ipc/peer-credentials.ts), in the first that it may write to. */
 export const PROOFS_DIRECTORIES = ["clients", "readers"] as const;
 
-/** Beside the sockets, too: what the daemon of this node has decided on (daemon/scheduler-input-archive.ts). */
+/** Beside the sockets, too: what the daemon of this node has decided on (daemon/scheduler/scheduler-input-archive.ts). */
 export const DECISIONS_DIRECTORY = "decisions";
 
 export type ClientFrame =

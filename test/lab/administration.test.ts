@@ -11,7 +11,7 @@ import { activeNode, Cluster } from "../../lab/cluster.js";
 import type { CommandResult } from "../../lab/command.js";
 import { monotonicMs } from "../../lab/monotonic.js";
 import { agentToolLine, PROJECT, programLine } from "../../lab/project.js";
-import { groupId, userIds } from "../../src/daemon/accounts.js";
+import { groupId, userIds } from "../../src/daemon/system/accounts.js";
 import { missing } from "../unit/resource-agents/agent-under-test.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 

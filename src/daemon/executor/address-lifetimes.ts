@@ -10,7 +10,7 @@ import type { Writable } from "node:stream";
 import { SEARCH_PATH } from "../../agents/agent-files.js";
 import { trySpawn } from "../../agents/try-spawn.js";
 import type { ResourceId } from "../../core/model/names.js";
-import { PRIORITY } from "../priority.js";
+import { PRIORITY } from "../system/priority.js";
 import type { WatchedAddress } from "./address-watch.js";
 
 export class AddressLifetimes {

@@ -7,8 +7,8 @@
  */
 import { SEARCH_PATH } from "../../agents/agent-files.js";
 import { type AlertRun, alertVariables } from "../../core/alerts/alert-runs.js";
-import { userIds } from "../accounts.js";
 import type { WorkerLogger } from "../log.js";
+import { userIds } from "../system/accounts.js";
 import { type AgentResult, runAgent } from "./agent-process.js";
 import { exitReason } from "./exit-reason.js";
 

@@ -14,7 +14,7 @@ import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
 import { isDone, isSteady, type JobOutcome, SystemdUnits, type UnitState } from "../../agents/systemd/units.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import { processStartTime } from "../process-start-time.js";
+import { processStartTime } from "../system/process-start-time.js";
 import type { AgentResult } from "./agent-process.js";
 import { addDropIn, removeDropIn } from "./unit-drop-in.js";
 

@@ -4,7 +4,7 @@
  */
 import { chmod, chown, rm } from "node:fs/promises";
 import { createServer, type Server, type Socket } from "node:net";
-import { groupId } from "../accounts.js";
+import { groupId } from "../system/accounts.js";
 
 export const ADMINISTRATORS = "haclient";
 export const READERS = "haclient-ro";

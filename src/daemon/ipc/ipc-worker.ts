@@ -4,7 +4,7 @@ import type { Revision } from "../../core/cib/revision.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import { newestEntries } from "../../core/journal/state.js";
 import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
-import { claimDirectory } from "../own-directory.js";
+import { claimDirectory } from "../system/claim-directory.js";
 import { type Delta, DeltaDecoder } from "../workers/delta.js";
 import { connectToMain } from "../workers/worker-process.js";
 import { type IpcHost, IpcServer } from "./ipc-server.js";

@@ -12,8 +12,8 @@ import { lstatSync, rmdirSync } from "node:fs";
 import { chmod, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { PROOFS_DIRECTORIES } from "../../wire/frames.js";
-import { userName } from "../accounts.js";
 import { oneLine } from "../executor/exit-reason.js";
+import { userName } from "../system/accounts.js";
 import { ADMINISTRATORS, changeGroup, READERS } from "./ipc-sockets.js";
 
 const MAX_USER_LENGTH = 64;

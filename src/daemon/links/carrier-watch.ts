@@ -4,8 +4,8 @@
  */
 import { networkInterfaces } from "node:os";
 import type { NodeName } from "../../core/model/names.js";
-import { NetworkMonitor } from "../network-monitor.js";
-import type { NodeAddresses } from "./places.js";
+import { NetworkMonitor } from "../system/network-monitor.js";
+import type { NodeAddresses } from "./node-addresses.js";
 
 const INTERVAL_MS = 2000;
 

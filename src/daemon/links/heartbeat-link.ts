@@ -10,9 +10,9 @@ import { createSocket, type Socket } from "node:dgram";
 import { isIPv6 } from "node:net";
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
 import type { NodeName } from "../../core/model/names.js";
-import type { LinkKeys } from "../cluster-key.js";
-import { FailureBudget } from "../failure-budget.js";
+import type { LinkKeys } from "../config/cluster-key.js";
 import { type Logger, RateLimitedLog } from "../log.js";
+import { FailureBudget } from "./failure-budget.js";
 import type { HeartbeatReader } from "./heartbeat-reader.js";
 import { HeartbeatOpener, HeartbeatSealer, type SealSettings } from "./heartbeat-seal.js";
 

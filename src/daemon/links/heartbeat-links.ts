@@ -3,12 +3,12 @@ import type { Socket } from "node:dgram";
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
 import type { NodeName } from "../../core/model/names.js";
 import { heartbeatCodec } from "../../wire/codec.js";
-import type { LinkKeys } from "../cluster-key.js";
+import type { LinkKeys } from "../config/cluster-key.js";
 import type { Logger } from "../log.js";
 import { Bindings } from "./binding.js";
 import { HeartbeatLink } from "./heartbeat-link.js";
 import { HeartbeatReader } from "./heartbeat-reader.js";
-import { type NodeAddresses, nodeIdsByName } from "./places.js";
+import { type NodeAddresses, nodeIdsByName } from "./node-addresses.js";
 
 export interface HeartbeatLinksSettings extends LinkKeys {
   readonly cluster: string;

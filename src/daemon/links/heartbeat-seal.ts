@@ -27,7 +27,7 @@ import {
 } from "node:crypto";
 import type { NodeName } from "../../core/model/names.js";
 import { PROTOCOL } from "../../wire/frames.js";
-import { acceptedKeys, deriveKey, type LinkKeys } from "../cluster-key.js";
+import { acceptedKeys, deriveKey, type LinkKeys } from "../config/cluster-key.js";
 
 const MAGIC = 0x5148;
 const NONCE_BYTES = 12;

@@ -17,12 +17,12 @@ import type { PeerMessage } from "../../core/protocol/peer-messages.js";
 import { peerMessageCodec } from "../../wire/codec.js";
 import { type PeerHello, PROTOCOL, versionRefusal } from "../../wire/frames.js";
 import { GUEST, type PskIdentity } from "../../wire/psk.js";
-import type { LinkKeys } from "../cluster-key.js";
+import type { LinkKeys } from "../config/cluster-key.js";
 import { type Logger, RateLimitedLog } from "../log.js";
 import { Bindings } from "./binding.js";
+import type { NodeAddresses } from "./node-addresses.js";
 import { type ConnectionEvents, PeerConnection } from "./peer-connection.js";
 import { PeerSession } from "./peer-session.js";
-import type { NodeAddresses } from "./places.js";
 import { type ListenerHost, PskListener } from "./psk-listener.js";
 import { acceptedMessageKeys, clientKeyId, clientOptions, type PskSettings } from "./tls-psk.js";
 

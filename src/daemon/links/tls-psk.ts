@@ -2,7 +2,7 @@
 import type { ConnectionOptions } from "node:tls";
 import type { NodeName } from "../../core/model/names.js";
 import { keyId, pskClientAs } from "../../wire/psk.js";
-import { acceptedKeys, deriveKey, type LinkKeys } from "../cluster-key.js";
+import { acceptedKeys, deriveKey, type LinkKeys } from "../config/cluster-key.js";
 
 export interface PskSettings extends LinkKeys {
   readonly cluster: string;

@@ -8,7 +8,7 @@
 import { randomUUID } from "node:crypto";
 import { link, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { processStartTime } from "../process-start-time.js";
+import { processStartTime } from "../system/process-start-time.js";
 import { StateRefused } from "./state-refused.js";
 
 const NAME = "lock";

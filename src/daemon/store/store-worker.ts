@@ -2,8 +2,8 @@
 import type { Revision } from "../../core/cib/revision.js";
 import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
 import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
-import { SchedulerInputArchive } from "../scheduler-input-archive.js";
-import { SchedulerWorker } from "../scheduler-worker.js";
+import { SchedulerInputArchive } from "../scheduler/scheduler-input-archive.js";
+import { SchedulerWorker } from "../scheduler/scheduler-worker.js";
 import { type Delta, DeltaDecoder } from "../workers/delta.js";
 import { connectToMain } from "../workers/worker-process.js";
 import type { Owner } from "./state-refused.js";

@@ -26,7 +26,7 @@ import { assertNever } from "../../core/model/invariant.js";
 import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
 import type { StorageHealth } from "../../core/protocol/peer-messages.js";
 import type { WorkerLogger } from "../log.js";
-import { claimDirectory } from "../own-directory.js";
+import { claimDirectory } from "../system/claim-directory.js";
 import { type FoundHistory, HistoryFile } from "./history-file.js";
 import { JournalFile } from "./journal-file.js";
 import { lockStateDirectory, type StateLock } from "./state-lock.js";

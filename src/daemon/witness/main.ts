@@ -1,10 +1,10 @@
 /** `quorate-witness --config FILE [--check]`: one more vote for clusters with an even number of nodes. */
 import { formatProblem } from "../../formats/common/problem.js";
 import { parseWitnessYaml, type WitnessConfig } from "../../formats/node-config/witness-yaml.js";
-import { readClusterKey } from "../cluster-key.js";
+import { readClusterKey } from "../config/cluster-key.js";
 import { type Log, openLog } from "../log.js";
-import { setRealtimePriority } from "../priority.js";
 import { ExitCode, handleUncaught, programVersion, Refusal, readConfigFile, runProgram } from "../program.js";
+import { setRealtimePriority } from "../system/priority.js";
 import { OldestFileRefused } from "./oldest-file.js";
 import { WitnessServer, type WitnessSettings } from "./server.js";
 

@@ -9,8 +9,8 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { RevisionVersion } from "../../core/cib/revision.js";
 import type { OldestRevisions } from "../../core/witness/arbiter.js";
-import { claimDirectory } from "../own-directory.js";
 import { replaceFile } from "../store/durable-file.js";
+import { claimDirectory } from "../system/claim-directory.js";
 
 const NAME = "revisions.json";
 

@@ -2,7 +2,7 @@
 import type { ConnectionOptions } from "node:tls";
 import type { NodeName } from "../../core/model/names.js";
 import { pskClientAs } from "../../wire/psk.js";
-import { deriveKey } from "../cluster-key.js";
+import { deriveKey } from "../config/cluster-key.js";
 
 export interface ClientIdentity {
   readonly cluster: string;

@@ -1,7 +1,7 @@
 /** A system bus and the stand-in for systemd, on a machine of the lab: runs inside it, with one unit `web.service` that systemd would restart. */
 import { mkdirSync } from "node:fs";
+import { SystemdStandIn } from "../../unit/agents/systemd/fake-systemd.js";
 import { PrivateBus } from "../../unit/agents/systemd/message-bus.js";
-import { SystemdStandIn } from "../../unit/agents/systemd/systemd-stand-in.js";
 
 const SOCKET = "/run/dbus/system_bus_socket";
 const RUNTIME_UNITS = "/run/systemd/system";

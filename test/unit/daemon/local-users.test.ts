@@ -4,9 +4,9 @@ import { chmodSync, closeSync, fstatSync, openSync, statSync, writeFileSync } fr
 import { join } from "node:path";
 import { test } from "node:test";
 import { PACKAGE_ROOT } from "../../../src/agents/agent-files.js";
-import { groupId, userName } from "../../../src/daemon/accounts.js";
 import { listenAt, READERS } from "../../../src/daemon/ipc/ipc-sockets.js";
-import { claimDirectory } from "../../../src/daemon/own-directory.js";
+import { groupId, userName } from "../../../src/daemon/system/accounts.js";
+import { claimDirectory } from "../../../src/daemon/system/claim-directory.js";
 import { temporaryDirectory } from "./temporary-directory.js";
 
 const modeOf = (path: string) => statSync(path).mode & 0o7777;

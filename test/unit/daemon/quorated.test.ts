@@ -11,7 +11,7 @@ import { fileURLToPath } from "node:url";
 import { ClusterClient } from "../../../src/client/cluster-client.js";
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
-import { processStartTime } from "../../../src/daemon/process-start-time.js";
+import { processStartTime } from "../../../src/daemon/system/process-start-time.js";
 import { freePort } from "./loopback.js";
 import { temporaryDirectory } from "./temporary-directory.js";
 

@@ -7,7 +7,7 @@ import type { OperationSpec } from "../../../../src/core/cib/operation-spec.js";
 import type { FenceAgentSpec } from "../../../../src/core/fencing/agent-call.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { runFenceAgent } from "../../../../src/daemon/executor/fence-agent.js";
-import { NO_NEWS, places } from "../../../unit/daemon/executor/executor-places.js";
+import { NO_NEWS, places } from "../../../unit/daemon/executor/executor-fixture.js";
 import { temporaryDirectory } from "../../../unit/daemon/temporary-directory.js";
 
 const skip = existsSync("/usr/sbin/fence_dummy") ? false : "the package fence-agents is not installed";

@@ -8,9 +8,9 @@ import { type Method, SystemdBus } from "../../../../src/agents/systemd/systemd-
 import type { AgentClass } from "../../../../src/core/cib/configuration.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { eventually } from "../../../lab/support/eventually.js";
+import { SystemdStandIn, type UnitPlan } from "../../../unit/agents/systemd/fake-systemd.js";
 import { busObstacle, PrivateBus } from "../../../unit/agents/systemd/message-bus.js";
-import { SystemdStandIn, type UnitPlan } from "../../../unit/agents/systemd/systemd-stand-in.js";
-import { NO_NEWS, places } from "../../../unit/daemon/executor/executor-places.js";
+import { NO_NEWS, places } from "../../../unit/daemon/executor/executor-fixture.js";
 import { temporaryDirectory } from "../../../unit/daemon/temporary-directory.js";
 
 const skip = busObstacle;

@@ -11,7 +11,7 @@ import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { ocfEnvironment } from "../../../../src/daemon/executor/ocf-environment.js";
 import { Inbox } from "../inbox.js";
 import { temporaryDirectory } from "../temporary-directory.js";
-import { places } from "./executor-places.js";
+import { places } from "./executor-fixture.js";
 
 const DUMMY: AgentName = { class: "ocf", provider: "quorate", type: "Dummy" };
 const PROCESS: AgentName = { class: "ocf", provider: "quorate", type: "process" };

@@ -12,7 +12,7 @@ import { runFenceAgent, runFenceProgram } from "../../../../src/daemon/executor/
 import { holdTimeout } from "../../../hold-timeout.js";
 import { lineWritten } from "../../../lab/support/eventually.js";
 import { temporaryDirectory } from "../temporary-directory.js";
-import { NO_NEWS, places } from "./executor-places.js";
+import { NO_NEWS, places } from "./executor-fixture.js";
 
 function spec(change: Partial<FenceAgentSpec>): FenceAgentSpec {
   return { device: "fence-all", agent: "fence_dummy", action: "status", timeoutMs: 20_000, params: {}, ...change };

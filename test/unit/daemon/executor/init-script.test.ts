@@ -7,7 +7,7 @@ import { readAgentMetadata } from "../../../../src/agents/metadata-run.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { agentFixture } from "../fixture.js";
 import { temporaryDirectory } from "../temporary-directory.js";
-import { NO_NEWS, places } from "./executor-places.js";
+import { NO_NEWS, places } from "./executor-fixture.js";
 
 function scripts(context: TestContext) {
   const directory = temporaryDirectory(context);

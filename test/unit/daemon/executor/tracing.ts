@@ -7,7 +7,7 @@ import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { eventually } from "../../../lab/support/eventually.js";
 import { Inbox } from "../inbox.js";
 import { temporaryDirectory } from "../temporary-directory.js";
-import { NO_NEWS, places } from "./executor-places.js";
+import { NO_NEWS, places } from "./executor-fixture.js";
 
 export function tracing(context: TestContext) {
   const directory = temporaryDirectory(context);

@@ -4,7 +4,7 @@ import { createSocket } from "node:dgram";
 import { type TestContext, test } from "node:test";
 import type { Heartbeat } from "../../../../src/core/membership/heartbeat.js";
 import { HeartbeatLinks, type HeartbeatLinksSettings } from "../../../../src/daemon/links/heartbeat-links.js";
-import type { NodeAddresses } from "../../../../src/daemon/links/places.js";
+import type { NodeAddresses } from "../../../../src/daemon/links/node-addresses.js";
 import { Inbox } from "../inbox.js";
 import { logLines } from "../log-lines.js";
 import { freePort } from "../loopback.js";

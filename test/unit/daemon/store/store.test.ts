@@ -7,8 +7,8 @@ import { test } from "node:test";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { HISTORY_LIMIT } from "../../../../src/core/cib/history.js";
 import type { Revision } from "../../../../src/core/cib/revision.js";
-import { processStartTime } from "../../../../src/daemon/process-start-time.js";
 import { Store } from "../../../../src/daemon/store/store.js";
+import { processStartTime } from "../../../../src/daemon/system/process-start-time.js";
 import { logLines } from "../log-lines.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 

@@ -1,6 +1,6 @@
 /** The scheduler thread (see scheduler-worker.ts). Replies to each job with a result or an exception. */
 import { parentPort } from "node:worker_threads";
-import { runSchedulerJob, type SchedulerJob, type SchedulerResult } from "../core/planner/scheduler-job.js";
+import { runSchedulerJob, type SchedulerJob, type SchedulerResult } from "../../core/planner/scheduler-job.js";
 
 export type Reply = { readonly answer: SchedulerResult } | { readonly error: unknown };
 

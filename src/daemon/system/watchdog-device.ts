@@ -21,10 +21,10 @@ import {
   writeSync,
 } from "node:fs";
 import { basename, join } from "node:path";
-import { formatDuration, type Millis } from "../core/model/duration.js";
-import type { WatchdogAct, WatchdogSettings } from "../core/protocol/host-io.js";
-import type { WatchdogConfig } from "../formats/node-config/quorate-config.js";
-import type { Logger } from "./log.js";
+import { formatDuration, type Millis } from "../../core/model/duration.js";
+import type { WatchdogAct, WatchdogSettings } from "../../core/protocol/host-io.js";
+import type { WatchdogConfig } from "../../formats/node-config/quorate-config.js";
+import type { Logger } from "../log.js";
 
 const SYSFS = "/sys/class/watchdog";
 const MARKER_FILE = "daemon-since-boot";

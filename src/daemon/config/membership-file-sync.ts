@@ -8,11 +8,11 @@
  * so only a warning is logged.
  */
 import { chmod, readFile, realpath, stat } from "node:fs/promises";
-import { describeMembershipChanges } from "../core/cib/membership-changes.js";
-import type { MembershipConfig } from "../core/cib/membership-config.js";
-import { withMembership } from "../formats/node-config/quorate-yaml-printer.js";
-import type { Logger } from "./log.js";
-import { replaceFile } from "./store/durable-file.js";
+import { describeMembershipChanges } from "../../core/cib/membership-changes.js";
+import type { MembershipConfig } from "../../core/cib/membership-config.js";
+import { withMembership } from "../../formats/node-config/quorate-yaml-printer.js";
+import type { Logger } from "../log.js";
+import { replaceFile } from "../store/durable-file.js";
 
 export class MembershipFileSync {
   private readonly mayOverwrite: boolean;

@@ -1,7 +1,7 @@
 /** Identifies the local node: by the `node` setting, else by host name, else by a local address. */
 import { hostname, networkInterfaces } from "node:os";
-import { type NodeName, sortedKeys } from "../core/model/names.js";
-import type { QuorateConfig } from "../formats/node-config/quorate-config.js";
+import { type NodeName, sortedKeys } from "../../core/model/names.js";
+import type { QuorateConfig } from "../../formats/node-config/quorate-config.js";
 
 export interface Machine {
   readonly hostname: string;

@@ -9,10 +9,10 @@
 import { rmSync, symlinkSync } from "node:fs";
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { Millis } from "../core/model/duration.js";
-import type { SchedulerJob, SchedulerResult } from "../core/planner/scheduler-job.js";
-import { DECISIONS_DIRECTORY } from "../wire/frames.js";
-import { replaceFile } from "./store/durable-file.js";
+import type { Millis } from "../../core/model/duration.js";
+import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
+import { DECISIONS_DIRECTORY } from "../../wire/frames.js";
+import { replaceFile } from "../store/durable-file.js";
 
 const MAX_FILES = 100;
 /** Delays writing until most of the transition has run. */

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { WatchdogDevice } from "../../../src/daemon/watchdog-device.js";
-import { logLines } from "./log-lines.js";
-import { temporaryDirectory } from "./temporary-directory.js";
+import { WatchdogDevice } from "../../../../src/daemon/system/watchdog-device.js";
+import { logLines } from "../log-lines.js";
+import { temporaryDirectory } from "../temporary-directory.js";
 
 /** A file in place of the device: what is written to it can be read again. */
 function prepared(context: TestContext) {

@@ -5,8 +5,8 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { SEARCH_PATH } from "../agents/agent-files.js";
-import { trySpawn } from "../agents/try-spawn.js";
+import { SEARCH_PATH } from "../../agents/agent-files.js";
+import { trySpawn } from "../../agents/try-spawn.js";
 
 const RESTART_DELAY_MS = 1000;
 

@@ -9,7 +9,7 @@
  * If a hypervisor stops all clocks of a virtual machine, only the peers can detect the pause.
  */
 import { uptime } from "node:os";
-import type { Millis } from "../core/model/duration.js";
+import type { Millis } from "../../core/model/duration.js";
 
 const ROUNDING_MS = 50;
 const WALL_JUMP_MS = 20;

@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { decidedOn } from "../../../src/client/decided-on.js";
-import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
-import { runSchedulerJob, type SchedulerJob } from "../../../src/core/planner/scheduler-job.js";
-import { SchedulerInputArchive } from "../../../src/daemon/scheduler-input-archive.js";
-import { temporaryDirectory } from "./temporary-directory.js";
+import { decidedOn } from "../../../../src/client/decided-on.js";
+import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
+import { runSchedulerJob, type SchedulerJob } from "../../../../src/core/planner/scheduler-job.js";
+import { SchedulerInputArchive } from "../../../../src/daemon/scheduler/scheduler-input-archive.js";
+import { temporaryDirectory } from "../temporary-directory.js";
 
 const BEGAN = 1_800_000_000_000;
 const agent = { class: "ocf", provider: "heartbeat", type: "Dummy" } as const;

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import type { MembershipConfig } from "../../../src/core/cib/membership-config.js";
-import { MembershipFileSync } from "../../../src/daemon/membership-file-sync.js";
-import { parseQuorateYaml } from "../../../src/formats/node-config/quorate-yaml.js";
-import { printQuorateYaml } from "../../../src/formats/node-config/quorate-yaml-printer.js";
-import { membershipConfig } from "../core/quorum/membership-configs.js";
-import { logLines } from "./log-lines.js";
-import { temporaryDirectory } from "./temporary-directory.js";
+import type { MembershipConfig } from "../../../../src/core/cib/membership-config.js";
+import { MembershipFileSync } from "../../../../src/daemon/config/membership-file-sync.js";
+import { parseQuorateYaml } from "../../../../src/formats/node-config/quorate-yaml.js";
+import { printQuorateYaml } from "../../../../src/formats/node-config/quorate-yaml-printer.js";
+import { membershipConfig } from "../../core/quorum/membership-configs.js";
+import { logLines } from "../log-lines.js";
+import { temporaryDirectory } from "../temporary-directory.js";
 
 /** What the file says after the cluster has gone from one layout to another. */
 async function after(

@@ -6,9 +6,9 @@
 import { hkdfSync } from "node:crypto";
 import type { Stats } from "node:fs";
 import { readFile, realpath, stat } from "node:fs/promises";
-import type { Keyring } from "../core/cib/credentials.js";
-import type { Logger } from "./log.js";
-import { replaceFile } from "./store/durable-file.js";
+import type { Keyring } from "../../core/cib/credentials.js";
+import type { Logger } from "../log.js";
+import { replaceFile } from "../store/durable-file.js";
 
 const DIGITS = 64;
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { SteadyClock } from "../../../src/daemon/steady-clock.js";
+import { SteadyClock } from "../../../../src/daemon/system/steady-clock.js";
 
 test("it runs as the monotonic clock does, and jumps by what the machine was suspended", () => {
   let running = 1000;

@@ -7,10 +7,10 @@
  */
 import { totalmem } from "node:os";
 import { Worker } from "node:worker_threads";
-import { formatDuration } from "../core/model/duration.js";
-import { errorSummary } from "../core/model/invariant.js";
-import type { SchedulerJob, SchedulerResult } from "../core/planner/scheduler-job.js";
-import type { WorkerLogger } from "./log.js";
+import { formatDuration } from "../../core/model/duration.js";
+import { errorSummary } from "../../core/model/invariant.js";
+import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
+import type { WorkerLogger } from "../log.js";
 import type { Reply } from "./scheduler-thread.js";
 
 const DEFAULTS = {

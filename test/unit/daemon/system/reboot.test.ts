@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { rebootMachine } from "../../../src/daemon/reboot.js";
-import { logLines } from "./log-lines.js";
-import { temporaryDirectory } from "./temporary-directory.js";
+import { rebootMachine } from "../../../../src/daemon/system/reboot.js";
+import { logLines } from "../log-lines.js";
+import { temporaryDirectory } from "../temporary-directory.js";
 
 test("the command is a shell's, and its failure is said", async (context) => {
   const file = join(temporaryDirectory(context), "reset");

@@ -3,7 +3,7 @@
  * ones. Lookups are asynchronous and cached, because a directory server can be slow.
  */
 import { execFile } from "node:child_process";
-import type { Millis } from "../core/model/duration.js";
+import type { Millis } from "../../core/model/duration.js";
 
 const TIMEOUT_MS: Millis = 2000;
 const CACHE_MS: Millis = 60_000;

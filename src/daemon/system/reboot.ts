@@ -3,8 +3,8 @@
  * only logged, because the node is already stopping its resources.
  */
 import { spawn } from "node:child_process";
-import { trySpawn } from "../agents/try-spawn.js";
-import type { Logger } from "./log.js";
+import { trySpawn } from "../../agents/try-spawn.js";
+import type { Logger } from "../log.js";
 
 export function rebootMachine(command: string, logger: Logger): void {
   logger.error({ command }, "this machine is reset");
