@@ -1,10 +1,13 @@
 /**
- * What is left of a configuration after a way through the CIB, as it was before: there everything has an id, which nobody has written, and
- * whoever gives back what he was shown would seem to have changed it.
+ * Undoes the side effects of converting a configuration to a CIB and back. The conversion gives every element an id, so
+ * a user who resubmitted an ACL-filtered configuration unchanged would otherwise appear to have edited it.
  */
 import { sameData } from "../model/deep-equal.js";
 
-/** `through`: all of `written` after the same way. `left`: a part of that. */
+/**
+ * Restores the original spelling in `filtered`. `roundTripped` is all of `original` after the conversion, and
+ * `filtered` is the part of it that the user may read.
+ */
 export function asWritten<T>(left: T, through: T, written: T): T {
   return restored(left, through, written) as T;
 }

@@ -1,7 +1,7 @@
-/** The configuration as Pacemaker's CIB has it, element by element: access control lists speak of these. */
+/** The configuration as a tree of Pacemaker CIB elements, which is what ACL permissions refer to. */
 import type { CibElement } from "../cib/xpath.js";
 
-/** Named by ids of our model, which stay with them when others come and go; all else is counted. */
+/** Elements with stable ids from the configuration model. Other elements are identified by their position. */
 const NAMED: ReadonlySet<string> = new Set([
   ...["primitive", "template", "group", "clone", "op", "fencing-level"],
   ...["rsc_location", "rsc_colocation", "rsc_order", "rsc_ticket", "resource_set", "resource_ref", "tag", "obj_ref"],
@@ -9,7 +9,7 @@ const NAMED: ReadonlySet<string> = new Set([
   ...["acl_role", "acl_target", "role"],
 ]);
 
-/** Children by what identifies them among their siblings. `resolve`: what a reference stands for. */
+/** Indexes children by a key that is unique among siblings. `resolve` follows an `id-ref` to its target. */
 export function keyedChildren<T extends CibElement>(
   children: readonly T[],
   resolve: (element: T) => CibElement = (element) => element,

@@ -1,4 +1,4 @@
-/** What of the CIB a request writes: that is what its author must be allowed to write. */
+/** The permissions that each kind of request requires. */
 
 import { subjectOf } from "../cib/acl-permission.js";
 import type { Edit } from "../cib/edits.js";
@@ -10,10 +10,11 @@ import { PRIVILEGED_ATTRIBUTES } from "./privileged.js";
 import { isCoveredById } from "./rules.js";
 
 /**
- * `look`: nothing is written. An edit stands for what leaves nothing in the configuration here, and does so elsewhere: who may pin a resource
- * may move it. `whole`: for who may write all of the CIB.
+ * `read`: the request writes nothing. `status`: write access to the status section. `cib`: write access to the whole
+ * CIB. An `Edit`: the request leaves the configuration unchanged, but needs the same access as this edit; for example,
+ * a user who may add a location constraint for a resource may move it.
  */
-export type Needed = "look" | "status" | "whole" | Edit;
+export type Needed = "read" | "status" | "cib" | Edit;
 
 type Judged = Exclude<Request, { readonly kind: "edit" | "replace-configuration" }>;
 
@@ -23,7 +24,7 @@ export function neededFor(request: Judged): Needed {
     case "get-state":
     case "get-history":
     case "get-journal":
-      return "look";
+      return "read";
     case "move": {
       const { resource, to, from = "" } = request;
       return { kind: "pin", resource, node: to ?? from, score: to === undefined ? -INFINITY : INFINITY };
@@ -46,36 +47,36 @@ export function neededFor(request: Judged): Needed {
     case "change-credentials":
     case "get-join-tokens":
     case "cancel-wait-for-all":
-      return "whole";
+      return "cib";
   }
 }
 
-/** Is never there already: the permission is needed whatever the value is now. */
+/** Differs from every stored value, so that the permission is required whatever the current value is. */
 const ANOTHER = "\0";
 
-/** What some requests need in addition to `neededFor`. */
+/** The access that some requests need in addition to `requiredAccess`. */
 export function alsoNeededFor(request: Judged): Needed {
   switch (request.kind) {
     case "change-secret":
       // Unstashing discloses the value.
-      return request.change === "unstash" ? "whole" : "look";
+      return request.change === "unstash" ? "cib" : "read";
     case "set-status-attributes":
       return PRIVILEGED_ATTRIBUTES.some((name) => name in request.set || request.remove.includes(name))
-        ? "whole"
-        : "look";
+        ? "cib"
+        : "read";
     case "run-by-hand":
       return neededFor({ kind: "restart", resource: request.resource });
     default:
-      return "look";
+      return "read";
   }
 }
 
-/** The same edit with values that differ from any stored ones, so that its verdict cannot confirm a guessed value. */
+/** Replaces an edit's values with ones that cannot be stored, so that the access check cannot confirm a guess. */
 export function withOtherValues(edit: Edit): Edit {
   return "set" in edit ? { ...edit, set: mapValues(edit.set, () => ANOTHER) } : edit;
 }
 
-/** Words of a permission that would do for the last of these elements, as narrow as people write them. */
+/** Suggests a narrow permission subject, such as `meta:vip:target-role`, that covers the last element of `chain`. */
 export function subjectFor(chain: readonly CibElement[], cib: CibElement): string {
   const [owner, set, element] = chain.slice(-3);
   const subject = subjectOf(xpathFor(chain, owner, set, element));

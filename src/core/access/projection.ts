@@ -16,7 +16,7 @@ import { mapValues, pick } from "../model/records.js";
 import type { ClusterState, Response } from "../protocol/client-api.js";
 import { publicAttributes, publicConfiguration } from "./public-configuration.js";
 
-/** How the parts that can contain parameter values are shown to a class of readers. */
+/** Filters for the fields that can contain parameter values. Each class of readers has its own projection. */
 export interface Projection {
   readonly configuration: (configuration: Configuration) => Configuration;
   /** Transient node attributes. */
@@ -27,7 +27,7 @@ export interface Projection {
   readonly output: (text: string) => string;
 }
 
-/** For everybody on the read-only socket. */
+/** The projection for clients of the read-only socket. */
 export const PUBLIC: Projection = {
   configuration: publicConfiguration,
   attributes: (attributes, configuration) => publicAttributes(configuration)(attributes),

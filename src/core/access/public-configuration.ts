@@ -28,7 +28,7 @@ import { mapValues, memoize, pick } from "../model/records.js";
 
 type Filter = (values: Values) => Values;
 
-/** Drops all options but these. */
+/** Returns a filter that keeps only the named options. */
 function only(names: readonly string[]): Filter {
   return (values) => Object.fromEntries(Object.entries(values).filter(([name]) => names.includes(name)));
 }
@@ -78,7 +78,7 @@ export const publicAttributes = memoize((configuration: Configuration): Filter =
   );
 });
 
-/** Rules occur at many places in the model, so this searches all of it. */
+/** Collects the attribute names that rules and constraints test. Rules can occur anywhere, so the search is generic. */
 function testedAttributes(part: unknown): readonly unknown[] {
   if (typeof part !== "object" || part === null) return [];
   const { kind, attribute, scoreAttribute, nodeAttribute } = part as Readonly<Record<string, unknown>>;

@@ -1,9 +1,9 @@
 /**
- * Access control lists: what a user may read and change, when `enable-acl` is on (Pacemaker Explained, "Access Control Lists (ACLs)").
+ * Evaluates access control lists when `enable-acl` is on (Pacemaker Explained, "Access Control Lists (ACLs)").
  *
- * A permission is about an element of the CIB and all in it. The one for the innermost element counts; of several for the same one
- * `deny` before `write` before `read`; where there is none nothing is allowed, also to who is in the group haclient. root and hacluster may
- * do everything.
+ * A permission applies to a CIB element and its descendants, and the one on the innermost element wins. On the same
+ * element, `deny` overrides `write`, which overrides `read`. The default is `deny`, even for members of the haclient
+ * group. root and hacluster are unrestricted.
  */
 
 import { type Permission, type PermissionKind, readPermission } from "../cib/acl-permission.js";
@@ -19,7 +19,7 @@ export function isControlled(configuration: Configuration): boolean {
   return clusterProperty(configuration, "enable-acl");
 }
 
-/** Undefined: he may do everything. */
+/** The permissions of all of a user's roles. Undefined if the user is unrestricted. */
 export function permissionsOf(user: string, configuration: Configuration): readonly Permission[] | undefined {
   if (UNRESTRICTED.includes(user) || !isControlled(configuration)) return undefined;
   const { aclTargets = [], aclRoles = [] } = configuration;
@@ -30,7 +30,7 @@ export function permissionsOf(user: string, configuration: Configuration): reado
 
 const STRONGEST: readonly PermissionKind[] = ["deny", "write", "read"];
 
-/** An element below those that enclose it, the root first, and what is allowed there. */
+/** The path from the root to an element, and the access that applies to that element. */
 interface Place {
   readonly chain: readonly CibElement[];
   readonly access: PermissionKind;
@@ -44,18 +44,18 @@ function enter(permissions: readonly Permission[], { chain: above, access }: Pla
   return { chain, access: STRONGEST.find((kind) => own.includes(kind)) ?? access };
 }
 
-/** As an element that stands there would be judged: `/cib/status`. */
+/** The access to the element at a path of tags, such as `"cib", "status"`. */
 export function accessAt(permissions: readonly Permission[], ...tags: readonly string[]): PermissionKind {
   const elements = tags.map((tag): CibElement => ({ tag, attributes: {}, children: [] }));
   return elements.reduce((place, element) => enter(permissions, place, element), OUTSIDE).access;
 }
 
-/** Which element it is, and what a reader needs to know of it. */
+/** Attributes that identify an element. They stay visible on a denied element that has readable descendants. */
 const IDENTITY = ["id", "uname", "class", "provider", "type", "template", "name", "interval"];
 
 /**
- * What may be read of a CIB. Of an element that only encloses such things there is what it is, and nothing else. The same object when
- * nothing is hidden, undefined when everything is.
+ * Filters a CIB down to its readable elements, plus the identifying attributes of their ancestors. Returns `root`
+ * itself if nothing is hidden, and undefined if everything is.
  */
 export function readable<T extends CibElement>(permissions: readonly Permission[], root: T): T | undefined {
   return readablePart(permissions, OUTSIDE, root) as T | undefined;
@@ -72,7 +72,7 @@ function readablePart(permissions: readonly Permission[], above: Place, element:
   return { ...element, attributes: Object.fromEntries(shown), children };
 }
 
-/** The first element that is otherwise in `after` and may not be written, below those that enclose it. */
+/** Finds the first changed element that the permissions do not allow writing, and returns its path from the root. */
 export function deniedChange(
   permissions: readonly Permission[],
   before: CibElement,
@@ -82,9 +82,9 @@ export function deniedChange(
   return denied(bound, { above: OUTSIDE, element: before }, { above: OUTSIDE, element: after });
 }
 
-/** Keep their identity when they move into or out of a group or clone. */
+/** Resources keep their identity when they move into or out of a group or clone. */
 const RESOURCES = ["primitive", "group", "clone"];
-/** May be created under a permission that names only their id, as pins are. */
+/** Constraints may be created under a permission that names only their id, such as `write ref:cli-prefer-vip`. */
 const CONSTRAINTS = ["rsc_location", "rsc_colocation", "rsc_order"];
 
 /**
@@ -146,7 +146,7 @@ function denied(permissions: readonly Permission[], was: Side, is: Side): readon
   return undefined;
 }
 
-/** But for what is in it; the order of what both have counts. */
+/** Compares attributes and the relative order of the children that both sides have, but not the children's content. */
 function sameItself(was: CibElement, is: CibElement): boolean {
   const [old, now] = [was, is].map(({ children }) => [...keyedChildren(children).keys()]);
   const kept = old?.filter((key) => now?.includes(key));
@@ -160,8 +160,8 @@ function sameItself(was: CibElement, is: CibElement): boolean {
 }
 
 /**
- * A mere container: whoever may write its contents may create and delete it. That includes a node's entry, which the
- * configuration has only while the node has attributes.
+ * Whether an element is only a container, which may be created and deleted by a user who may write its contents. That
+ * includes a node's entry, which the configuration has only while the node has attributes.
  */
 function isScaffold(element: CibElement | undefined): boolean {
   return (

@@ -1,7 +1,7 @@
 /**
- * ACLs name elements of the CIB, but the configuration model is what takes effect. Judging the CIB is sound only if it
- * determines the model. This module finds where it does not, by comparing a model with what is read back from its CIB.
- * The comparison is generic, so it also covers fields that are added to the model later.
+ * ACLs refer to CIB elements, but the configuration model is what takes effect. Checking the CIB is sound only if it
+ * determines the model. This module finds the exceptions by comparing a model with the one read back from its CIB. The
+ * comparison is generic, so it also covers fields that are added to the model later.
  */
 import type { AttributeSet, Configuration } from "../cib/configuration.js";
 
@@ -23,7 +23,7 @@ function compare(model: unknown, readBack: unknown, path: readonly string[], fou
   }
   const [ours, theirs] = [normalize(model ?? {}), normalize(readBack ?? {})];
   for (const key of new Set([...Object.keys(ours), ...Object.keys(theirs)])) {
-    // The CIB gives an id to everything that has none.
+    // Conversion to a CIB generates missing ids.
     if (key === "id" && !ours.id) continue;
     const id = Array.isArray(model) && (ours[key] as Fields | undefined)?.id;
     compare(ours[key], theirs[key], [...path, id ? String(id) : key], found);
@@ -35,7 +35,7 @@ function isContainer(value: unknown): value is Fields | undefined {
   return value === undefined || typeof value === "object";
 }
 
-/** The field of plain values that belongs to each field of sets. */
+/** Maps each field of attribute sets to the corresponding field of plain values. */
 const PLAIN_FIELDS = {
   propertySets: "properties",
   rscDefaultSets: "rscDefaults",

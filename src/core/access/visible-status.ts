@@ -1,4 +1,4 @@
-/** The status without what is known of resources that are hidden: it would look as if nobody had configured them. */
+/** Removes resources that the reader may not see from the status. They would otherwise be displayed as orphans. */
 import { resourceOfFailures } from "../cib/failure-attributes.js";
 import type { ClusterStatus, NodeStatus } from "../cib/status.js";
 import type { ResourceId } from "../model/names.js";
@@ -18,7 +18,7 @@ function visibleNode(node: NodeStatus, hidden: ReadonlySet<ResourceId>): NodeSta
   const attributes = Object.entries(node.attributes);
   return {
     ...node,
-    // of a clone's copies each may have its number
+    // Strip the instance number of a clone instance.
     operations: Object.fromEntries(operations.filter(([, { resource }]) => !hidden.has(resource.replace(/:\d+$/, "")))),
     attributes: Object.fromEntries(attributes.filter(([name]) => !hidden.has(resourceOfFailures(name) ?? ""))),
   };

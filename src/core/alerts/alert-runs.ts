@@ -1,9 +1,8 @@
 /**
- * Who is told of an event, and in which words: one run of a program for each recipient of each alert that selects it.
+ * Turns an event into alert agent invocations: one for each recipient of each alert that selects the event.
  *
- * The variables and their values are those of Pacemaker Administration, "Writing an Alert Agent", each also as `CRM_notify_...`.
- * `QUORATE_ALERT_ONCE` is ours: where several nodes run an alert for the same event, it is `yes` on one of them, so that a
- * mail can be sent once.
+ * The environment follows Pacemaker Administration, "Writing an Alert Agent". Quorate adds `QUORATE_ALERT_ONCE`: when
+ * several nodes run an alert for the same event, it is `yes` on one of them, so that an agent can avoid duplicates.
  */
 import type { Alert, AlertRecipient, AlertSubject, Values } from "../cib/configuration.js";
 import { readOption } from "../cib/option.js";
@@ -31,7 +30,7 @@ export interface AlertRun {
   readonly recipient: string;
   readonly path: string;
   readonly timeoutMs: Millis;
-  /** Wall clock of the event, and how it is written, as for date(1). */
+  /** Wall-clock time of the event in milliseconds. `timestampFormat` is a date(1) format. */
   readonly time: number;
   readonly timestampFormat: string;
   readonly environment: Values;
@@ -39,11 +38,11 @@ export interface AlertRun {
 
 export interface Telling {
   readonly time: number;
-  /** Of the program. */
+  /** The Quorate version. */
   readonly version: string;
-  /** Of the last run on this node. */
+  /** The sequence number of the previous alert on this node. */
   readonly sequence: number;
-  /** No other node tells the same as this one does. */
+  /** The value of `QUORATE_ALERT_ONCE`. */
   readonly once: boolean;
 }
 
@@ -86,13 +85,13 @@ export function alertRuns(alerts: readonly Alert[], event: AlertEvent, telling: 
   }));
 }
 
-/** By both of their names. */
+/** Exports each field as both `CRM_alert_NAME` and the legacy `CRM_notify_NAME`. */
 export function alertVariables(facts: Values): Values {
   const named = (prefix: string) => Object.entries(facts).map(([name, value]) => [`${prefix}${name}`, value] as const);
   return Object.fromEntries([...named("CRM_alert_"), ...named("CRM_notify_")]);
 }
 
-/** One line, for people. */
+/** A one-line summary of the event. */
 export function describeEvent(event: AlertEvent): string {
   const { node = "", desc = "", task } = factsOf(event);
   switch (event.kind) {

@@ -1,4 +1,4 @@
-/** Do access control lists make sense? That a user is there is for each node to know. */
+/** Validates ACL roles and targets. Users need not exist, because accounts can differ between nodes. */
 import { readPermission } from "./acl-permission.js";
 import type { Configuration } from "./configuration.js";
 import { type Issues, shown, unknownName } from "./issue.js";

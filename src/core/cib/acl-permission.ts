@@ -1,7 +1,8 @@
 /**
- * One permission of a role, as people write it: `write meta:vip:target-role`, `read cib`, `deny xpath://nvpair[@name='password']`.
+ * Parses the permissions of an ACL role, such as `write meta:vip:target-role`, `read cib` or `deny
+ * xpath://nvpair[@name='password']`.
  *
- * Each names elements of the CIB by an XPath; the short forms stand for one. Their words are those of the crm shell's manual ("role").
+ * A permission selects CIB elements with an XPath. The short forms, from crmsh's manual ("role"), expand to one.
  */
 import { parseXPath, type XPath } from "./xpath.js";
 
@@ -13,7 +14,7 @@ export interface Permission {
   readonly xpath: XPath;
 }
 
-/** `%1` and `%2` are names. Of two forms that say the same the first one is printed. */
+/** `%1` and `%2` are placeholders for names. If two forms are equivalent, the first is used for printing. */
 const SHORT_FORMS: readonly (readonly [words: string, xpath: string])[] = [
   ["cib", "/cib"],
   ["status", "/cib/status"],
@@ -38,11 +39,11 @@ const SHORT_FORMS: readonly (readonly [words: string, xpath: string])[] = [
   ["tag:%1", "//%1"],
 ];
 
-/** What a message can say when a subject is none. */
+/** The valid subjects, for error messages. */
 export const SUBJECTS =
   "cib, status, property, node, nodeattr, nodeutil, location, meta, params, utilization, ref, type, xpath";
 
-/** A text that is none is answered with what is wrong with it. */
+/** Parses a permission. On failure, `problem` completes a sentence that starts with the permission's text. */
 export function readPermission(text: string): Permission | { readonly problem: string } {
   const [, word = "", subject = ""] = /^(\S*) ?(.*)$/s.exec(text) ?? [];
   const kind = PERMISSION_KINDS.find((each) => each === word);
@@ -54,19 +55,19 @@ export function readPermission(text: string): Permission | { readonly problem: s
   return { problem: "is about an XPath that is not supported: use steps such as //nvpair[@name='a' and @value]" };
 }
 
-/** Undefined: the words stand for nothing. */
+/** Expands a subject to its XPath. Undefined if the subject is unknown. */
 export function xpathOf(subject: string): string | undefined {
   if (subject.startsWith("xpath:")) return subject.slice("xpath:".length);
   return rewritten(subject, SHORT_FORMS);
 }
 
-/** The shortest words for these elements. */
+/** Converts an XPath to a subject, using a short form if there is one. */
 export function subjectOf(xpath: string): string {
   const back = SHORT_FORMS.map(([words, path]) => [path, words] as const);
   return rewritten(xpath, back) ?? `xpath:${xpath}`;
 }
 
-/** The same permission when objects are called otherwise. */
+/** Rewrites the ids that a permission refers to. */
 export function withNewIds(text: string, rename: (id: string) => string): string {
   const [kind = "", ...rest] = text.split(" ");
   const subject = rest.join(" ");

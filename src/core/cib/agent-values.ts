@@ -1,7 +1,7 @@
 /**
- * What agents keep in the configuration, for all nodes and for good, such as which node was promoted last: values in property sets of
- * their own beside the cluster's options (crm_attribute(8), --set-name). They mean nothing to the cluster, so any name will do; a set with
- * an option of the cluster among its values is none of theirs.
+ * Persistent, cluster-wide values that agents store in property sets of their own (crm_attribute(8), --set-name), such
+ * as the node that was promoted last. The cluster does not interpret them, so any name is valid. A set that contains a
+ * cluster property is not an agent's set.
  */
 import type { AttributeSet, Configuration, Values } from "./configuration.js";
 import { changedValues, type ValueChanges } from "./option-changes.js";
@@ -12,12 +12,13 @@ export function isAgentsSet({ id, rule, values }: AttributeSet): boolean {
   return id !== FOREMOST_SET && !rule && Object.keys(values).length > 0 && areAgents(Object.keys(values));
 }
 
+/** Whether none of the names is a cluster property. */
 export function areAgents(names: readonly string[]): boolean {
   const options = propertyNames();
   return !names.some((name) => options.includes(name));
 }
 
-/** The same object when nothing changes. A set without values is gone. */
+/** Applies changes to an agent's set, and removes the set if it becomes empty. Returns the same object if unchanged. */
 export function withAgentValues(configuration: Configuration, setId: string, changes: ValueChanges): Configuration {
   const before = setsOf(configuration);
   const own = before.find(({ id }) => id === setId) ?? { id: setId, score: 0, values: {} };
@@ -32,7 +33,7 @@ function setsOf({ properties, propertySets }: Configuration): readonly Attribute
   return propertySets ?? [{ id: FOREMOST_SET, score: 0, values: properties }];
 }
 
-/** A cluster whose agents keep nothing has its options without sets, as before. */
+/** Stores the sets, as plain `properties` if only the bootstrap set is left. */
 function withSets(configuration: Configuration, sets: readonly AttributeSet[]): Configuration {
   const { propertySets: _sets, ...plain } = configuration;
   const [only, ...more] = sets;

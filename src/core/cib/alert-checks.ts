@@ -1,4 +1,4 @@
-/** Do alerts make sense? Whether the program is there is for each node to find out: it may come with a package later. */
+/** Validates alerts. The alert agent need not exist yet, because it may be installed later. */
 import type { Alert, Values } from "./configuration.js";
 import { type Issues, shown, unknownName } from "./issue.js";
 import { findOption } from "./option.js";

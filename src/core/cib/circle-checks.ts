@@ -1,6 +1,6 @@
 /**
- * Mandatory orders and colocations, of pairs and of sets, do not lead in a circle: nothing could obey it. The constraint that
- * closes the circle is named. Tags are not looked into.
+ * Rejects cycles of mandatory ordering or colocation constraints, which cannot be satisfied. The error names the
+ * constraint that closes the cycle. Tags are not expanded.
  */
 import type { ResourceId } from "../model/names.js";
 import { INFINITY } from "../model/score.js";
@@ -31,7 +31,7 @@ function circleMessage(what: string, names: readonly string[]): string {
   return `these ${what} lead in a circle: ${plain.join(" -> ")}`;
 }
 
-/** Each resource begins and ends to start; a group begins before its members, which follow one another, and then ends. */
+/** Implicit ordering: each resource has a `begin` and an `end` vertex, with its members in sequence between them. */
 function structureArrows(configuration: Configuration): Arrow[] {
   return allResources(configuration).flatMap((resource) => {
     const inner = resource.kind === "group" ? resource.members : resource.kind === "clone" ? [resource.child] : [];
@@ -40,7 +40,7 @@ function structureArrows(configuration: Configuration): Arrow[] {
   });
 }
 
-/** An order of stops is, when it is symmetrical, the reverse order of starts. */
+/** A symmetrical ordering of stops is equivalent to the reverse ordering of starts. */
 function orderArrows(constraint: Constraint): readonly Arrow[] {
   if (constraint.kind === "order-set") return orderSetArrows(constraint);
   if (constraint.kind !== "order" || constraint.orderKind !== "Mandatory") return [];
@@ -50,7 +50,7 @@ function orderArrows(constraint: Constraint): readonly Arrow[] {
   return actions === "stop stop" && constraint.symmetrical ? [{ from: end(then), to: begin(first), id }] : [];
 }
 
-/** Sets of starts, of which all must have been; between two sets there is a station, so that each member has one arrow. */
+/** Handles sets of start actions. A barrier vertex between two sets keeps the number of edges linear. */
 function orderSetArrows({ id, orderKind, sets }: OrderSetConstraint): readonly Arrow[] {
   const starting = sets.every(({ action }) => action === undefined || action === "start");
   if (!starting) return [];
@@ -85,13 +85,13 @@ function colocationArrows(constraint: Constraint, known: Known): readonly Arrow[
   return colocationArrow(constraint.id, constraint.resource, constraint.with, known);
 }
 
-/** Members of a group stand for the group: they are where it is. */
+/** A group member or cloned resource is represented by its top-level resource. */
 function colocationArrow(id: string, dependent: ResourceId, primary: ResourceId, known: Known): readonly Arrow[] {
   const [from, to] = [known.topOf.get(dependent), known.topOf.get(primary)];
   return from === undefined || to === undefined || from === to ? [] : [{ from, to, id }];
 }
 
-/** Within a set each follows the one before it; of two sets the first one's first (or all) follow the other's last (or all). */
+/** Edges lead from each dependent to its primary, both within a set and between adjacent sets. */
 function colocationSetArrows({ id, score, sets }: ColocationSetConstraint, known: Known): readonly Arrow[] {
   const within = sets.flatMap((set) => {
     if (set.sequential === false || (set.score ?? score) < INFINITY) return [];

@@ -1,8 +1,8 @@
 /**
- * The configuration: what the administrator wrote, as plain data, whatever text it came from.
+ * The configuration model: plain data, independent of the format that it was read from.
  *
- * Option names and values keep the field's spelling (`migration-threshold`, `"3"`): a value is text until the rule that
- * uses it reads it, so that nothing an administrator wrote is lost or respelt on the way through.
+ * Options keep Pacemaker's names, and values stay strings (`migration-threshold`, `"3"`) until they are used, so that a
+ * configuration is printed as the administrator wrote it.
  */
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
@@ -14,11 +14,11 @@ export type Values = Readonly<Record<string, string>>;
 export interface Configuration {
   /** Cluster options, such as `no-quorum-policy`. */
   readonly properties: Values;
-  /** Instead of `properties` where there are several sets, or rules. */
+  /** Replaces `properties` if there are several sets, or rules. */
   readonly propertySets?: readonly AttributeSet[];
-  /** Nodes with something to say about them; a node of the node list that is not here has no attributes. */
+  /** Only nodes that have attributes or utilization are listed. */
   readonly nodes: Readonly<Record<NodeName, NodeConfig>>;
-  /** Top-level resources in the order in which they were written: the order breaks ties in the scheduler. */
+  /** Top-level resources in configuration order, which breaks ties in the scheduler. */
   readonly resources: readonly Resource[];
   readonly constraints: readonly Constraint[];
   readonly fencingTopology: readonly FencingLevel[];
@@ -26,34 +26,33 @@ export interface Configuration {
   readonly rscDefaultSets?: readonly AttributeSet[];
   readonly opDefaults: Values;
   readonly opDefaultSets?: readonly AttributeSet[];
-  /** What primitives name as their `template`. */
   readonly templates?: readonly Template[];
   readonly tags?: readonly Tag[];
   readonly alerts?: readonly Alert[];
-  /** Who may read and change what, when `enable-acl` is on. */
+  /** Enforced only if `enable-acl` is on. */
   readonly aclRoles?: readonly AclRole[];
   readonly aclTargets?: readonly AclTarget[];
-  /** How the Pacemaker CIB that it came from was written, where there are several ways: decides nothing. */
+  /** Formatting details of an imported Pacemaker CIB, kept for printing it again. They have no other effect. */
   readonly xmlNotes?: readonly XmlNote[];
 }
 
 /**
- * Of one element of a CIB, by its path of names: what of it was written otherwise than we would write it. Holds as long
- * as the configuration says what it said then.
+ * How one element of an imported CIB, identified by its path, differs from the XML that Quorate would generate. A note
+ * applies only while that part of the configuration is unchanged.
  */
 export interface XmlNote {
   readonly path: string;
   readonly attributes?: readonly { readonly name: string; readonly ours?: string; readonly written?: string }[];
-  /** All of its children in the order in which they were written; with their text, those that our model does not hold. */
+  /** All children in their original order. Children that the model cannot represent include their XML. */
   readonly children?: readonly { readonly key: string; readonly xml?: string }[];
-  /** What we would write, and was not written. */
+  /** Children that Quorate would generate, but that the original did not have. */
   readonly without?: readonly { readonly key: string; readonly xml: string }[];
 }
 
 /**
- * Options that hold together, perhaps only when a rule is true. Where an object has sets, it has nothing in the plain
- * `Values` beside them: of the sets that have an option the one with the highest score decides it, among equals
- * the one written last (Pacemaker Explained, "Rules"; a template's are written before the resource's own).
+ * A set of options, optionally conditional on a rule (Pacemaker Explained, "Rules"). An object has either sets or plain
+ * `Values`, not both. The set with the highest score wins, and on a tie the last one; a template's sets come before the
+ * resource's own.
  */
 export interface AttributeSet {
   readonly id: string;
@@ -67,9 +66,9 @@ export interface Rule {
   readonly kind: "rule";
   readonly id: string;
   readonly boolean: "and" | "or";
-  /** Of a location constraint's outermost rules only. */
+  /** Only on the top-level rules of a location constraint. */
   readonly score?: Score;
-  /** Instead of `score`: the node attribute that holds it. */
+  /** The node attribute that holds the score, as an alternative to `score`. */
   readonly scoreAttribute?: string;
   readonly role?: Role;
   readonly conditions: readonly Condition[];
@@ -92,7 +91,7 @@ export interface DateCondition {
   readonly kind: "date";
   readonly id: string;
   readonly operation: "gt" | "lt" | "in_range" | "date_spec";
-  /** ISO 8601 in any form that Pacemaker takes (calendar, ordinal, week dates), as written. */
+  /** An ISO 8601 calendar, ordinal or week date, as written. */
   readonly start?: string;
   readonly end?: string;
   /** `hours`, `days`, `months`...: added to `start`. */
@@ -125,7 +124,7 @@ export interface NodeConfig {
   /** Capacities for placement by utilization. */
   readonly utilization?: Values;
   readonly utilizationSets?: readonly AttributeSet[];
-  /** `remote`: known from an earlier life of a Pacemaker Remote connection. By default `member`. */
+  /** `remote` marks a Pacemaker Remote node in an imported CIB. The default is `member`. */
   readonly type?: "member" | "remote";
 }
 
@@ -136,41 +135,41 @@ export interface Tag {
 
 export interface AclRole {
   readonly id: string;
-  /** As in `write meta:vip:target-role` (core/cib/acl-permission.ts). */
+  /** For example `write meta:vip:target-role` (see acl-permission.ts). */
   readonly permissions: readonly string[];
 }
 
 export interface AclTarget {
-  /** The name of a user. */
+  /** The user name. */
   readonly id: string;
   readonly roles: readonly string[];
 }
 
-/** What an alert can be told of. */
+/** The event types that an alert can select. */
 export const ALERT_SUBJECTS = ["nodes", "fencing", "resources", "attributes"] as const;
 export type AlertSubject = (typeof ALERT_SUBJECTS)[number];
 
-/** A program that is run when something happens, once for each recipient (Pacemaker Explained, "Alerts"). */
+/** A program that runs once for each recipient when an event occurs (Pacemaker Explained, "Alerts"). */
 export interface Alert extends AlertOptions {
   readonly id: string;
   readonly path: string;
-  /** By default all but attributes. */
+  /** The default is every type except `attributes`. */
   readonly select?: readonly AlertSubject[];
-  /** Of the node attributes only these. */
+  /** Limits attribute events to these node attributes. */
   readonly selectAttributes?: readonly string[];
   readonly recipients: readonly AlertRecipient[];
 }
 
-/** What it says counts more than what the alert says. */
+/** A recipient's options override those of its alert. */
 export interface AlertRecipient extends AlertOptions {
   readonly id?: string;
-  /** Whatever the program understands: an address, the name of a file. */
+  /** Interpreted by the alert agent: a mail address or a file name, for example. */
   readonly value: string;
 }
 
 interface AlertOptions {
   readonly description?: string;
-  /** For the program, as environment variables. */
+  /** Passed to the alert agent as environment variables. */
   readonly attributes: Values;
   /** `timeout`, `timestamp-format`, `enabled`. */
   readonly meta: Values;
@@ -180,24 +179,24 @@ export type AgentClass = "ocf" | "stonith" | "systemd" | "lsb" | "service";
 
 export interface AgentName {
   readonly class: AgentClass;
-  /** Of class `ocf` only. */
+  /** Only for class `ocf`. */
   readonly provider?: string;
   readonly type: string;
 }
 
 export interface OperationConfig {
   readonly name: string;
-  /** 0: not recurring. */
+  /** 0 for an operation that does not recur. */
   readonly interval: Millis;
-  /** Everything else of the operation as written: `timeout`, `on-fail`, `role`, `enabled`, `OCF_CHECK_LEVEL`... */
+  /** All other options, as written: `timeout`, `on-fail`, `role`, `enabled`, `OCF_CHECK_LEVEL`... */
   readonly options: Values;
   readonly id?: string;
-  /** Instance attributes and meta-attributes of the operation where they are several sets, or have rules. */
+  /** Used if the operation has several sets of instance attributes or meta-attributes, or rules. */
   readonly paramSets?: readonly AttributeSet[];
   readonly metaSets?: readonly AttributeSet[];
 }
 
-/** What every resource may have besides its own kind's things. */
+/** Options common to all kinds of resource. */
 interface Options {
   readonly params: Values;
   readonly paramSets?: readonly AttributeSet[];
@@ -210,7 +209,7 @@ export interface Primitive extends Options {
   readonly kind: "primitive";
   readonly id: ResourceId;
   readonly agent: AgentName;
-  /** Its agent is that of the template; what it does not say itself the template says. */
+  /** The template that supplies the agent, and defaults for the options and operations. */
   readonly template?: string;
   readonly operations: readonly OperationConfig[];
   readonly utilization?: Values;
@@ -228,7 +227,7 @@ export interface Group extends Partial<Options> {
   readonly meta: Values;
 }
 
-/** `promotable: "true"` in its meta makes it a promotable clone. */
+/** A clone is promotable if its `promotable` meta-attribute is true. */
 export interface Clone extends Partial<Options> {
   readonly kind: "clone";
   readonly id: ResourceId;
@@ -247,17 +246,17 @@ export interface LocationConstraint {
   readonly node: NodeName;
   readonly score: Score;
   readonly role?: Role;
-  /** ISO 8601, UTC: the constraint ends then (pins asked for with a lifetime). */
+  /** Expiry time (ISO 8601, UTC) of a constraint made by `move` or `ban` with a lifetime. */
   readonly until?: string;
   readonly discovery?: ResourceDiscovery;
 }
 
-/** Everything that a location constraint can say beyond one resource, one node and one score. */
+/** The general form of a location constraint, with rules, resource patterns or resource sets. */
 export interface LocationRuleConstraint {
   readonly kind: "location-rule";
   readonly id: string;
   readonly of: LocationSubject;
-  /** A node and a score, or rules. */
+  /** Either `node` and `score` are set, or `rules` is not empty. */
   readonly node?: NodeName;
   readonly score?: Score;
   readonly rules: readonly Rule[];
@@ -269,11 +268,11 @@ export interface LocationRuleConstraint {
 
 export type LocationSubject =
   | { readonly kind: "resource"; readonly id: ResourceId }
-  /** An extended regular expression, perhaps with `!` in front; `%1` in its rules' attributes are its captures. */
+  /** An extended regular expression, negated by a leading `!`. Rules refer to its capture groups as `%1`, `%2`... */
   | { readonly kind: "pattern"; readonly pattern: string }
   | { readonly kind: "sets"; readonly sets: readonly ResourceSet[] };
 
-/** Of a constraint between many (Pacemaker Explained, "Resource Sets"). What is not said has the constraint's default. */
+/** A resource set (Pacemaker Explained, "Resource Sets"). Absent fields default to the constraint's. */
 export interface ResourceSet {
   readonly id: string;
   readonly members: readonly ResourceId[];
@@ -290,15 +289,15 @@ export interface ColocationConstraint {
   readonly kind: "colocation";
   readonly id: string;
   readonly score: Score;
-  /** The dependent: it follows `with`. */
+  /** The dependent, which is placed relative to `with`. */
   readonly resource: ResourceId;
   readonly role?: Role;
   /** The primary. */
   readonly with: ResourceId;
   readonly withRole?: Role;
-  /** On nodes that have the same value of this attribute; by default `#uname`: on the same node. */
+  /** Nodes count as the same location if they have the same value of this attribute. The default is `#uname`. */
   readonly nodeAttribute?: string;
-  /** Whether the dependent has a say in where the primary goes; by default what its `critical` says. */
+  /** Whether the dependent affects the placement of the primary. The default is the dependent's `critical`. */
   readonly influence?: boolean;
   readonly lifetime?: Rule;
 }
@@ -323,7 +322,7 @@ export interface OrderConstraint {
   readonly then: ResourceId;
   readonly thenAction: OrderAction;
   readonly symmetrical: boolean;
-  /** Of a clone as `first`: whether all of its copies must have started; by default they must. */
+  /** If `first` is a clone, whether all its instances must have started. The default is true. */
   readonly requireAll?: boolean;
 }
 
@@ -340,7 +339,7 @@ export interface TicketConstraint {
   readonly kind: "ticket";
   readonly id: string;
   readonly ticket: string;
-  /** One resource, perhaps in one role; or sets. */
+  /** Either `resource`, with an optional `role`, or `sets` is present. */
   readonly resource?: ResourceId;
   readonly role?: Role;
   readonly sets?: readonly ResourceSet[];
@@ -356,10 +355,10 @@ export type Constraint =
   | OrderSetConstraint
   | TicketConstraint;
 
-/** Devices of one level are all needed; the next level is tried when one of them failed. */
+/** All devices of a level must succeed. If one fails, the next level is tried. */
 export interface FencingLevel {
   readonly id?: string;
-  /** A node's name; empty where a pattern or an attribute says which nodes. */
+  /** A node name. Empty if `targetPattern` or `targetAttribute` selects the nodes. */
   readonly target: NodeName;
   readonly targetPattern?: string;
   readonly targetAttribute?: { readonly name: string; readonly value: string };
@@ -368,7 +367,7 @@ export interface FencingLevel {
   readonly devices: readonly ResourceId[];
 }
 
-/** Whom a level is for, as it is written in front of its devices: `lb1`, `pattern:^lb`, `attr:rack=r1`. */
+/** Formats a level's target in crm syntax: `lb1`, `pattern:^lb` or `attr:rack=r1`. */
 export function targetName({ target, targetPattern, targetAttribute }: FencingLevel): string {
   if (targetAttribute) return `attr:${targetAttribute.name}=${targetAttribute.value}`;
   return targetPattern === undefined ? target : `pattern:${targetPattern}`;
@@ -384,7 +383,7 @@ export const EMPTY_CONFIGURATION: Configuration = {
   opDefaults: {},
 };
 
-/** The primitives below a resource, in the order in which they start. */
+/** The primitives in a resource, in start order. */
 export function primitivesOf(resource: Resource): readonly Primitive[] {
   switch (resource.kind) {
     case "primitive":
@@ -396,7 +395,7 @@ export function primitivesOf(resource: Resource): readonly Primitive[] {
   }
 }
 
-/** Every resource with an id: the top level and all below it. */
+/** All resources, including those in groups and clones. */
 export function allResources(configuration: Configuration): readonly Resource[] {
   return configuration.resources.flatMap(withDescendants);
 }
@@ -422,7 +421,7 @@ export function isSameAgent(a: AgentName, b: AgentName): boolean {
 
 const AGENT_CLASSES: readonly AgentClass[] = ["ocf", "stonith", "systemd", "lsb", "service"];
 
-/** `[CLASS:[PROVIDER:]]TYPE`, by default `ocf:heartbeat:TYPE`. Undefined for a class that there is not. */
+/** Parses `[CLASS:[PROVIDER:]]TYPE`, which defaults to `ocf:heartbeat:TYPE`. Undefined if malformed or unknown. */
 export function parseAgent(text: string): AgentName | undefined {
   const [first = "", second, third, ...rest] = text.split(":");
   if (rest.length > 0 || [first, second, third].includes("")) return undefined;

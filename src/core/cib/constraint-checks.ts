@@ -1,7 +1,4 @@
-/**
- * Checks of constraints and of the fencing topology: everything that they name exists, they do not contradict how
- * groups and clones are built. Circles: circle-checks.ts.
- */
+/** Validates constraints, tags and the fencing topology. Cycles are detected in circle-checks.ts. */
 import { assertNever } from "../model/invariant.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { nearestName } from "../model/nearest-name.js";
@@ -31,7 +28,7 @@ export interface Known {
   readonly resources: ReadonlyMap<ResourceId, Resource>;
   readonly templates: readonly string[];
   readonly tags: readonly string[];
-  /** The resource of the top level that it is, or is in. */
+  /** Maps each resource to its top-level ancestor, or to itself. */
   readonly topOf: ReadonlyMap<ResourceId, ResourceId>;
 }
 
@@ -145,7 +142,7 @@ function checkResourceSets(issues: Issues, path: Path, sets: readonly ResourceSe
   }
 }
 
-/** A resource; or a template or a tag, which stand for several. */
+/** A constraint may refer to a resource, a template or a tag. */
 function checkReference(issues: Issues, path: Path, id: ResourceId, known: Known): void {
   if (known.resources.has(id) || known.templates.includes(id) || known.tags.includes(id)) return;
   unknownName(issues, path, "value", "resource", id, referableIds(known));
@@ -160,7 +157,7 @@ function* referableIds({ resources, templates, tags }: Known): Iterable<string> 
 
 // ---- tags ----
 
-/** Anything with an id can be tagged. */
+/** A tag may refer to resources, templates, nodes and constraints. */
 export function checkTags(issues: Issues, { tags = [], constraints }: Configuration, known: Known): void {
   const names = new Set([
     ...known.resources.keys(),

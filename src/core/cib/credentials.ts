@@ -26,7 +26,7 @@ export interface ClusterKeys {
   readonly retired: readonly ClusterKey[];
 }
 
-/** What `crm cluster token list` shows. */
+/** The public fields of a join token, as shown by `crm cluster token list`. */
 export interface JoinTokenInfo {
   readonly id: string;
   readonly author: string;
@@ -50,7 +50,7 @@ export interface Keyring {
   readonly alternate?: ClusterKey;
 }
 
-/** Stands for the witness in a list of node names. It is not a valid node name. */
+/** Represents the witness in a list of node names. The space makes it an invalid node name. */
 export const WITNESS = "the witness";
 
 export const NO_CREDENTIALS: Credentials = { tokens: [], rotationRequested: false, excluded: [] };

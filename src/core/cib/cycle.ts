@@ -1,19 +1,19 @@
-/** Finds a circle among arrows, if there is one. */
+/** Cycle detection in a directed graph of constraints. */
 export interface Arrow {
   readonly from: string;
   readonly to: string;
-  /** Of the constraint that it comes from; absent where it follows from how resources are built. */
+  /** The constraint that the edge comes from. Absent for the implicit ordering within groups and clones. */
   readonly id?: string;
 }
 
 export interface Circle {
-  /** The last constraint in it, in the order of the arrows: the one whose author closed it. */
+  /** The constraint that closes the cycle: of those in the cycle, the last one in the edge list. */
   readonly id: string;
-  /** In the direction of the arrows, the first one again at the end. */
+  /** The vertices in order, with the first repeated at the end. */
   readonly names: readonly string[];
 }
 
-/** Without recursion: a chain of orders may be as long as there are resources. */
+/** Returns one cycle, if there is any. Iterative, because a chain can be as long as the number of resources. */
 export function findCircle(arrows: readonly Arrow[]): Circle | undefined {
   const from = new Map<string, Arrow[]>();
   for (const arrow of arrows) {
@@ -35,7 +35,7 @@ interface Stop {
   next: number;
 }
 
-/** Depth first; `trail` is the way that led here. */
+/** Depth-first search from `start`. Returns the edges of a cycle, and adds fully explored vertices to `done`. */
 function walk(start: string, from: ReadonlyMap<string, readonly Arrow[]>, done: Set<string>): Arrow[] | undefined {
   if (done.has(start)) return undefined;
   const trail: Stop[] = [{ name: start, next: 0 }];

@@ -1,4 +1,4 @@
-/** What is different between two configurations, one line each, for the history and for people. Passwords stay hidden. */
+/** Describes the differences between two configurations, one line for each. Passwords are obscured. */
 import { formatDuration } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import { formatScore } from "../model/score.js";
@@ -19,7 +19,7 @@ import {
 } from "./configuration.js";
 import { isSecretName, OBSCURED } from "./secrets.js";
 
-/** Of what has no short words of its own: how whoever shows it writes it. */
+/** Formatters for rules and complex constraints, which the core cannot print in crm syntax. The default is JSON. */
 export interface LongWords {
   constraint(constraint: Constraint): string;
   rule(rule: Rule): string;
@@ -27,7 +27,7 @@ export interface LongWords {
 
 const AS_DATA: LongWords = { constraint: (each) => JSON.stringify(each), rule: (rule) => JSON.stringify(rule) };
 
-/** `+ primitive vip (ocf:quorate:vip)`, `- constraint l-web`, `~ vip: params ip: 198.18.0.1 -> 198.18.0.2`. */
+/** Returns lines such as `+ primitive vip (ocf:quorate:vip)` and `~ vip: params ip: 198.18.0.1 -> 198.18.0.2`. */
 export function diffConfigurations(before: Configuration, after: Configuration, words = AS_DATA): string[] {
   return [
     ...diffFacts(optionFacts(before, words), optionFacts(after, words)),
@@ -40,7 +40,7 @@ export function diffConfigurations(before: Configuration, after: Configuration, 
   ];
 }
 
-/** What is so, by a name that says what it is about. */
+/** A flattened part of a configuration: values by a descriptive label. */
 type Facts = ReadonlyMap<string, string>;
 
 function diffFacts(before: Facts, after: Facts): string[] {
@@ -54,7 +54,7 @@ function diffFacts(before: Facts, after: Facts): string[] {
   return lines;
 }
 
-/** A changed password is worth a line, its letters are not. */
+/** A changed password is reported, but its value is not. */
 function shownSecret(name: string, value: string): string {
   return isSecretName(name.split(" ").at(-1) ?? "") ? OBSCURED : value;
 }
@@ -63,7 +63,7 @@ function valueFacts(what: string, values: Values): Facts {
   return new Map(Object.entries(values).map(([name, value]) => [`${what} ${name}`, value]));
 }
 
-/** Of several sets each by its id, and when it holds. */
+/** Labels the values and the rule of each set with the set's id. */
 function setFacts(words: LongWords, what: string, plain: Values = {}, sets: readonly AttributeSet[] = []): Facts {
   const ofSets = sets.flatMap(({ id, rule, values }, index) => {
     const set = `${what} (set ${id || index + 1})`;
@@ -172,7 +172,7 @@ function constraintFacts({ constraints }: Configuration, words: LongWords): Fact
   return new Map(constraints.map((each) => [`constraint ${each.id}`, constraintWords(each, words)]));
 }
 
-/** What few constraints say, and has no short words. */
+/** Fields that the short form of a constraint cannot show. */
 const RARE = ["discovery", "nodeAttribute", "influence", "lifetime", "requireAll"];
 
 function constraintWords(constraint: Constraint, words: LongWords): string {

@@ -1,8 +1,8 @@
-/** A resource with whatever is below it, each as a change makes it: every one is reached, however deep it is. */
+/** Transforms resources at any depth of the resource tree, children first. */
 import type { ResourceId } from "../model/names.js";
 import type { Configuration, Primitive, Resource } from "./configuration.js";
 
-/** Keeps the kind of what it is given. */
+/** Must return a resource of the same kind. */
 export type ResourceChange = (resource: Resource) => Resource;
 
 export function withEachResource(configuration: Configuration, change: ResourceChange): Configuration {

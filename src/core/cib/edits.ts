@@ -1,9 +1,9 @@
 /**
- * Edits: one change to a configuration, worked out by the DC on the one in force, so that two administrators who change
- * different things at the same time do not undo each other.
+ * Applies single edits. The DC applies each edit to the current configuration, so that concurrent changes to different
+ * objects do not overwrite each other.
  *
- * Names are checked here; whether the result makes sense is for validation. An edit that changes nothing gives back the
- * very same object, so that no revision need be written for it.
+ * Only names are checked here; the caller validates the result. An edit that changes nothing returns the same object,
+ * so that no revision is written.
  */
 import { assertNever } from "../model/invariant.js";
 import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
@@ -31,7 +31,7 @@ export type EditResult =
   | { readonly kind: "changed"; readonly configuration: Configuration; readonly message: string }
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
-/** `nodes`: every node of the cluster. */
+/** Applies an edit, or refuses it if it names an unknown object. `nodes` lists all nodes of the cluster. */
 export function applyEdit(configuration: Configuration, edit: Edit, nodes: readonly NodeName[]): EditResult {
   switch (edit.kind) {
     case "property":
@@ -88,7 +88,7 @@ function refuseResource(id: ResourceId, configuration: Configuration): EditResul
 
 // ---- options and attributes ----
 
-/** Setting an option under one of its two names takes away the other. */
+/** Setting a property under one name removes its aliases. */
 function editProperties(configuration: Configuration, edit: Extract<Edit, { kind: "property" }>): EditResult {
   const { properties, propertySets } = configuration;
   const names = [...Object.keys(edit.set), ...edit.remove];
@@ -135,7 +135,7 @@ function withAttributes(node: NodeConfig, edit: ValueChanges): NodeConfig {
   return attributes === node.attributes ? node : { ...node, attributes };
 }
 
-/** Of a node what it has, of a primitive what it needs. */
+/** Edits the utilization of a node or a primitive. */
 function withCapacities<Body extends Pick<NodeConfig, "utilization" | "utilizationSets">>(
   body: Body,
   edit: ValueChanges,
@@ -159,7 +159,7 @@ function editResource(configuration: Configuration, id: ResourceId, change: Reso
   return changed(same ? configuration : after, "");
 }
 
-/** `only`: what no group and no clone does, in words. */
+/** `capability` completes the error message "only a primitive ...". */
 function editPrimitive(
   configuration: Configuration,
   edit: ValueChanges & { readonly resource: ResourceId },
@@ -182,7 +182,7 @@ function withParams(primitive: Primitive, edit: ValueChanges): Primitive {
   return { ...primitive, params: changedValues(params, edit) };
 }
 
-// ---- pins ----
+// ---- constraints made by move and ban ----
 
 function editPin(
   configuration: Configuration,

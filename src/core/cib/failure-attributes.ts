@@ -1,9 +1,11 @@
 /**
- * The node attributes in which failures are counted, one set for each operation of a resource (`vip#monitor_10000`):
- * `fail-count-` (a number or INFINITY), `last-failure-` (seconds since 1970), and of ours `failure-times-` (the seconds of
- * those that still count, where a failure-timeout says how long one does).
+ * The node attributes that record failures. Each operation (`vip#monitor_10000`) has its own:
+ * - `fail-count-`: a number or INFINITY.
+ * - `last-failure-`: seconds since the epoch.
+ * - `failure-times-`: the times of the unexpired failures, if the resource has a failure-timeout.
  *
- * The first two are Pacemaker's (Pacemaker Explained, "Handling Resource Failure"); older nodes wrote a copy's number behind the resource.
+ * The first two are Pacemaker's (Pacemaker Explained, "Handling Resource Failure"). Older Pacemaker versions append an
+ * instance number to the resource id.
  */
 import type { ResourceId } from "../model/names.js";
 import { addScores, parseScore, type Score } from "../model/score.js";
@@ -11,12 +13,12 @@ import type { Values } from "./configuration.js";
 
 const FAILURE_ATTRIBUTE = /^(?:fail-count|last-failure|failure-times)-(.+?)(?::\d+)?(?:#.*)?$/;
 
-/** Undefined for an attribute that counts no failures. */
+/** The resource that a failure attribute belongs to. Undefined for any other attribute. */
 export function resourceOfFailures(attribute: string): ResourceId | undefined {
   return FAILURE_ATTRIBUTE.exec(attribute)?.[1];
 }
 
-/** `operation`: as in `vip#monitor_10000`. */
+/** The attribute names for an operation such as `vip#monitor_10000`. */
 export function failureAttributes(operation: string) {
   return {
     count: `fail-count-${operation}`,
@@ -25,12 +27,12 @@ export function failureAttributes(operation: string) {
   } as const;
 }
 
-/** Whether it is about that operation (`monitor_10000`), or about any. */
+/** Whether the attribute belongs to an operation such as `monitor_10000`. Always true if none is given. */
 export function countsFailuresOf(attribute: string, operation: string | undefined): boolean {
   return operation === undefined || attribute.endsWith(`#${operation}`);
 }
 
-/** All that a node's attributes count of a resource, or of one operation of it; expired or not. */
+/** The total fail count of a resource, or of one of its operations, including expired failures. */
 export function countedFailures(attributes: Values, resource: ResourceId, operation?: string): Score {
   return Object.entries(attributes)
     .filter(([name]) => name.startsWith("fail-count-") && resourceOfFailures(name) === resource)

@@ -1,24 +1,25 @@
 /**
- * The history of the configuration: the revisions that a node knows, oldest first.
+ * The configuration history: the revisions that a node has, oldest first.
  *
- * By `parent` it is a graph. Its newest revision is in force; what that one was made from, and so on back, is the chain.
- * What was written on the losing side of a split is in nobody's chain: it is orphaned, kept and shown. That is always
- * worked out anew and never stored, so it cannot be wrong: a revision is orphaned when it lies between a revision of the
- * chain and the parent of that one. Below a gap (a revision that has not arrived here yet) nothing is said.
+ * The newest revision is the current one, and its ancestors by `parent` form the chain. A revision written on the
+ * losing side of a partition is an orphan: its version lies between a revision of the chain and that revision's parent.
+ * Orphans are kept and shown. They are computed on demand, and only above the first missing ancestor.
  *
- * The newest HISTORY_LIMIT revisions are kept, by version, chain and orphans alike. The one in force is the newest, so it
- * is never dropped, and two nodes that know the same revisions keep the same ones.
+ * The newest HISTORY_LIMIT revisions are kept, including orphans. The current one is therefore never dropped, and two
+ * nodes that have seen the same revisions keep the same ones.
  */
 import { EMPTY_CONFIGURATION } from "./configuration.js";
 import { compareVersions, type Revision, type RevisionVersion } from "./revision.js";
 
 /**
- * Enough for months of changes by hand. A configuration of a thousand resources is some 300 KB, so a full history takes
- * 30 MB of memory at the worst, and a node that comes with an empty disk is brought up to date in seconds.
+ * Enough for months of manual changes. A configuration of 1,000 resources takes about 300 KB, so a full history takes
+ * about 30 MB of memory, and a node with an empty disk catches up in seconds.
  */
 export const HISTORY_LIMIT = 100;
 
-/** What a node has that knows of no configuration. It is on no disk, and gone as soon as there is a real one. */
+/**
+ * The placeholder revision of a node without a configuration. It is never stored, and any real revision replaces it.
+ */
 export const NO_REVISION: Revision = {
   version: { epoch: 0, number: 0 },
   author: "quorated",
@@ -29,7 +30,7 @@ export const NO_REVISION: Revision = {
 
 export interface Orphan {
   readonly revision: Revision;
-  /** The revision of the chain that was written without knowing of it. */
+  /** The revision of the chain that superseded the orphan. */
   readonly outrunBy: Revision;
 }
 
@@ -41,7 +42,7 @@ export function findRevision(history: readonly Revision[], version: RevisionVers
   return history.find((known) => isSameVersion(known.version, version));
 }
 
-/** Of any revisions in any order: oldest first, each version once (the later one of two), bounded, never empty. */
+/** Builds a history from revisions in any order: sorted, bounded and never empty. The later of two duplicates wins. */
 export function historyOf(revisions: readonly Revision[]): readonly Revision[] {
   return revisions.reduce<readonly Revision[]>(withRevision, [NO_REVISION]);
 }
@@ -52,7 +53,7 @@ export function withRevision(history: readonly Revision[], revision: Revision): 
   return newest([...older, revision, ...others.slice(older.length)]);
 }
 
-/** Of things that are sorted by version, oldest first: those that a history keeps. */
+/** Truncates a list that is sorted by version, oldest first, to the entries that a history keeps. */
 export function newest<T>(sorted: readonly T[]): readonly T[] {
   return sorted.slice(-HISTORY_LIMIT);
 }
@@ -71,7 +72,7 @@ export function chainOf(history: readonly Revision[], head: Revision): readonly 
   return chain;
 }
 
-/** Newest first. */
+/** The orphaned revisions, newest first. */
 export function orphansOf(history: readonly Revision[]): readonly Orphan[] {
   const orphans: Orphan[] = [];
   let child = history.at(-1);

@@ -1,28 +1,28 @@
-/** What validation finds: where, what, and how bad. An error keeps a configuration from being taken, a warning does not. */
+/** Validation issues. An error causes a configuration to be refused; a warning does not. */
 import { nearestName } from "../model/nearest-name.js";
 import type { Path } from "./path.js";
 
 export interface Issue {
   readonly severity: "error" | "warning";
   readonly path: Path;
-  /** Whether the name at that path is wrong, or what it is set to. */
+  /** Whether the issue concerns the key at `path` or its value. */
   readonly part: "key" | "value";
   readonly message: string;
   /** The nearest valid name. */
   readonly hint?: string;
-  /** It makes sense, but no cluster of ours carries it out yet (unsupported.ts). */
+  /** The configuration is valid in Pacemaker, but Quorate does not implement the feature (unsupported.ts). */
   readonly unsupported?: true;
 }
 
 export class Issues {
   readonly list: Issue[] = [];
 
-  /** Something is wrong with a value. */
+  /** Reports an invalid value. */
   error(path: Path, message: string, hint?: string): void {
     this.add("error", "value", path, message, hint);
   }
 
-  /** Something is wrong with a name, or missing below it. */
+  /** Reports an invalid key, or something that is missing below it. */
   keyError(path: Path, message: string, hint?: string): void {
     this.add("error", "key", path, message, hint);
   }
@@ -40,15 +40,15 @@ export class Issues {
   }
 }
 
-/** A piece of someone's input, safe and short enough to stand in a message. */
+/** Quotes, escapes and truncates user input for use in a message. */
 export function shown(text: string): string {
   return JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}...` : text);
 }
 
-/** Nobody reads on after so many; and to compare thousands of names with thousands would keep a daemon from its work. */
+/** Computing suggestions for thousands of names would stall the daemon, and only the first errors are read. */
 const MOST_HINTS = 100;
 
-/** `unknown WHAT "word"`, with the nearest of those that there are. */
+/** Reports `unknown KIND "name"`, with the closest known name as a hint. */
 export function unknownName(
   issues: Issues,
   path: Path,

@@ -112,7 +112,7 @@ function checkResources(check: Check, configuration: Configuration, nodeCount: n
   check(["resources"], "bytes in the definitions of all resource instances", expandedBytes, LIMITS.expandedBytes);
 }
 
-/** The most that any rule could select. */
+/** The highest instance count that any rule could select. */
 function instanceCount(resource: Resource, nodeCount: number): number {
   if (resource.kind !== "clone") return 1;
   const sets = [resource.meta, ...(resource.metaSets ?? []).map(({ values }) => values)];
@@ -176,7 +176,7 @@ function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, number) => total + number, 0);
 }
 
-/** Why a node with the transient attributes `before` cannot take this change. Shrinking is always allowed. */
+/** Why this change to a node's transient attributes is invalid, or undefined. Shrinking is always allowed. */
 export function attributeError(before: Values, set: Values, remove: readonly string[]): string | undefined {
   const names = [...Object.keys(set), ...remove];
   if (names.length > LIMITS.attributes) return `at most ${LIMITS.attributes} attributes can be changed at once`;

@@ -1,10 +1,10 @@
-/** What is different between two layouts, one phrase each, for a person. */
+/** Describes the differences between two membership configurations. */
 
 import { type NodeName, sortedKeys, sortedNames } from "../model/names.js";
 import type { MembershipConfig, MembershipNode } from "./membership-config.js";
 import { quorumValues } from "./quorum-options.js";
 
-/** As in `node lb4 is new`, `votes of lb1: 1 -> 3`, `two_node: true -> false`. What the DC adapts by itself is left out. */
+/** Returns phrases such as `votes of lb1: 1 -> 3` and `two_node: true -> false`. Ignores `standing`. */
 export function describeMembershipChanges(before: MembershipConfig, after: MembershipConfig): readonly string[] {
   const names = sortedNames(new Set([...sortedKeys(before.nodes), ...sortedKeys(after.nodes)]));
   const old = quorumValues(before.quorum);

@@ -1,68 +1,67 @@
 /**
- * The layout of a cluster: its nodes, how they reach each other, and how votes are counted.
+ * The membership configuration: the cluster's nodes, their addresses and votes, and the quorum options (votequorum(5)).
  *
- * quorate.yaml gives the first one. As soon as it is changed at run time it is part of the revisions, so that every node
- * judges by the same one, and that of the newest revision is in force.
- * Names and meanings of the quorum options: votequorum(5).
+ * The initial one comes from quorate.yaml. After the first change at run time it is stored in the revisions, and every
+ * node uses the one in the newest revision.
  */
 import type { Millis } from "../model/duration.js";
 import { compareNames, type NodeName, sortedKeys } from "../model/names.js";
 
 export interface MembershipConfig {
   readonly nodes: Readonly<Record<NodeName, MembershipNode>>;
-  /** As an administrator wants it. */
+  /** The options as the administrator set them. */
   readonly quorum: QuorumOptions;
-  /** What the DC made of it meanwhile. Absent: all nodes count, and the first listed tie-breaker decides. */
+  /** The DC's automatic adjustments. If absent, all nodes vote and the first listed tie-breaker applies. */
   readonly standing?: QuorumStanding;
 }
 
-/** A DC with quorum adapts these by itself, as any other change of the layout. */
+/** Quorum settings that a quorate DC adjusts automatically, through an ordinary membership change. */
 export interface QuorumStanding {
   /**
-   * The votes of these alone count now. Absent: of all nodes. A node that was added counts from when it joins, so that it
-   * can be added by nodes that would have no quorum with its vote; last_man_standing leaves out who has gone.
+   * The nodes whose votes count; all nodes if absent. A new node votes only once it has joined, so that adding it
+   * cannot cost the cluster its quorum. last_man_standing removes nodes that have left.
    */
   readonly voters?: readonly NodeName[];
-  /** auto_tie_breaker with a list of nodes: this one decides now. Absent: the first of the list. */
+  /** The current tie-breaker if auto_tie_breaker has a node list. If absent, the first node of the list. */
   readonly tieBreaker?: NodeName;
 }
 
 export interface MembershipNode {
   /** 1 to 2^31-1, unique. */
   readonly id: number;
-  /** One a link, 1 to 8, the same number for every node; the first one is link 0. */
+  /** One address for each link, starting with link 0. All nodes have the same number of links, from 1 to 8. */
   readonly addresses: readonly string[];
-  /** 0 and more; by default 1. */
+  /** 0 or more. The default is 1. */
   readonly votes: number;
 }
 
 export interface QuorumOptions {
   /** Default: the sum of all nodes' votes. */
   readonly expectedVotes?: number;
-  /** Two nodes: one alone is quorate (and fencing decides); implies wait_for_all. */
+  /** In a two-node cluster, one node is quorate alone and fencing resolves a split. Implies wait_for_all. */
   readonly twoNode: boolean;
-  /** Not quorate before all nodes were seen at once, once. */
+  /** The cluster first becomes quorate when all nodes are members at the same time. */
   readonly waitForAll: boolean;
-  /** Absent: off. */
+  /** Disabled if absent. */
   readonly autoTieBreaker?: TieBreaker;
   readonly lastManStanding: boolean;
   readonly lastManStandingWindowMs: Millis;
   readonly witness?: WitnessOptions;
 }
 
-/** Of two halves of the same size the one with that node stays quorate; of a list the first node that counts. */
+/** Selects the node whose partition stays quorate in an even split. From a list, the first voting node is used. */
 export type TieBreaker =
   | { readonly kind: "lowest" }
   | { readonly kind: "highest" }
   | { readonly kind: "nodes"; readonly nodes: readonly NodeName[] };
 
-/** A `quorate-witness`: votes of an arbitrator outside of the cluster. */
+/** A `quorate-witness`: an arbitrator outside the cluster that contributes votes. */
 export interface WitnessOptions {
   readonly address: string;
   readonly port: number;
   /** `ffsplit`: one vote, for one of two halves. `lms`: enough votes for the last node (corosync-qdevice(8)). */
   readonly algorithm: "ffsplit" | "lms";
-  /** Which of two equal parts gets the vote. */
+  /** Decides which of two equal partitions gets the vote. */
   readonly tieBreaker: TieBreaker;
 }
 
@@ -73,7 +72,7 @@ export const DEFAULT_QUORUM: QuorumOptions = {
   lastManStandingWindowMs: 10_000,
 };
 
-/** Between any two nodes. */
+/** The number of links between any two nodes. */
 export function linkCount(layout: MembershipConfig): number {
   const [first] = Object.values(layout.nodes);
   return first?.addresses.length ?? 1;
@@ -83,7 +82,7 @@ export function nodeIdsByName(layout: MembershipConfig): Readonly<Record<NodeNam
   return Object.fromEntries(sortedKeys(layout.nodes).map((name) => [name, layout.nodes[name]?.id ?? 0]));
 }
 
-/** By id, the order in which a tie is broken and a coordinator is found. */
+/** Node names sorted by id. This order breaks ties and selects the coordinator. */
 export function nodesById(layout: MembershipConfig): readonly NodeName[] {
   const id = (name: NodeName) => layout.nodes[name]?.id ?? 0;
   return sortedKeys(layout.nodes).sort((a, b) => id(a) - id(b) || compareNames(a, b));

@@ -1,7 +1,7 @@
 /**
- * Where a configuration names a node: what an administrator has to think of before that node is taken out of the cluster.
+ * Finds and removes a configuration's references to a node that is being removed from the cluster.
  *
- * Its attributes, constraints and topology levels are dropped with it, and so are fence devices that fence no other node.
+ * The node's attributes, constraints and fencing levels are deleted, as are fence devices that fence no other node.
  * Other fence devices lose its entry in their host lists and maps.
  */
 
@@ -22,7 +22,7 @@ type Device = Primitive | Template;
 const TARGET_PARAMS = ["pcmk_host_list", "pcmk_host_map"];
 const HOST_PARAMS = [...TARGET_PARAMS, "pcmk_delay_base"];
 
-/** One line each, as in `location l-web prefers lb3`. */
+/** Lists the objects that would be deleted with the node, such as `location l-web`. */
 export function mentionsOf(configuration: Configuration, node: string): readonly string[] {
   const { nodes, constraints, fencingTopology } = configuration;
   const attributes = Object.keys(nodes[node]?.attributes ?? {}).sort();
@@ -35,7 +35,7 @@ export function mentionsOf(configuration: Configuration, node: string): readonly
   ];
 }
 
-/** The same one when nothing names it. */
+/** Removes all references to the node. Returns the same object if there are none. */
 export function withoutNode(configuration: Configuration, node: string): Configuration {
   const isNamed = mentionsOf(configuration, node).length + devicesNaming(configuration, node).length > 0;
   if (!isNamed && !Object.hasOwn(configuration.nodes, node)) return configuration;
@@ -58,7 +58,7 @@ function namesNode(constraint: Constraint, node: string): boolean {
   return (constraint.kind === "location" || constraint.kind === "location-rule") && constraint.node === node;
 }
 
-/** Fence devices that name it and stay, as in `fence-all (pcmk_host_list)`. */
+/** Lists the shared fence devices that refer to the node, such as `fence-all (pcmk_host_list)`. */
 export function devicesNaming(configuration: Configuration, node: string): readonly string[] {
   return devicesOf(configuration).flatMap((device) => {
     const named = HOST_PARAMS.filter((name) => hostsOf(device, name).includes(node));
@@ -70,7 +70,7 @@ function dedicatedDevices(configuration: Configuration, node: string): readonly 
   return devicesOf(configuration).flatMap((device) => (isDedicated(device, node) ? [device.id] : []));
 }
 
-/** Such a device cannot just lose its host list: without one it would be asked to fence other nodes. */
+/** A dedicated device must be deleted: with an empty host list, it would be used to fence other nodes. */
 function isDedicated(device: Device, node: string): boolean {
   const targets = TARGET_PARAMS.flatMap((name) => hostsOf(device, name));
   return targets.length > 0 && targets.every((target) => target === node);

@@ -1,8 +1,8 @@
-/** Changes to the operations of a resource, each known by its name and how often it runs. */
+/** Edits a resource's operations, which are identified by name and interval. */
 import type { Millis } from "../model/duration.js";
 import type { OperationConfig, Values } from "./configuration.js";
 
-/** Of an operation that is there already the options are added to those that it has. */
+/** Adds an operation, or merges the options into an existing one. */
 export function withOperation(
   operations: readonly OperationConfig[],
   name: string,

@@ -1,4 +1,4 @@
-/** What one record of our own table says by itself, without regard to what was configured: for fail counts and displays. */
+/** Classifies an operation record without reference to the configuration, for fail counts and status output. */
 import { type ExitCode, OcfRc } from "../model/ocf.js";
 import type { Values } from "./configuration.js";
 import type { OperationRecord } from "./status.js";
@@ -9,7 +9,7 @@ export function isProbe(record: Pick<OperationRecord, "operation" | "interval">)
   return record.operation === "monitor" && record.interval === 0;
 }
 
-/** Between which nodes it migrates, where that is what it does (`CRM_meta_migrate_source` and `_target`). */
+/** The source and target of a migration, from `CRM_meta_migrate_source` and `_target`. Empty for other operations. */
 export function migrationEnds({
   operation,
   params,
@@ -23,16 +23,16 @@ export function migrationEnds({
 }
 
 /**
- * A notification changes nothing of what runs, and its result means nothing (Pacemaker Administration, "Clone Notifications"): the
- * status says nothing of it.
+ * Whether the operation is recorded in the status. Notifications are not, because they change no state and their
+ * results are ignored (Pacemaker Administration, "Clone Notifications").
  */
 export function leavesRecord({ operation }: Pick<OperationRecord, "operation">): boolean {
   return operation !== "notify";
 }
 
 /**
- * A probe only asks: whatever it finds, running or not, it has not failed. "Not installed" answers it too: what is not
- * installed does not run (Pacemaker Administration, "How Are OCF Return Codes Interpreted?").
+ * Whether the operation failed. A probe succeeds whether or not the resource is running, and "not installed" counts as
+ * not running (Pacemaker Administration, "How Are OCF Return Codes Interpreted?").
  */
 export function isFailedOperation(record: Result): boolean {
   if (record.outcome === "pending") return false;
@@ -41,18 +41,18 @@ export function isFailedOperation(record: Result): boolean {
   return withoutDegraded(record.rc) !== record.expectedRc;
 }
 
-/** It works, only not well. */
+/** Whether the agent reported that the resource is working but degraded. */
 export function isDegraded({ outcome, rc }: OperationRecord): boolean {
   return outcome === "complete" && withoutDegraded(rc) !== rc;
 }
 
-/** Running, or not running. */
+/** Whether the result says that the resource is running, promoted or stopped. */
 function isPlainAnswer({ outcome, rc }: Result): boolean {
   const plain = withoutDegraded(rc);
   return outcome === "complete" && (plain === OcfRc.ok || plain === OcfRc.notRunning || plain === OcfRc.promoted);
 }
 
-/** What is degraded is shown, and left alone. */
+/** Maps a degraded exit code to its healthy equivalent. A degraded resource is reported but not recovered. */
 export function withoutDegraded(rc: ExitCode): ExitCode {
   if (rc === OcfRc.degraded) return OcfRc.ok;
   return rc === OcfRc.degradedPromoted ? OcfRc.promoted : rc;

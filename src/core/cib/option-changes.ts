@@ -1,6 +1,6 @@
 /**
- * Setting and removing options one by one. Where they are in several sets, the change is made in those without a rule: what
- * is removed goes from all of them, what is set goes into the one that decides it, or into the last.
+ * Sets and removes individual options. Sets with a rule are left alone. An option is removed from all other sets, and
+ * is written to the set that currently supplies it, or else to the set with the highest precedence.
  */
 import type { AttributeSet, Values } from "./configuration.js";
 
@@ -9,7 +9,7 @@ export interface ValueChanges {
   readonly remove: readonly string[];
 }
 
-/** What is to be removed may be absent. The same object when nothing changes. */
+/** Applies the changes. Removing an absent option is not an error. Returns the same object if nothing changes. */
 export function changedValues(values: Values, { set, remove }: ValueChanges): Values {
   const kept = Object.entries(values).filter(([name]) => !remove.includes(name) || Object.hasOwn(set, name));
   const after = new Map([...kept, ...Object.entries(set)]);
@@ -18,7 +18,7 @@ export function changedValues(values: Values, { set, remove }: ValueChanges): Va
   return same ? values : Object.fromEntries(after);
 }
 
-/** The same list when nothing changes. */
+/** Applies the changes. Returns the same array if nothing changes. */
 export function changedSets(sets: readonly AttributeSet[], { set, remove }: ValueChanges): readonly AttributeSet[] {
   const certain = sets.filter(({ rule }) => !rule).sort((a, b) => a.score - b.score);
   const last = certain.at(-1);

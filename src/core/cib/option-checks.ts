@@ -1,8 +1,8 @@
 /**
- * Checks of names and values, the same for every place where an administrator sets options.
+ * Validates ids, option names and option values.
  *
- * Names and values become command lines, environment variables and lines on a fence agent's standard input: a control
- * character in one of them could pass for the end of it, so none is let in.
+ * Names and values end up in command lines, environment variables and a fence agent's standard input. Control
+ * characters are rejected because they could inject another line or argument.
  */
 
 import type { Values } from "./configuration.js";
@@ -12,14 +12,14 @@ import { checkValue, findOption, namesOf, type OptionSpec, type ValueKind } from
 import type { Path } from "./path.js";
 import { whyUnsupported } from "./unsupported.js";
 
-/** Ids of resources and constraints: XML ids of plain letters, so that every tool can write them unquoted. */
+/** Ids are restricted to ASCII XML ids, so that every tool can print them unquoted. */
 export function checkId(issues: Issues, path: Path, what: string, id: string): void {
   if (/^[A-Za-z_][A-Za-z0-9_.-]*$/.test(id) && id.length <= LIMITS.nameLength && !(id in {})) return;
   const rule = 'begin with a letter and use letters, digits, ".", "_" and "-"';
   issues.keyError(path, `${what} ${shown(id)} is no name: ${rule}`);
 }
 
-/** Names of parameters and attributes; `:` and `#` as in `master-db:0` and `#health-disk`. */
+/** Validates a parameter or attribute name. `:` and `#` are allowed, as in `master-db:0` and `#health-disk`. */
 export function checkName(issues: Issues, path: Path, name: string): boolean {
   if (/^[A-Za-z_#][A-Za-z0-9_.:#-]*$/.test(name) && name.length <= LIMITS.nameLength && !(name in {})) return true;
   issues.keyError(path, `${shown(name)} is no name: use letters, digits, ".", "_" and "-"`);
@@ -28,14 +28,14 @@ export function checkName(issues: Issues, path: Path, name: string): boolean {
 
 export function checkText(issues: Issues, path: Path, what: string, text: string): boolean {
   if (utf8Length(text) > LIMITS.valueBytes) issues.error(path, `${what} is longer than ${LIMITS.valueBytes} bytes`);
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: this check rejects them
   else if (/[\0-\x08\x0a-\x1f\x7f]/.test(text))
     issues.error(path, `${what} is ${shown(text)}, but must be one line without control characters`);
   else return true;
   return false;
 }
 
-/** Names free, values any text. */
+/** Validates user-defined options, which may have any well-formed name and value. */
 export function checkFreeValues(issues: Issues, path: Path, values: Values): void {
   for (const [name, value] of Object.entries(values)) {
     checkName(issues, [...path, name], name);
@@ -51,7 +51,7 @@ export function checkOptionValue(issues: Issues, path: Path, name: string, kind:
 
 type Place = Parameters<typeof whyUnsupported>[0];
 
-/** One option of a table: known, supported, and of the right kind. */
+/** Checks that an option is in `table`, is supported, and has a valid value. */
 export function checkOption(
   issues: Issues,
   path: Path,

@@ -1,4 +1,4 @@
-/** One option that an administrator may set: its name, what its values look like, and what it does. */
+/** Option specifications, and the parser that validation and `readOption` share. The tables are in registry.ts. */
 import { parseBoolean } from "../model/boolean.js";
 import { formatDuration, parseDuration } from "../model/duration.js";
 import { assertNever, invariant } from "../model/invariant.js";
@@ -29,7 +29,7 @@ type Parsed<K extends ValueKind> = K extends { readonly values: readonly (infer 
       text: string;
     }[K["kind"]];
 
-/** What reading the option `Name` of a table yields. Undefined only for options without a default. */
+/** The type of the option `Name` of a table. Undefined only for options without a default. */
 export type OptionValue<Spec extends OptionSpec, Name> = Spec extends unknown
   ? Name extends Spec["name"]
     ? Parsed<Spec["value"]> | (Spec["byDefault"] extends "" ? undefined : never)
@@ -37,34 +37,34 @@ export type OptionValue<Spec extends OptionSpec, Name> = Spec extends unknown
   : never;
 
 export interface OptionTraits {
-  /** Other names of the option. If several are set, the newest name wins. */
+  /** Aliases of the option. If several are set, the newest name wins. */
   readonly newName?: string;
   readonly oldName?: string;
   /** Why the option is accepted but does nothing. Setting it produces a warning. */
   readonly noEffect?: string;
-  /** It is read outside the scheduler, where rules are not evaluated. Setting it under a rule produces a warning. */
+  /** The option is read outside the scheduler, which alone evaluates rules. Setting it under a rule is a warning. */
   readonly ignoresRules?: true;
 }
 
 export interface OptionSpec extends OptionTraits {
   readonly name: string;
   readonly value: ValueKind;
-  /** As it would be written; empty when there is none, or when it depends on other options. */
+  /** The default in configuration syntax. Empty if there is none, or if it depends on other options. */
   readonly byDefault: string;
-  /** One line, for help. */
+  /** One or two sentences, shown in help and in the option reference. */
   readonly about: string;
 }
 
-/** What is wrong with a value, as the end of a sentence: `, but must be ...`. Undefined when it can be read. */
+/** Why a value is invalid. `expected` completes the phrase "must be ..."; `hint` is the closest valid keyword. */
 export interface ValueComplaint {
   readonly expected: string;
   readonly hint?: string;
 }
 
-/** In place of a time: the cluster works it out. */
+/** The value of a `derivable` duration that asks the cluster to compute it. */
 export const DERIVED = -1;
 
-/** Newest first. */
+/** The option's name and aliases, newest first. */
 export function namesOf({ newName, name, oldName }: OptionSpec): readonly string[] {
   return [newName, name, oldName].filter((each) => each !== undefined);
 }
@@ -162,7 +162,7 @@ function hintFor(value: ValueKind, text: string): { readonly hint?: string } {
   return hint === undefined ? {} : { hint };
 }
 
-/** Where a value is one of a few words: these. */
+/** The keywords that an option of this type accepts. Empty for numbers, durations and text. */
 export function valueWords(value: ValueKind): readonly string[] {
   switch (value.kind) {
     case "boolean":
@@ -176,7 +176,7 @@ export function valueWords(value: ValueKind): readonly string[] {
   }
 }
 
-// ---- short forms for the tables ----
+// ---- value types for the registry ----
 
 export const BOOLEAN = { kind: "boolean" } as const;
 export const TEXT = { kind: "text" } as const;
@@ -184,7 +184,7 @@ export const ROLE = { kind: "role" } as const;
 export const SCORE = { kind: "score", least: -INFINITY } as const;
 export const COUNT = { kind: "integer", least: 0, most: 1_000_000 } as const;
 export const DURATION = { kind: "duration", least: 0 } as const;
-/** Nothing can be done in no time. */
+/** A timeout of 0 would fail every operation. */
 export const TIMEOUT = { kind: "duration", least: 1 } as const;
 
 export function oneOf<const Word extends string>(...values: readonly Word[]) {

@@ -1,7 +1,6 @@
 /**
- * The path of a part of a configuration, in the names of the cluster document: `["resources", "web", "vip", "params",
- * "ip"]` is a parameter of a group's member, `["constraints", "l-web", "node"]` the node of a location constraint.
- * A list's items are numbered from 0.
+ * The path of a configuration element, using the keys of the cluster YAML document. For example, `["resources", "web",
+ * "vip", "params", "ip"]` is a parameter of a group member. List indexes start at 0.
  */
 export type Path = readonly string[];
 

@@ -1,6 +1,6 @@
 /**
- * Pins: location constraints that `crm resource move --pin` and `ban` leave, under the names of the field
- * (`cli-prefer-RSC`, `cli-ban-RSC-on-NODE`), and that `clear` takes away again.
+ * The location constraints that `crm resource move --pin` and `ban` create and `clear` removes. They have Pacemaker's
+ * ids: `cli-prefer-RSC` and `cli-ban-RSC-on-NODE`.
  */
 import type { NodeName, ResourceId } from "../model/names.js";
 import { INFINITY, type Score } from "../model/score.js";
@@ -10,7 +10,7 @@ export function isPin(constraint: Constraint): constraint is LocationConstraint 
   return constraint.kind === "location" && /^cli-(prefer|ban|standby)-/.test(constraint.id);
 }
 
-/** A score above zero keeps the resource there, any other keeps it away. */
+/** Creates a `cli-prefer` constraint if `score` is positive, and a `cli-ban` constraint otherwise. */
 export function pin(
   resource: ResourceId,
   node: NodeName,

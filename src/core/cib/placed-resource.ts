@@ -1,13 +1,12 @@
 import type { Clone, Configuration, Resource } from "./configuration.js";
 import type { Path } from "./path.js";
 
-/** A resource with its path. */
 export interface PlacedResource {
   readonly path: Path;
   readonly resource: Resource;
 }
 
-/** Every resource, those in groups and clones among them, each behind the one that it is in. */
+/** All resources with their paths, each parent before its children. */
 export function placedResources(configuration: Configuration): readonly PlacedResource[] {
   return configuration.resources.flatMap((resource) => placed(resource, ["resources"]));
 }

@@ -1,10 +1,10 @@
 /**
- * What options amount to where no rule is looked at: outside of the scheduler, which knows the facts that rules ask
- * about. The fencer reads a device's parameters so, the daemon the cluster's options.
+ * Resolves options without evaluating rules. Code outside the scheduler uses this: the fencer for device parameters,
+ * and the daemon for cluster properties.
  */
 import type { AttributeSet, Configuration, Primitive, Values } from "./configuration.js";
 
-/** It counts before all others, whatever their scores (Pacemaker Explained, "CIB Properties"). */
+/** This set overrides all others, regardless of score (Pacemaker Explained, "CIB Properties"). */
 export const FOREMOST_SET = "cib-bootstrap-options";
 
 export function plainProperties({ properties, propertySets }: Configuration): Values {
@@ -26,7 +26,7 @@ export function plainValues(plain: Values | undefined, sets: readonly AttributeS
   return Object.assign({}, plain, ...certain.map(({ values }) => values));
 }
 
-/** What a primitive and its template say together. */
+/** Merges a primitive's parameters and meta-attributes with those of its template. */
 export function plainOptions(
   primitive: Primitive,
   { templates = [] }: Configuration,

@@ -1,7 +1,7 @@
 /**
- * A configuration without what validation finds wrong in it: for an administrator who takes over what another cluster
- * manager ran, was told what this one cannot do, and wants the rest. Each time the smallest part is left out that the
- * finding is about: an option, an operation, a resource, a constraint; and then whatever makes no sense without it.
+ * Removes the invalid parts of a configuration, for a forced import from another cluster manager. Each pass removes the
+ * smallest element that an error refers to (an option, operation, resource or constraint). Later passes remove the
+ * elements that depended on it.
  */
 import type {
   AttributeSet,
@@ -20,7 +20,7 @@ import { type ValidationContext, validateConfiguration } from "./validation.js";
 
 export interface Remainder {
   readonly configuration: Configuration;
-  /** Why something was left out, in the order in which it was found. */
+  /** The errors that caused removals, in the order in which they were found. */
   readonly leftOut: readonly Issue[];
 }
 
@@ -29,7 +29,7 @@ export function withoutErrors(configuration: Configuration, context: ValidationC
   let remaining = configuration;
   for (let before = ""; ; ) {
     const errors = validateConfiguration(remaining, context).filter(({ severity }) => severity === "error");
-    // From the last to the first, so that parts that are counted keep their numbers until it is their turn.
+    // Remove from last to first, so that the list indexes in the remaining paths stay valid.
     const next = errors.reduceRight((sofar, { path }) => without(sofar, path), remaining);
     const found = JSON.stringify(errors);
     if (errors.length === 0 || found === before) return { configuration: remaining, leftOut };
@@ -72,7 +72,7 @@ function without(configuration: Configuration, [section, name = "", ...rest]: Pa
   }
 }
 
-/** The named one as `change` makes it; without it where that gives nothing. */
+/** Applies `change` to the named entry, and removes the entry if the result is undefined. */
 function mapped<T>(
   record: Readonly<Record<string, T>>,
   name: string,
@@ -94,7 +94,7 @@ function withoutIn<T extends { readonly id: string }>(
   return list.flatMap((item) => (item.id === id ? (change(item, rest) ?? []) : [item]));
 }
 
-/** Of plain values the named one; of sets the named value of one, or all of a set with a rule that cannot be read. */
+/** Removes one plain value, one value of a set, or a whole set if its rule is invalid. */
 function optionsWithout<P extends string, S extends string>(
   owner: { readonly [K in P]?: Values } & { readonly [K in S]?: readonly AttributeSet[] },
   plain: P,
@@ -165,7 +165,7 @@ function bodyWithout<T extends Primitive | Template>(body: T, [part, ...rest]: P
   }
 }
 
-/** `NAME` or, where several have that name, `NAME NUMBER`; then what of it. */
+/** The path starts with the operation's name, followed by an index if several operations have that name. */
 function operationsWithout(operations: readonly OperationConfig[], [name, ...rest]: Path): readonly OperationConfig[] {
   const named = operations.filter((operation) => operation.name === name);
   const [number, path] = named.length > 1 ? [Number(rest[0]), rest.slice(1)] : [0, rest];

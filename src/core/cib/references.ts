@@ -1,16 +1,15 @@
 /**
- * Where a configuration names its own objects: constraints, tags, fencing levels, templates and access control lists, all by id.
+ * References by id from constraints, tags, fencing levels and ACLs to other objects.
  *
- * One walk serves all who care: `related` reads the ids that it meets, a renaming gives them back changed, a removal gives
- * nothing back for what is gone. What names nothing any more is gone, too; a level of fencing without one of its devices is
- * none, for all of them are needed.
+ * One traversal is used to list, rename and remove references. An object that loses a required reference is removed
+ * too. A fencing level is removed if it loses any device, because it needs all of them.
  */
 
 import { assertNever } from "../model/invariant.js";
 import { withNewIds } from "./acl-permission.js";
 import type { AclRole, AclTarget, Configuration, Constraint, FencingLevel, ResourceSet, Tag } from "./configuration.js";
 
-/** What an object is called from now on; undefined: it is gone. */
+/** Maps an id to its new id, or to undefined if the object was removed. */
 export type Renaming = (id: string) => string | undefined;
 
 export function referredBy(constraint: Constraint): readonly string[] {
@@ -30,7 +29,7 @@ function collected(walk: (see: Renaming) => unknown): readonly string[] {
   return ids;
 }
 
-/** All but the tree of resources itself. */
+/** Rewrites all references. The resource tree itself is not changed. */
 export function withReferences(configuration: Configuration, rename: Renaming): Configuration {
   const { tags, aclRoles, aclTargets } = configuration;
   return {
@@ -68,7 +67,7 @@ function withConstraint(constraint: Constraint, rename: Renaming): Constraint | 
   }
 }
 
-/** Undefined when one of the parts is. */
+/** Overwrites fields of `whole`. Returns undefined if any new value is undefined. */
 function all<T extends object, P extends Partial<{ [K in keyof T]: T[K] | undefined }>>(
   parts: P,
   whole: T,
@@ -76,7 +75,7 @@ function all<T extends object, P extends Partial<{ [K in keyof T]: T[K] | undefi
   return Object.values(parts).includes(undefined) ? undefined : { ...whole, ...parts };
 }
 
-/** `fewest` members make sense; sets that are empty do not. */
+/** Drops empty sets. Returns undefined if fewer than `minMembers` members remain in total. */
 function withSets<T extends { readonly sets: readonly ResourceSet[] }>(
   owner: T,
   rename: Renaming,
@@ -98,12 +97,12 @@ function withTag(tag: Tag, rename: Renaming): Tag | undefined {
   return members.length === 0 ? undefined : { ...tag, members };
 }
 
-/** Never less of them: a permission about something that is gone grants nothing, and may forbid what comes back by that name. */
+/** Permissions are never removed: one on a deleted object is harmless, and a `deny` must apply if the id is reused. */
 function withPermissions(role: AclRole, rename: Renaming): AclRole {
   return { ...role, permissions: role.permissions.map((text) => withNewIds(text, (id) => rename(id) ?? id)) };
 }
 
-/** A user without a role may do nothing, and keeps that. */
+/** A user who loses all roles stays in the list, with no access. */
 function withRoles(target: AclTarget, rename: Renaming): AclTarget {
   return { ...target, roles: target.roles.flatMap((id) => rename(id) ?? []) };
 }

@@ -1,15 +1,15 @@
 /**
- * What a reload means for what is known of a resource on its node: it runs with the parameters of now, as if it had been started with
- * them. When it was started, and what it became since, stays as it was.
+ * Updates a resource's operation history after a reload, as if the resource had been started with the new parameters.
+ * Only the digests change.
  */
 import { OcfRc } from "../model/ocf.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "./status.js";
 
 type Operations = NodeStatus["operations"];
 
-/** Records that tell with which parameters it runs, the best witness first. */
+/** The operations whose records can carry the current digest, in order of preference. */
 const WITNESSES = ["start", "migrate_from", "monitor"] as const;
-/** Others that do: of these it is not known any more. */
+/** Operations whose digests are also outdated by a reload. */
 const OTHERS = ["promote", "demote"] as const;
 
 export function isReload({ operation, outcome, rc }: OperationRecord): boolean {

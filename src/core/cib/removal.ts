@@ -1,8 +1,8 @@
 /**
- * A configuration without some of its objects.
+ * Removes objects from a configuration.
  *
- * What a group or a clone held stays, in its place, unless it is named, too; a group or clone that is left with nothing goes with it.
- * What else refers to something that is gone (constraints, tags, fencing levels) is named: an administrator may not have thought of it.
+ * The members of a removed group or clone take its place, unless they are removed too. A group or clone that becomes
+ * empty is removed. Constraints, tags and fencing levels that are affected are reported to the caller.
  */
 import { type Configuration, type Resource, targetName } from "./configuration.js";
 import { FOREMOST_SET } from "./plain-values.js";
@@ -15,7 +15,7 @@ const OPTIONS = [
 ] as const;
 const TOPOLOGY = "fencing_topology";
 
-/** What has no id of its own, by the name under which it is shown: sets of options, and the fencing topology. */
+/** The ids by which property sets, defaults and the fencing topology are shown and can be deleted. */
 export function sectionIds(configuration: Configuration): readonly string[] {
   const sets = OPTIONS.flatMap(([plain, sets, usual]) => {
     if (configuration[sets]) return configuration[sets].map(({ id }) => id || usual);
@@ -26,9 +26,9 @@ export function sectionIds(configuration: Configuration): readonly string[] {
 
 export interface Removal {
   readonly configuration: Configuration;
-  /** Groups and clones that were left with nothing. */
+  /** Groups and clones that were removed because they became empty. */
   readonly emptied: readonly string[];
-  /** As in `colocation c-web`: changed, or gone, because they refer to something that is gone. */
+  /** Objects that were changed or removed because they referred to a removed one, such as `colocation c-web`. */
   readonly referring: readonly string[];
 }
 
@@ -78,7 +78,7 @@ function withoutEmptyLists(configuration: Configuration): Configuration {
   };
 }
 
-/** In place of one resource: itself, less of it, what it held, or nothing. */
+/** Returns the resources that replace `resource`: itself with fewer members, its former members, or none. */
 function remaining(resource: Resource, gone: ReadonlySet<string>, emptied: string[]): readonly Resource[] {
   const left = below(resource).flatMap((child) => remaining(child, gone, emptied));
   if (gone.has(resource.id)) return left;
@@ -89,7 +89,7 @@ function remaining(resource: Resource, gone: ReadonlySet<string>, emptied: strin
   }
   if (resource.kind === "group") return [{ ...resource, members: left.filter((each) => each.kind === "primitive") }];
   const [child] = left;
-  // A clone holds one resource: of a group that is gone the members cannot all stay in it.
+  // A clone has exactly one child, so it cannot hold the members of a removed group.
   if (left.length === 1 && (child?.kind === "primitive" || child?.kind === "group")) return [{ ...resource, child }];
   emptied.push(resource.id);
   return left;

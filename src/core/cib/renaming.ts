@@ -1,4 +1,4 @@
-/** An object under another id, with everything that refers to it. Whether the new one is free is for validation. */
+/** Renames an object and updates all references to it. Validation detects a clash with an existing id. */
 import type { Configuration } from "./configuration.js";
 import { withEachResource } from "./each-resource.js";
 import { withReferences } from "./references.js";

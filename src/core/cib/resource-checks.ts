@@ -1,6 +1,6 @@
 /**
- * Checks of resources: names, nesting, options, operations. What only an agent knows (which parameters it has) is not
- * decided here but where its meta-data can be read.
+ * Validates resources: ids, nesting, options and operations. Agent parameters are validated in src/agents, which has
+ * the agents' metadata.
  */
 
 import { isValidDuration, MAX_DURATION_DAYS, parseDuration } from "../model/duration.js";
@@ -69,7 +69,7 @@ function checkGroup(issues: Issues, path: Path, group: Group, known: Known): voi
   for (const member of group.members) checkBelow(issues, path, member, group.id, known);
 }
 
-/** A fence device runs anywhere and is used from everywhere; copies of it would only watch the same device. */
+/** Every node can use a fence device wherever it runs, so there is no reason to group or clone one. */
 function checkBelow(issues: Issues, path: Path, child: Clone["child"], parent: string, known: Known): void {
   if (child.kind === "primitive" && child.agent.class === "stonith")
     issues.keyError(
@@ -125,7 +125,7 @@ function checkTracing(issues: Issues, path: Path, meta: Values, agent: AgentName
     issues.error([...path, TRACE_DIRECTORY], `${TRACE_DIRECTORY} is ${shown(directory)}, but must begin with /`);
 }
 
-/** What is no agent that the cluster runs as a program. */
+/** The error messages for agent classes that cannot be traced. */
 const OTHER_RECORDS: Partial<Record<AgentName["class"], string>> = {
   stonith: "a fence device is not traced by the cluster: set its parameter debug_file, if its agent has one",
   systemd: "a unit of systemd has no agent to be traced: its journal says more (journalctl --unit)",
@@ -133,7 +133,7 @@ const OTHER_RECORDS: Partial<Record<AgentName["class"], string>> = {
 
 function checkAgent(issues: Issues, path: Path, agent: AgentName): void {
   for (const part of [agent.type, ...(agent.provider === undefined ? [] : [agent.provider])]) {
-    // Becomes part of a path below the folder of the agents.
+    // The name becomes part of a file path below the agent directory.
     if (!/^[A-Za-z0-9_][A-Za-z0-9_.+@-]{0,254}$/.test(part))
       issues.error(path, `agent ${shown(part)} is no name of an agent`);
   }
@@ -153,7 +153,7 @@ function checkParams(
   });
 }
 
-/** What a node can give, or a resource takes: whole numbers. */
+/** Validates the utilization of a node or a resource. */
 export function checkUtilization(
   issues: Issues,
   path: Path,
@@ -180,7 +180,7 @@ function checkFenceDevice(issues: Issues, path: Path, params: Values, nodes: rea
   }
 }
 
-/** It becomes a line `NAME=VALUE` on a fence agent's standard input. */
+/** The value becomes the name in a `NAME=VALUE` line on the fence agent's standard input. */
 function checkArgument(issues: Issues, path: Path, value: string): void {
   if (/^[A-Za-z_][A-Za-z0-9_-]*$/.test(value)) return;
   issues.error(path, `pcmk_host_argument is ${shown(value)}, but must be the name of a parameter, or none`);
@@ -201,7 +201,7 @@ function checkHosts(
   for (const host of hosts) if (!nodes.includes(host)) unknownName(issues, path, "value", "node", host, nodes);
 }
 
-/** `NODE:PORT` each, separated by `;` or spaces. */
+/** Validates a list of `NODE:PORT` entries, separated by `;` or spaces. */
 function checkHostMap(issues: Issues, path: Path, what: string, text: string, nodes: readonly string[]): boolean {
   const entries = text.split(/[;\s]+/).filter((entry) => entry !== "");
   const broken = entries.find((entry) => !/^[^:]+:.+$/.test(entry));
@@ -219,7 +219,7 @@ function checkHostMap(issues: Issues, path: Path, what: string, text: string, no
   return true;
 }
 
-/** One time for all nodes, or one by node. */
+/** Validates either a single duration or a list of `NODE:DURATION` entries. */
 function checkDelay(issues: Issues, path: Path, what: string, text: string, nodes: readonly string[]): void {
   if (text.includes(":") && !checkHostMap(issues, path, what, text, nodes)) return;
   const entries = text.includes(":") ? text.split(/[;\s]+/).filter((entry) => entry !== "") : [text];
@@ -241,7 +241,7 @@ function checkOperations(issues: Issues, path: Path, operations: readonly Operat
   }
 }
 
-/** As the cluster document writes them: one of a name by its name, several of a name numbered below it. */
+/** As in the cluster YAML document, the path has an index only if several operations have the same name. */
 function operationPaths(path: Path, operations: readonly OperationConfig[]): Path[] {
   const counted = new Map<string, number>();
   return operations.map(({ name }) => {

@@ -1,32 +1,30 @@
 /**
- * Which members of resource sets are related (Pacemaker Explained, "Resource Sets"), for whoever has the sets as they are
- * written and for whoever knows what they stand for.
+ * Which members of adjacent resource sets a constraint relates (Pacemaker Explained, "Resource Sets").
  *
- * Within a set each member is related to its neighbour, unless the set says `sequential: false`. Between two sets of an order a
- * set that says `sequential: true` is spoken for by the member nearest to the other one, of others all count; between two
- * sets of a colocation only those of a set that says `sequential: false` all count.
+ * In an ordering constraint, a set with `sequential: true` is represented by the member nearest to the other set, and
+ * any other set by all members. In a colocation, only a set with `sequential: false` is represented by all members.
  */
 interface Set<T> {
   readonly members: readonly T[];
   readonly sequential?: boolean | undefined;
 }
 
-/** Of two sets in an order the second waits for these of the first... */
+/** The members of an ordered set that the next set waits for. */
 export function lastInOrder<T>({ members, sequential }: Set<T>): readonly T[] {
   return sequential ? members.slice(-1) : members;
 }
 
-/** ... and these of the second are what waits. */
+/** The members of an ordered set that wait for the previous set. */
 export function firstInOrder<T>({ members, sequential }: Set<T>): readonly T[] {
   return sequential ? members.slice(0, 1) : members;
 }
 
-/** Of two colocated sets these of the first follow... */
+/** The members of a colocated set that depend on the next set. */
 export function followersIn<T>({ members, sequential }: Set<T>): readonly T[] {
   return sequential === false ? members : members.slice(0, 1);
 }
 
-/** ... these of the second. */
+/** The members of a colocated set that the previous set depends on. */
 export function followedIn<T>({ members, sequential }: Set<T>): readonly T[] {
   return sequential === false ? members : members.slice(-1);
 }

@@ -1,6 +1,6 @@
 /**
- * Ids that a text does not say (of rules and their conditions, of operations, fencing levels, resource sets, recipients of alerts) taken
- * from the configuration in force, wherever that says otherwise the same: what was shown and given back is unchanged.
+ * Restores the ids that a text format omits (of rules, conditions, operations, fencing levels, resource sets and alert
+ * recipients) from the current configuration. Printing a configuration and loading it again then changes nothing.
  */
 import type {
   AttributeSet,
@@ -38,7 +38,7 @@ function levelName(level: FencingLevel): string {
   return `${targetName(level)} ${level.index}`;
 }
 
-/** Each as it was, if it says the same. */
+/** Replaces each item with its counterpart in `base` if they are equivalent. */
 function restoredList<T>(list: readonly T[], base: readonly T[], nameOf: (item: T) => string): readonly T[] {
   const known = new Map(base.map((item) => [nameOf(item), item]));
   return list.map((item) => {
@@ -109,7 +109,7 @@ interface NumberedOperation {
   readonly operation: OperationConfig;
 }
 
-/** Two of one name and interval are told apart by their order. */
+/** Operations with the same name and interval are distinguished by their order. */
 function numbered(operations: readonly OperationConfig[]): readonly NumberedOperation[] {
   const counts = new Map<string, number>();
   return operations.map((operation) => {
@@ -120,7 +120,7 @@ function numbered(operations: readonly OperationConfig[]): readonly NumberedOper
   });
 }
 
-/** But for ids that one of them leaves out: printed as a CIB everything has one. */
+/** Deep equality that ignores an id that only one side has. */
 function saysTheSame(now: unknown, before: unknown): boolean {
   if (typeof now !== "object" || now === null || typeof before !== "object" || before === null) return now === before;
   if (Array.isArray(now) || Array.isArray(before)) return sameList(now, before);
@@ -134,7 +134,7 @@ function sameList(now: unknown, before: unknown): boolean {
   return now.every((item, index) => saysTheSame(item, before[index]));
 }
 
-/** Of one condition `or` is the same as `and`. */
+/** In a rule with one condition, `or` is equivalent to `and`. */
 function withPlainBoolean(value: object): Readonly<Record<string, unknown>> {
   const { conditions } = value as { conditions?: unknown };
   return Array.isArray(conditions) && conditions.length === 1 ? { ...value, boolean: "and" } : { ...value };

@@ -1,8 +1,8 @@
 /**
- * A revision: one state of the configuration, with who, when and why.
+ * A revision is one version of the configuration, with its author, time and comment.
  *
- * Its version says which of two is newer: first the epoch of the view in which it was written, then its number. Of two
- * sides of a split the one that could still agree on a view after the other wins, whatever the clocks say.
+ * Versions are ordered by the epoch of the view that wrote them, then by number. After a partition, the revision from
+ * the later view therefore wins, regardless of clocks.
  */
 
 import type { ResourceId } from "../model/names.js";
@@ -20,7 +20,7 @@ export interface RevisionVersion {
 export interface Revision {
   readonly version: RevisionVersion;
   readonly author: string;
-  /** Milliseconds since 1970, of the DC that wrote it. */
+  /** Milliseconds since the epoch, by the clock of the DC that wrote the revision. */
   readonly time: number;
   readonly comment: string;
   /** The lowest feature level that can store this revision (feature-level.ts). Absent means level 1. */
@@ -30,17 +30,17 @@ export interface Revision {
   readonly secrets?: SecretValues;
   /** Cluster keys and join tokens. Never sent to a client. */
   readonly credentials?: Credentials;
-  /** What it changed: the version in force when it was written. Absent for the first one of a chain. */
+  /** The version that was current when this revision was written. Absent for the first revision. */
   readonly parent?: RevisionVersion;
   /** The id of the client request that this revision applies. */
   readonly requestId?: string;
   /** Set if this revision undoes its parent, which some member could not store. */
   readonly revertsParent?: boolean;
-  /** Absent: that of quorate.yaml is still in force. */
+  /** The membership configuration. If absent, the one in quorate.yaml applies. */
   readonly layout?: MembershipConfig;
   /**
-   * The layout is changing from this one: until the next revision a view needs the quorum of both, so that no two parts
-   * of the cluster can be quorate by two different layouts.
+   * The previous membership configuration, during a change (joint consensus). Until the next revision, a view needs
+   * quorum under both, so that two partitions cannot be quorate under different configurations.
    */
   readonly layoutBefore?: MembershipConfig;
 }

@@ -1,14 +1,14 @@
-/** Checks of sets of options and of rules: that they can be read, and that each condition says what it needs to say. */
+/** Validates attribute sets and rules. */
 import { calendarFields, parseTime } from "../model/iso8601.js";
 import type { AttributeSet, Condition, DateCondition, Rule, Values } from "./configuration.js";
 import { type Issues, shown } from "./issue.js";
 import { checkText } from "./option-checks.js";
 import type { Path } from "./path.js";
 
-/** Of one option: its name, known and supported, and its value; and which set it is in, if any. */
+/** Validates a group of options. `set` is the attribute set that contains them, if any. */
 export type CheckValues = (path: Path, values: Values, set?: AttributeSet) => void;
 
-/** Options as plain values, or in sets that are numbered below the same path. */
+/** Calls `check` for the plain values and for each set. A set's path ends in its index. */
 export function checkValuesOrSets(
   issues: Issues,
   path: Path,

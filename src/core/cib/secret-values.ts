@@ -1,11 +1,12 @@
 /**
- * Secrets: parameters whose values are kept out of the configuration. There stands `lrm://`, as Pacemaker's cibsecret writes it; the value
- * is beside the configuration in the same revision. So it is on every node's disk, mode 600, before anybody is told that it is set; a node
- * that joins later is given it with the rest; and nothing that shows, compares or saves configurations ever has it.
+ * Secret parameters. As with Pacemaker's cibsecret, the configuration contains the placeholder `lrm://`.
  *
- * What an agent is given, and what tells whether its parameters have changed, has the values in place: to keep a value elsewhere restarts
- * nothing, and to change it does what a changed parameter does.
- * A secret lasts as long as its parameter says `lrm://`.
+ * The value is stored beside the configuration in the same revision. It is therefore on every member's disk (mode 600)
+ * before the change is acknowledged, is replicated to nodes that join later, and never appears in a printed
+ * configuration. It is deleted when its placeholder is removed.
+ *
+ * Agents and parameter digests use the real values. Stashing a value thus restarts nothing, and changing one has the
+ * same effect as changing any other parameter.
  */
 import type { ResourceId } from "../model/names.js";
 import { allResources, type Configuration, type Values } from "./configuration.js";
@@ -16,20 +17,20 @@ import { withParams } from "./secrets.js";
 
 export const SECRET_MARK = "lrm://";
 
-/** `set` a value; `stash` the one that is there; `unstash`: back into the configuration; `delete` the parameter. */
+/** `stash` turns an existing parameter into a secret, and `unstash` moves the value back into the configuration. */
 export const SECRET_CHANGES = ["set", "stash", "unstash", "delete"] as const;
 
 export interface SecretChange {
   readonly resource: ResourceId;
   readonly name: string;
   readonly change: (typeof SECRET_CHANGES)[number];
-  /** Of `set`. */
+  /** Only for `set`. */
   readonly value?: string;
 }
 
 type Kept = Pick<Revision, "configuration" | "secrets">;
 
-/** The configuration with the values in place, for whoever runs agents with it. */
+/** Returns the configuration with the placeholders replaced by their values, for running agents. */
 export function withSecretValues({ configuration, secrets }: Kept): Configuration {
   if (!secrets) return configuration;
   return withParams(configuration, (owner, name, value) => {
@@ -37,7 +38,7 @@ export function withSecretValues({ configuration, secrets }: Kept): Configuratio
   });
 }
 
-/** Those that the configuration still speaks of, and the first that it speaks of and that is not there. */
+/** Returns the secrets that the configuration still uses. `missing` names the first placeholder without a value. */
 export function secretsFor(
   configuration: Configuration,
   secrets: SecretValues = {},
@@ -59,7 +60,7 @@ export function secretOf(secrets: SecretValues = {}, owner: string, name: string
   return values && Object.hasOwn(values, name) ? values[name] : undefined;
 }
 
-/** Names of parameters that a resource has as secrets. */
+/** The names of a resource's secret parameters. */
 export function secretNames(configuration: Configuration, resource: ResourceId): readonly string[] {
   const found = allResources(configuration).find(({ id }) => id === resource);
   const params = found?.kind === "primitive" ? found.params : {};

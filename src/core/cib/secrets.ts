@@ -1,6 +1,6 @@
 /**
- * Passwords in a configuration: parameters, also of alerts, whose name begins with `passw`. They are shown as `******`, and a
- * configuration that was shown, edited and given back takes them from the one in force.
+ * Passwords: parameters of resources and alerts whose names start with `passw`. They are shown as `******`. When an
+ * edited configuration is loaded again, obscured values are restored from the current one.
  */
 import type { Alert, AttributeSet, Clone, Configuration, Group, Resource, Values, XmlNote } from "./configuration.js";
 
@@ -10,14 +10,14 @@ export function isSecretName(name: string): boolean {
   return name.startsWith("passw");
 }
 
-/** `isSecret`: of a parameter, by its name. */
+/** Obscures the parameters whose names satisfy `isSecret`. */
 export function obscureSecrets(configuration: Configuration, isSecret = isSecretName): Configuration {
   const obscured = withParams(configuration, (_id, name, value) => (isSecret(name) ? OBSCURED : value));
   const { xmlNotes } = configuration;
   return xmlNotes ? { ...obscured, xmlNotes: xmlNotes.map(obscuredNote) } : obscured;
 }
 
-/** An obscured value that `base` does not know stays as it is: validation refuses it. */
+/** Restores obscured values from `base`. A value that `base` lacks stays obscured, and validation refuses it. */
 export function restoreSecrets(configuration: Configuration, base: Configuration): Configuration {
   const known = new Map<string, string>();
   withParams(base, (owner, name, value) => {
@@ -29,7 +29,7 @@ export function restoreSecrets(configuration: Configuration, base: Configuration
   });
 }
 
-/** `owner`: the resource, template or alert, and the number of the set where there are several. */
+/** `owner` is the id of a resource, template or alert, followed by the set's index if the value is in a set. */
 type Replace = (owner: string, name: string, value: string) => string;
 
 export function withParams(configuration: Configuration, replace: Replace): Configuration {
@@ -94,7 +94,7 @@ function inValues(values: Values, owner: string, replace: Replace): Values {
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, replace(owner, name, value)]));
 }
 
-/** Of a parameter that is written twice, or elsewhere by reference, the text is in the notes, too. */
+/** XML notes contain the text of duplicate and referenced parameters, so they can contain passwords too. */
 function obscuredNote(note: XmlNote): XmlNote {
   const obscured = <T extends { readonly xml?: string }>(child: T): T =>
     child.xml === undefined ? child : { ...child, xml: child.xml.replace(/<nvpair [^>]*>/g, obscuredPair) };

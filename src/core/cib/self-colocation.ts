@@ -1,7 +1,7 @@
 /**
- * Colocations of something with itself, or with a part of it: such a constraint says nothing, and the scheduler passes it over,
- * so whoever wrote it should know. Through sets, tags and templates it is easily overlooked: a warning. One that names the same
- * resource twice cannot be meant at all: an error.
+ * Detects colocations of a resource with itself or with one of its members, which the scheduler ignores. Naming the
+ * same resource twice in a simple colocation is an error. An overlap through groups, sets, tags or templates is a
+ * warning.
  */
 import type { ResourceId } from "../model/names.js";
 import { allResources, type ColocationConstraint, type Configuration, type ResourceSet } from "./configuration.js";
@@ -40,7 +40,7 @@ function saysNothing(one: ResourceId, other: ResourceId): string {
   return `a colocation of ${what} says nothing, and is passed over`;
 }
 
-/** What a name stands for: a resource with all that is in it; of a tag or template, all that it is of. */
+/** Expands each id to the resources that it covers: a resource's descendants, a tag's members or a template's users. */
 class Names {
   private readonly parts = new Map<ResourceId, ReadonlySet<ResourceId>>();
 

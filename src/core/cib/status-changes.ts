@@ -1,8 +1,8 @@
 /**
- * The status table: how a change alters it.
+ * Applies changes to the cluster status.
  *
- * Never: a node's own copy of what it did itself is overwritten by an older word of the DC's; the result of an earlier
- * call, which a change of the view held up, hides that the same operation has been ordered anew.
+ * Never: a node's record of its own operation is overwritten by an older record from the DC.
+ * Never: the result of an earlier call, delayed by a view change, replaces the record of a newer call.
  */
 
 import type { Millis } from "../model/duration.js";
@@ -22,10 +22,10 @@ import {
   type QuorumStatus,
 } from "./status.js";
 
-/** So many records are kept. */
+/** The number of fencing records that are kept. */
 export const FENCING_HISTORY = 100;
 
-/** A retry that this many newer changes of the same list have overtaken is no longer recognised. */
+/** A retried request is recognised as a duplicate only while its id is among this many recent ones. */
 const KEPT_REQUEST_IDS = 100;
 
 export function applyChanges(table: ClusterStatus, changes: readonly StatusChange[], self: NodeName): ClusterStatus {

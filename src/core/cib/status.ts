@@ -1,9 +1,9 @@
 /**
- * Status: what is known of the nodes and of what runs on them. Never written by an administrator, never on disk: after
- * a restart of everything it is found again by probes.
+ * The status section: the state of the nodes and of their resources. It is kept in memory only, and is rebuilt by
+ * probes after a full cluster restart.
  *
- * The DC holds the table of all nodes and every member of its view a copy; an action is in the table, as `pending`,
- * before the node that shall do it is told. So whoever becomes DC next knows everything that could be active anywhere.
+ * The DC holds the status and replicates it to every member. An action is recorded as `pending` before it is
+ * dispatched, so the next DC knows about every resource that could be active.
  */
 
 import type { Millis } from "../model/duration.js";
@@ -13,32 +13,32 @@ import type { ViewId } from "../model/view-id.js";
 import type { AgentName, Values } from "./configuration.js";
 
 export interface ClusterStatus {
-  /** Every node of the node list. */
+  /** Has an entry for every configured node. */
   readonly nodes: Readonly<Record<NodeName, NodeStatus>>;
   /** Newest last, bounded. */
   readonly fencing: readonly FencingRecord[];
-  /** Moves and restarts that an operator asked for and that are not finished. */
+  /** Unfinished move, restart and fence requests. */
   readonly wishes: readonly OneShotRequest[];
   /** The ids of the latest move requests, oldest first. */
   readonly requestIds?: readonly string[];
-  /** Absent until a DC has judged. */
+  /** Absent until a DC has evaluated quorum. */
   readonly quorum?: QuorumStatus;
-  /** Of addresses that nodes outside of the view could still hold. Absent: nobody could hold any. */
+  /** Address leases that nodes outside the view may hold. Absent if there can be none. */
   readonly leases?: LeaseWord;
   /** Why the last scheduler run failed. A failed verification affects some resources; an exception affects all. */
   readonly schedulerError?: string;
 }
 
-/** Whether leased addresses may be given to somebody else (core/lease/lease.ts). */
+/** Whether leased addresses may be reassigned to another node (core/lease/lease.ts). */
 export interface LeaseWord {
   readonly over: boolean;
-  /** Wall clock of the DC: when the last lease has run out for certain. */
+  /** The time by which all leases have certainly expired, on the DC's wall clock. */
   readonly until: number;
 }
 
 /**
- * The DC's verdict on its view. Only the DC knows all that it rests on (the newest layout, the witness's votes), so the
- * other members do not judge: they show its word, and take it for nothing outside of that view.
+ * The DC's quorum result, valid only in `view`. Members do not compute quorum themselves, because only the DC has all
+ * the inputs: the newest membership configuration and the witness's votes.
  */
 export interface QuorumStatus {
   readonly view: ViewId;
@@ -46,32 +46,32 @@ export interface QuorumStatus {
   readonly votes: number;
   readonly expected: number;
   readonly need: number;
-  /** `2 of 3 votes`, for people. */
+  /** For display, such as `2 of 3 votes`. */
   readonly note: string;
 }
 
 /**
- * - `unseen`: never in a view that this cluster remembers; it could be running anything
- * - `member`: in the view and asked
- * - `lost`: fell out of the view without a word: unclean until fenced
- * - `fenced`: confirmed off (or rebooted) by a fence device or an administrator; runs nothing
- * - `left`: said good-bye with everything stopped
+ * - `unseen`: not in any view that the cluster remembers; it could be running anything
+ * - `member`: in the current view
+ * - `lost`: dropped out of the view unexpectedly; unclean until fenced
+ * - `fenced`: confirmed off or rebooted by a fence device or an administrator
+ * - `left`: stopped its resources and left cleanly
  */
 export type NodeState = "unseen" | "member" | "lost" | "fenced" | "left";
 
 export interface NodeStatus {
   readonly state: NodeState;
-  /** Of the daemon whose operations these are; 0 before it was ever seen. */
+  /** The incarnation of the daemon that ran these operations. 0 if the node has never been seen. */
   readonly incarnation: number;
-  /** Of the last view in which it was a member, as far as is known here: of two words about a node the later one counts. */
+  /** The epoch of the last view known to include the node. When two records are merged, the higher epoch wins. */
   readonly epoch: number;
-  /** A member since it started while there was quorum: `no-quorum-policy: suicide` is about such nodes only. */
+  /** Whether the node has been in a quorate view since it started. `no-quorum-policy=suicide` applies only then. */
   readonly wasQuorate?: boolean;
   /** The ids of the latest requests that changed this node's attributes, oldest first. */
   readonly requestIds?: readonly string[];
-  /** Of a lost one that is not given up yet (core/node/fencer/restart-grace.ts). */
+  /** Set while a lost node's daemon is given time to restart before the node is fenced (restart-grace.ts). */
   readonly awaited?: Awaited;
-  /** That daemon has a watchdog that resets its machine so long after it was fed last (core/fencing/watchdog.ts). 0: nobody counts on it. */
+  /** The timeout of the node's watchdog (core/fencing/watchdog.ts). 0 if watchdog fencing cannot rely on it. */
   readonly watchdogMs?: Millis;
   /** Attributes that last until the node restarts: `fail-count-RSC#OP_INTERVAL`, `shutdown`... */
   readonly attributes: Values;
@@ -82,40 +82,40 @@ export interface NodeStatus {
   readonly operations: Readonly<Record<string, OperationRecord>>;
 }
 
-/** The daemon of a node has ended and may come back. Wall clock of the DC. */
+/** The grace period for an exited daemon to restart, on the DC's wall clock. */
 export interface Awaited {
   readonly since: number;
   readonly until: number;
 }
 
-/** Whether the operation ended, and how, before its exit code is even looked at. */
+/** How an operation ended, independent of its exit code. */
 export type OperationOutcome = "pending" | "complete" | "timed-out" | "not-run";
 
 export interface OperationRecord {
-  /** The instance as its node knows it: copies of an anonymous clone share the child's id. */
+  /** The resource id on its node. Instances of an anonymous clone all use the id of the cloned resource. */
   readonly resource: ResourceId;
   readonly agent: AgentName;
   readonly operation: string;
-  /** 0: not recurring. */
+  /** 0 for an operation that does not recur. */
   readonly interval: Millis;
-  /** Counts up on its node: of two records the higher one happened later. */
+  /** Increases with each call on a node. */
   readonly callId: number;
   readonly outcome: OperationOutcome;
-  /** What the agent exited with; for a probe the expected code may be 7. Meaningless while pending. */
+  /** The agent's exit code. Meaningless while the operation is pending. */
   readonly rc: ExitCode;
-  /** What the planner expected: 0, or 7 for a probe of something that should not run, or 8 for promoted. */
+  /** The exit code that the scheduler expected: 0, 7 (not running) or 8 (promoted). */
   readonly expectedRc: ExitCode;
   readonly exitReason: string;
-  /** Wall clock of its node, when this exit code was first seen. */
+  /** When this exit code was first returned, on the node's wall clock. */
   readonly lastRcChange: number;
   readonly execMs: Millis;
   readonly queueMs: Millis;
-  /** Of the parameters that it ran with: tells whether they have changed since. */
+  /** A digest of the operation's parameters, used to detect changes. */
   readonly digest: string;
-  /** Where the agent can be reloaded: of those parameters whose change needs a restart all the same, and their names. */
+  /** If the agent supports reload: the digest and names of the parameters whose change still requires a restart. */
   readonly restartDigest?: string;
   readonly restartNames?: readonly string[];
-  /** Of the two halves of a migration. */
+  /** Set for `migrate_to` and `migrate_from`. */
   readonly migrateSource?: NodeName;
   readonly migrateTarget?: NodeName;
 }
@@ -126,43 +126,43 @@ export interface FencingRecord {
   readonly id: string;
   readonly target: NodeName;
   readonly action: FencingAction;
-  /** `CLIENT@NODE` that asked, as in `quorated@lb1`. */
+  /** The requester as `CLIENT@NODE`, such as `quorated@lb1`. */
   readonly origin: string;
-  /** The node that ran the device; empty while none has. */
+  /** The node that ran the fence agent. Empty until one has. */
   readonly delegate: NodeName;
   readonly device: ResourceId;
   readonly state: "pending" | "succeeded" | "failed";
   readonly reason: string;
-  /** While it is pending what it waits for, what was tried, what comes next; afterwards what went wrong, and what follows. */
+  /** For display: the attempts so far, any errors, and what happens next. */
   readonly progress: string;
-  /** Wall clock when it ended, or began while it is pending. */
+  /** Wall-clock time of completion, or of the request while it is pending. */
   readonly time: number;
-  /** While it counts on the target's watchdog: wall clock of the DC, when that has reset it for certain. */
+  /** During watchdog fencing: the time by which the target has certainly reset, on the DC's wall clock. */
   readonly until?: number;
-  /** Of a shot that was confirmed: what the device took for it. */
+  /** How long the device took, if fencing succeeded. */
   readonly tookMs?: Millis;
-  /** An operator has seen it: it is shown no longer, and counts as before. */
+  /** An administrator has cleared the record. It is hidden from status output but otherwise still applies. */
   readonly seen?: boolean;
 }
 
-/** A one-time request: it ends when it is done and leaves nothing behind in the configuration. */
+/** An administrator's request that is dropped once it is fulfilled and does not change the configuration. */
 export type OneShotRequest =
   | {
       readonly kind: "move";
       readonly resource: ResourceId;
-      /** Where to, or away from where. */
+      /** The node to move to, or the node to move away from. */
       readonly to?: NodeName;
       readonly from?: NodeName;
     }
   | {
       readonly kind: "restart";
       readonly resource: ResourceId;
-      /** Per node the call id at the time of the request: an instance that started later has been restarted. */
+      /** Each node's call id at the time of the request. An instance with a later start has been restarted. */
       readonly after: Readonly<Record<NodeName, number>>;
     }
   | { readonly kind: "fence"; readonly node: NodeName; readonly action?: Exclude<FencingAction, "on"> };
 
-/** `vip_monitor_10000`: the field's name of an operation, one record each in a node's history. */
+/** Pacemaker's key for an operation in a node's history, such as `vip_monitor_10000`. */
 export function operationKey(resource: ResourceId, operation: string, interval: Millis): string {
   return `${resource}_${operation}_${interval}`;
 }

@@ -1,8 +1,8 @@
 /**
- * Two changes of one configuration that were made at the same time, put together: each side's changes on top of what both began with.
+ * Three-way merge of two concurrent changes to the same base configuration. The caller validates the result.
  *
- * Never: one side undoes the other without a word. Where both changed the same thing differently, its path is named and nothing is put
- * together. Whether the whole makes sense is for validation.
+ * Never: one side silently overwrites the other. If both changed the same value differently, the merge fails and
+ * reports the conflicting paths.
  */
 import { sameData } from "../model/deep-equal.js";
 import type { Configuration } from "./configuration.js";
@@ -18,7 +18,7 @@ export function reconcile(base: Configuration, ours: Configuration, theirs: Conf
   return paths.length > 0 ? { kind: "conflict", paths } : { kind: "merged", configuration };
 }
 
-/** Undefined stands for what is not there. */
+/** Merges one value. Undefined represents an absent value. */
 function merged(base: unknown, ours: unknown, theirs: unknown, path: Path, conflicts: Path[]): unknown {
   if (sameData(ours, base) || sameData(ours, theirs)) return theirs;
   if (sameData(theirs, base)) return ours;
@@ -49,14 +49,14 @@ interface Named {
   readonly id: string;
 }
 
-/** Resources, constraints, tags...: a list of objects that can be told apart. */
+/** Whether the value is a list of objects with unique ids, such as resources or constraints. */
 function isNamed(value: unknown): value is readonly Named[] {
   if (!Array.isArray(value)) return false;
   const ids = value.map((item) => (isRecord(item) ? item.id : undefined));
   return ids.every((id) => typeof id === "string" && id !== "") && new Set(ids).size === ids.length;
 }
 
-/** In the order of whoever changed it; what the other side has added follows. */
+/** Merges by id. The side that reordered the list determines the order; the other side's additions are appended. */
 function mergedList(
   base: readonly Named[],
   ours: readonly Named[],

@@ -1,9 +1,9 @@
 /**
- * Tracing: of which runs of its agent a resource wants a record, and where (`crm resource trace`).
+ * Decides which agent runs are traced (`crm resource trace`).
  *
- * It is said in the primitive's meta-attributes, which no agent is given: so nothing is restarted, reloaded or monitored anew for it, no fail
- * count is forgotten, and the next run is recorded already. `trace` is `all`, or words such as `start`, `probe`, `monitor` (those that
- * recur) and `monitor:10s`.
+ * The settings are meta-attributes that agents do not receive, so changing them causes no restart or reload and applies
+ * from the next run. `trace` is `all`, or a list of selectors such as `start`, `probe`, `monitor` (recurring monitors
+ * only) and `monitor:10s`.
  */
 import { formatDuration, type Millis, parseDuration } from "../model/duration.js";
 import type { ResourceId } from "../model/names.js";
@@ -16,11 +16,11 @@ export const TRACE_DIRECTORY = "trace-directory";
 export const ALL_RUNS = "all";
 export const TRACEABLE: readonly string[] = [...OPERATION_NAMES, "probe"];
 
-/** What is wanted for one run. */
+/** The trace settings for one run. */
 export interface Trace {
-  /** By default one of the daemon's. */
+  /** The default is the daemon's trace directory. */
   readonly directory?: string;
-  /** Parameters that nobody may read there, besides passwords. */
+  /** Parameters to mask in the trace, in addition to passwords. */
   readonly hidden?: readonly string[];
 }
 
@@ -34,13 +34,13 @@ interface Wish {
   readonly trace: Trace;
 }
 
-/** `resource`: as the configuration names it, not one of its copies. */
+/** The trace settings for a run, or undefined if it is not traced. `resource` has no instance number. */
 export function traceOf(configuration: Configuration, resource: ResourceId, run: Run): Trace | undefined {
   const wish = wishesOf(configuration).get(resource);
   return wish?.words.some((word) => covers(word, run)) ? wish.trace : undefined;
 }
 
-/** Every operation of every resource asks, and hardly any is traced. */
+/** Cached, because every operation looks up its settings. */
 const known = new WeakMap<Configuration, ReadonlyMap<ResourceId, Wish>>();
 
 function wishesOf(configuration: Configuration): ReadonlyMap<ResourceId, Wish> {
@@ -59,7 +59,7 @@ function readWishes(configuration: Configuration): ReadonlyMap<ResourceId, Wish>
   return wishes;
 }
 
-/** The words of `trace`. */
+/** Splits the `trace` meta-attribute into selectors. */
 export function tracedRuns(text: string | undefined): readonly string[] {
   return (text ?? "").split(/\s+/).filter(Boolean);
 }
@@ -72,7 +72,7 @@ function covers(word: string, { operation, interval }: Run): boolean {
   return every === undefined ? operation !== "monitor" || interval > 0 : parseDuration(every) === interval;
 }
 
-/** What is wrong with the text, as the end of a sentence. */
+/** Why a `trace` value is invalid, as a phrase that starts with "must be". Undefined if it is valid. */
 export function traceComplaint(text: string): string | undefined {
   const isWord = (word: string) => {
     const [name = "", every, ...more] = word.split(":");
@@ -85,7 +85,7 @@ export function traceComplaint(text: string): string | undefined {
     : "must be all, or operations such as start, probe, monitor or monitor:10s";
 }
 
-/** One word for runs of that operation; an interval of 0 means any. */
+/** Formats the selector for an operation. An interval of 0 selects all intervals. */
 export function tracedRun(operation: string, interval: Millis): string {
   return interval > 0 ? `${operation}:${formatDuration(interval)}` : operation;
 }

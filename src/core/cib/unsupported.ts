@@ -1,13 +1,12 @@
 /**
- * What Pacemaker has and a cluster of ours cannot carry out yet, in one place: refused with `not supported yet`, so that
- * nobody relies on an option that is read and then ignored. An entry goes when the feature comes. What only the scheduler
- * needs to know is not here.
+ * Pacemaker options that Quorate does not implement yet. They are refused, so that an administrator cannot rely on an
+ * option that is silently ignored.
  */
 import { parseBoolean } from "../model/boolean.js";
 
 type Place = "property" | "resource-meta" | "operation" | "fence-device";
 
-/** Not with any value but those listed, which say the same as leaving it out. */
+/** Each unsupported option, with the values that are still accepted because they equal the default behaviour. */
 const OPTIONS: Readonly<Record<Place, Readonly<Record<string, readonly string[]>>>> = {
   property: {
     "shutdown-lock": ["false"],
@@ -23,7 +22,7 @@ const OPTIONS: Readonly<Record<Place, Readonly<Record<string, readonly string[]>
   "fence-device": {},
 };
 
-/** What the refusal says of it; undefined when it is supported. */
+/** The error message for an unsupported option or value. Undefined if it is supported. */
 export function whyUnsupported(place: Place, name: string, value: string): string | undefined {
   const table = OPTIONS[place];
   const harmless = Object.hasOwn(table, name) ? table[name] : undefined;

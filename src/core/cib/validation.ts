@@ -1,10 +1,9 @@
 /**
- * Does a configuration make sense? Everything that can be told from itself and from the list of nodes: unknown names,
- * options that do not exist or have a value of the wrong kind, ids that are used twice, constraints that nothing could
- * obey. All findings at once, each with the path of what is wrong; a reader turns paths into lines.
+ * Validates a configuration against the node list: unknown names, invalid options, duplicate ids and unsatisfiable
+ * constraints. All issues are reported at once, each with a path that the format readers map to a source position.
  *
- * No change may introduce an error, but a configuration stored by an older version can have some. What an
- * agent's parameters are is for src/agents, which can ask the agent.
+ * No change may introduce an error, but a configuration stored by an older version can have some. Agent parameters are
+ * validated in src/agents, which has the agents' metadata.
  */
 
 import type { NodeName } from "../model/names.js";
@@ -90,7 +89,7 @@ export function isError({ severity }: Issue): boolean {
   return severity === "error";
 }
 
-/** Leaves out list positions, which shift when a neighbour is added or removed. */
+/** Identifies an issue without list positions, which shift when a neighbour is added or removed. */
 function issueKey({ path, message }: Issue): string {
   return JSON.stringify([path.filter((key) => !/^\d+$/.test(key)), message]);
 }
@@ -143,7 +142,7 @@ function checkNodes(issues: Issues, { nodes }: Configuration, names: readonly No
   }
 }
 
-/** Resources, templates, tags, constraints, alerts and roles share one space of ids, as in the CIB. */
+/** Resources, templates, tags, constraints, alerts and roles share one id namespace, as in the CIB. */
 function checkTwins(issues: Issues, configuration: Configuration): void {
   const seen = new Set<string>();
   const all: (readonly [string, Path])[] = [
@@ -160,7 +159,7 @@ function checkTwins(issues: Issues, configuration: Configuration): void {
   }
 }
 
-/** Nothing of a lost node can be recovered then, which is seldom what was meant. */
+/** With fencing enabled and no device, the resources of a lost node are never recovered automatically. */
 function warnOfMissingFencing(issues: Issues, configuration: Configuration): void {
   const { properties, propertySets = [] } = configuration;
   const all = Object.assign({}, properties, ...[...propertySets].reverse().map(({ values }) => values));

@@ -1,12 +1,12 @@
 /**
- * The part of XPath with which access control lists name elements: steps from the root or from anywhere, a tag or `*`, and conditions on
- * attributes, as in `//primitive[@id='vip']/meta_attributes/nvpair[@name='target-role']`. What is beyond that is not read at all, so no
- * list can mean something else here than it says.
+ * The XPath subset that ACLs support: child and descendant steps, a tag or `*`, and attribute predicates, as in
+ * `//primitive[@id='vip']/meta_attributes/nvpair[@name='target-role']`. Anything else is rejected, so that a permission
+ * is never misinterpreted.
  */
 import type { Values } from "./configuration.js";
 
 interface Step {
-  /** Anywhere below the one before, and not right below it. */
+  /** True for a descendant step (`//`), false for a child step (`/`). */
   readonly deep: boolean;
   readonly tag: string;
   readonly conditions: readonly { readonly name: string; readonly value?: string }[];
@@ -20,7 +20,7 @@ const PREDICATE = String.raw`\[\s*${CONDITION}(?:\s+and\s+${CONDITION})*\s*\]`;
 const STEP = String.raw`(//?)(\*|${NAME})((?:${PREDICATE})*)`;
 const WHOLE = new RegExp(`^(?:${STEP})+$`);
 
-/** Undefined: more than is supported, or no XPath. */
+/** Returns undefined if the text is malformed or outside the supported subset. */
 export function parseXPath(text: string): XPath | undefined {
   if (!WHOLE.test(text)) return undefined;
   return [...text.matchAll(new RegExp(STEP, "g"))].map(([, slashes, tag = "", predicates = ""]) => ({
@@ -38,7 +38,7 @@ function conditionsIn(predicates: string): Step["conditions"] {
   });
 }
 
-/** Whether it selects the last of these elements, each of which is the child of the one before; the first is the root. */
+/** Whether the XPath selects the last element of `chain`, which is a path that starts at the root. */
 export function selects(xpath: XPath, chain: readonly CibElement[]): boolean {
   const [last, target] = [xpath.at(-1), chain.at(-1)];
   if (!last || !target || !fits(last, target)) return false;

@@ -1,6 +1,6 @@
 /**
- * How the layout changes when a machine with a valid join token asks to become a node. A node that is already in the
- * layout with the same addresses needs no change. The same name with other addresses is refused.
+ * Decides how the membership configuration changes when a machine with a valid join token asks to join. A node that is
+ * already configured with the same addresses needs no change. The same name with other addresses is refused.
  */
 
 import type { Values } from "../cib/configuration.js";
@@ -11,7 +11,7 @@ import type { MembershipEdit } from "../quorum/membership-edits.js";
 
 export interface Guest {
   readonly node: NodeName;
-  /** One a link. */
+  /** One address for each link. */
   readonly addresses: readonly string[];
 }
 
@@ -28,14 +28,14 @@ export function admit(layout: MembershipConfig, { node, addresses }: Guest): Adm
   return { kind: "refused", code: "already-so", message };
 }
 
-/** With two_node goes what came with it: three nodes need not wait for all of them after a power cut. */
+/** A third node ends `two_node`, and with it `wait_for_all`: after a power failure, two of three nodes suffice. */
 function endOfTwo({ quorum }: MembershipConfig): readonly MembershipEdit[] {
   return quorum.twoNode ? [{ kind: "quorum", set: { two_node: "false", wait_for_all: "false" }, remove: [] }] : [];
 }
 
 /**
- * What the quorum of a cluster that has just grown lacks. Asked when the new node has joined, and not before: a first node that
- * waits for a second one that never came would not start alone again.
+ * The quorum options to set after the cluster has grown, if any. Call this only after the new node has joined: with
+ * `two_node`, a first node whose peer never arrived could not restart alone.
  */
 export function quorumForSize({ nodes, quorum }: MembershipConfig): Values | undefined {
   const two = Object.keys(nodes).length === 2;

@@ -1,14 +1,14 @@
 /**
- * What the configuration of a new cluster says from the beginning, for everybody to see and change.
+ * The initial configuration of a new cluster. These defaults are written out so that administrators can see them.
  *
- * Failures count in a sliding window: three within ten minutes, and a resource goes elsewhere; an old one bans nobody. A resource
- * stays where it is while nothing speaks for another node. Fencing is on by default, and stays on: the cluster waits for a device.
+ * A resource moves after three failures within ten minutes, and otherwise stays where it is unless another node scores
+ * higher. Fencing stays enabled, so a lost node's resources are not recovered until a fence device is configured.
  */
 import { type Configuration, EMPTY_CONFIGURATION } from "../cib/configuration.js";
 
 const FAILURE_WINDOW = { "migration-threshold": "3", "failure-timeout": "10min" };
 
-/** `adminAddress`: floats, so that the cluster can be reached at one address. */
+/** `adminAddress` is an optional floating IP address at which the cluster can be reached. */
 export function firstConfiguration(adminAddress: string | undefined): Configuration {
   const rscDefaults = { "resource-stickiness": "1", ...FAILURE_WINDOW };
   return { ...EMPTY_CONFIGURATION, rscDefaults, resources: adminAddress === undefined ? [] : [adminIp(adminAddress)] };

@@ -1,4 +1,4 @@
-/** Booleans as operators write them: true/yes/on/y/1 and false/no/off/n/0, any case. Undefined for anything else. */
+/** Parses true/yes/on/y/1 and false/no/off/n/0, ignoring case. Returns undefined for anything else. */
 export function parseBoolean(text: string): boolean | undefined {
   const word = text.trim().toLowerCase();
   if (["true", "yes", "on", "y", "1"].includes(word)) return true;

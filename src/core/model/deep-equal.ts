@@ -1,4 +1,4 @@
-/** Plain data that says the same, whatever the order of its keys. */
+/** Structural equality of JSON-like data. The order of keys is ignored. */
 import { sortedKeys } from "./names.js";
 
 export function sameData(a: unknown, b: unknown): boolean {

@@ -1,4 +1,4 @@
-/** Durations as operators write them (`10`, `20s`, `500ms`, `2min`, `1h`, `PT10S`); a bare number counts seconds. */
+/** Parses and formats durations: `20s`, `500ms`, `2min`, `1h`, ISO 8601 (`PT10S`), or a bare number of seconds. */
 export type Millis = number;
 
 const UNITS: Readonly<Record<string, number>> = {
@@ -21,10 +21,10 @@ export const MAX_DURATION_DAYS = 10_000;
 /** ISO 8601. Existing configurations omit the `T` (`P10S`), but `M` means minutes only after `T` or hours. */
 const ISO_DURATION =
   /^P(?=.)(?:(\d+)Y)?(?:(\d+)M)?(?:(\d+)W)?(?:(\d+)D)?(?:T(?=.))?(?:(\d+)H)?(?:(?<=[TH])(\d+)M)?(?:(\d+)S)?$/;
-/** For each group of `ISO_DURATION`. A year counts as 365 days and a month as 30. */
+/** The unit of each group of `ISO_DURATION`. A year counts as 365 days and a month as 30. */
 const ISO_UNITS = [365 * DAY_MS, 30 * DAY_MS, 7 * DAY_MS, DAY_MS, 3_600_000, 60_000, 1000];
 
-/** False for NaN, too. */
+/** Whether a duration is between 0 and `MAX_DURATION_DAYS`. False for NaN. */
 export function isValidDuration(ms: number): boolean {
   return ms >= 0 && ms <= MAX_DURATION_DAYS * DAY_MS;
 }
@@ -39,12 +39,12 @@ export function parseDuration(text: string): Millis | undefined {
   return isValidDuration(ms) ? ms : undefined;
 }
 
-/** The shortest spelling that reads back to the same value: `10s`, `500ms`, `0s`. */
+/** Formats a duration so that it parses back to the same value: `10s`, `500ms`, `0s`. */
 export function formatDuration(ms: Millis): string {
   return ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`;
 }
 
-/** For people, to whom the seconds of an hour do not matter: `90 s`, `12 min`, `3 h`. */
+/** Formats a rounded duration for messages: `90 s`, `12 min`, `3 h`. */
 export function durationInWords(ms: Millis): string {
   const seconds = Math.ceil(ms / 1000);
   if (seconds < 120) return `${seconds} s`;

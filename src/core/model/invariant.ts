@@ -1,6 +1,6 @@
 /**
- * Guards for our own state. They stay on in production: a broken invariant means that a decision would rest on
- * nonsense, and stopping is safer than acting. What comes from outside is parsed and refused instead, never asserted.
+ * Assertions about internal state. They stay enabled in production, because stopping is safer than acting on corrupt
+ * state. External input is validated and refused, never asserted.
  */
 export class InvariantViolation extends Error {
   constructor(

@@ -15,7 +15,7 @@ export function parseIpAddress(text: string): IpAddress | undefined {
   return groups && { family: 6, canonical: groups.map((group) => group.toString(16)).join(":") };
 }
 
-/** False for what a host cannot have as its own: unspecified, multicast and broadcast addresses. */
+/** False for unspecified, multicast and broadcast addresses, which cannot be assigned to a host. */
 export function isHostAddress(address: IpAddress): boolean {
   if (address.family === 6)
     return address.canonical !== "0:0:0:0:0:0:0:0" && !/^ff[0-9a-f]{2}:/.test(address.canonical);

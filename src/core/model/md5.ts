@@ -1,6 +1,6 @@
 /**
- * MD5 (RFC 1321) of text as UTF-8, in hexadecimal. For digests that Pacemaker's histories hold: to see that parameters have
- * changed, never to keep anything safe.
+ * MD5 (RFC 1321) of UTF-8 text, in hexadecimal. Used only for Pacemaker-compatible parameter digests, which detect
+ * changed parameters. Never use it for security.
  */
 
 const SHIFTS = [7, 12, 17, 22, 5, 9, 14, 20, 4, 11, 16, 23, 6, 10, 15, 21] as const;

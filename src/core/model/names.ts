@@ -1,4 +1,4 @@
-/** Words that everything shares. Names are compared by code point, never by locale, so every node sorts alike. */
+/** Node and resource names. They are compared by code unit, never by locale, so that all nodes sort them alike. */
 export type NodeName = string;
 export type ResourceId = string;
 
@@ -10,7 +10,7 @@ export function sortedNames<T extends string>(names: Iterable<T>): T[] {
   return [...names].sort(compareNames);
 }
 
-/** The keys of a record in the order of names: iterate with this wherever a decision could depend on the order. */
+/** A record's keys in sorted order. Use this wherever a result could depend on the order of iteration. */
 export function sortedKeys<T>(record: Readonly<Record<string, T>>): string[] {
   return Object.keys(record).sort(compareNames);
 }

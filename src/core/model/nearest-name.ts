@@ -1,12 +1,10 @@
 /**
- * The name that a person most likely meant: the candidate with the fewest typing errors between it and the word.
- *
- * Typing errors are a letter too many, missing, wrong, or two neighbours swapped. A third of the letters may be wrong,
- * and upper and lower case count as the same letter; beyond that a suggestion would confuse more than it helps.
+ * Finds "did you mean" suggestions by case-insensitive edit distance. At most a third of the characters may differ; a
+ * more distant suggestion would only confuse.
  */
 const LONGEST_NAME = 80;
 
-/** Of equally near candidates the first one. Undefined when none is near. */
+/** Returns the closest candidate (the first one on a tie), or undefined if none is close enough. */
 export function nearestName(word: string, candidates: Iterable<string>): string | undefined {
   if (word === "" || word.length > LONGEST_NAME) return undefined;
   let nearest: string | undefined;

@@ -1,4 +1,4 @@
-/** OCF exit codes (OCF Resource Agent API 1.1, section "Exit status codes") and their words in status output. */
+/** OCF exit codes (OCF Resource Agent API 1.1, "Exit status codes") and their descriptions in status output. */
 export const OcfRc = {
   ok: 0,
   error: 1,
@@ -14,7 +14,7 @@ export const OcfRc = {
   degradedPromoted: 191,
 } as const;
 
-/** An exit code as an agent returned it: 0 to 255, not only the ones that the standard names. */
+/** An agent's exit code: 0 to 255, including codes that the standard does not define. */
 export type ExitCode = number;
 
 const WORDS: Readonly<Record<number, string>> = {

@@ -1,17 +1,16 @@
 /**
- * Chance that a pure machine can carry in its state: the same seed gives the same numbers.
- *
- * mulberry32: 32 bits of state, good enough to keep two nodes from waiting equally long; not for secrets.
+ * A seeded pseudo-random number generator (mulberry32) whose 32-bit state a pure state machine can store. Suitable for
+ * jitter, not for secrets.
  */
 
-/** Any text, such as a node's name with its incarnation. */
+/** Derives a seed from text, such as a node name and its incarnation (FNV-1a). */
 export function seedOf(text: string): number {
   let seed = 2166136261;
   for (let index = 0; index < text.length; index++) seed = Math.imul(seed ^ text.charCodeAt(index), 16777619);
   return seed >>> 0;
 }
 
-/** A number from 0 up to, not including, 1, and the seed for the next one. */
+/** Returns a number in [0, 1) and the next seed. */
 export function nextChance(seed: number): { readonly value: number; readonly seed: number } {
   const next = (seed + 0x6d2b79f5) >>> 0;
   let mixed = Math.imul(next ^ (next >>> 15), 1 | next);

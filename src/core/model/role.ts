@@ -1,4 +1,4 @@
-/** What an instance is, or should be, on a node. `Started` is the active role of what cannot be promoted. */
+/** The role of a resource instance on a node. `Started` is the active role of resources that are not promotable. */
 export type Role = "Stopped" | "Started" | "Unpromoted" | "Promoted";
 
 const SPELLINGS: Readonly<Record<string, Role>> = {
@@ -10,7 +10,7 @@ const SPELLINGS: Readonly<Record<string, Role>> = {
   master: "Promoted",
 };
 
-/** Accepts the older words Master and Slave, in any case, as the configurations of the field still hold them. */
+/** Parses a role, ignoring case. Also accepts the legacy names Master and Slave. */
 export function parseRole(text: string): Role | undefined {
   const word = text.toLowerCase();
   return Object.hasOwn(SPELLINGS, word) ? SPELLINGS[word] : undefined;

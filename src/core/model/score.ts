@@ -1,8 +1,8 @@
 /**
- * Scores: how much a resource wants (or refuses) a node. Integers, clipped at ±INFINITY (1,000,000).
+ * A score is a resource's preference for a node: an integer, clamped to ±INFINITY (1,000,000).
  *
- * Addition follows the field's rule: -INFINITY beats everything, then +INFINITY, then plain sums
- * (Pacemaker Explained, "Scores"). So a ban can never be bought back by preferences.
+ * In a sum, -INFINITY overrides everything and +INFINITY overrides finite scores (Pacemaker Explained, "Scores").
+ * Preferences can therefore never outweigh a ban.
  */
 export type Score = number;
 
@@ -18,7 +18,7 @@ export function clipScore(score: number): Score {
   return Math.max(-INFINITY, Math.min(INFINITY, Math.trunc(score)));
 }
 
-/** Reads `100`, `-5`, `inf`, `-inf`, `INFINITY`, `+INFINITY` (any case). Undefined when it is none of these. */
+/** Parses `100`, `-5`, `inf`, `-inf`, `INFINITY` or `+INFINITY`, ignoring case. Undefined for anything else. */
 export function parseScore(text: string): Score | undefined {
   const word = text.trim().toLowerCase();
   const infinite = /^([+-]?)inf(?:inity)?$/.exec(word);

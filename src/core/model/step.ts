@@ -1,14 +1,14 @@
 import type { Millis } from "./duration.js";
 
-/** What a machine returns: its next state, and the effects that its host carries out, in this order. */
+/** The result of one state machine step: the next state, and the effects that the host must execute in order. */
 export interface Step<State, Effect> {
   readonly state: State;
   readonly effects: readonly Effect[];
 }
 
 /**
- * The two clocks, always handed in, never read. `mono` never jumps and means nothing outside this process: deadlines
- * and silences are measured with it. `wall` is for people and for rules with dates; no safety rests on it.
+ * The current time, which the host passes in because the core never reads a clock. `mono` is monotonic and local to the
+ * process; deadlines and timeouts use it. `wall` is for display and date rules; safety never depends on it.
  */
 export interface Now {
   readonly mono: Millis;

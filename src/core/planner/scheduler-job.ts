@@ -1,8 +1,8 @@
 /**
- * Thinking: what takes long when a cluster is large, apart from everything that must not wait for it.
+ * Scheduler jobs: computations that can take a long time on a large cluster.
  *
- * A DC asks a question, with all the facts in it, and goes on hearing and answering its peers; its host works the answer out with
- * `think`, on another thread, and hands it in. What changes meanwhile makes the DC ask again.
+ * The DC emits a self-contained job and keeps handling messages. The host calls `runSchedulerJob` on another thread and
+ * passes the result back as an input. If the cluster changes in the meantime, the DC submits a new job.
  */
 import type { OneShotRequest } from "../cib/status.js";
 import { assertNever } from "../model/invariant.js";
@@ -20,9 +20,9 @@ import { applyGraph } from "./apply-graph.js";
 export type Move = Extract<OneShotRequest, { kind: "move" }>;
 
 export type SchedulerJob =
-  /** What is to be done now? */
+  /** Compute the next transition. */
   | { readonly kind: "decide"; readonly input: TableFacts }
-  /** Would this move do anything that lasts? */
+  /** Check that a move request would succeed and would not be undone by the next run. */
   | { readonly kind: "judge-move"; readonly input: TableFacts; readonly wish: Move };
 
 export type SchedulerResult =
@@ -33,7 +33,7 @@ export type SchedulerResult =
 
 export type Decision = Omit<Schedule, "placements">;
 
-/** May throw. The daemon turns that into a `failed` answer; in the simulator it fails the test. */
+/** May throw. The daemon turns an exception into a `failed` result; in the simulator it fails the test. */
 export function runSchedulerJob(question: SchedulerJob): SchedulerResult {
   assertWithinLimits(question.input);
   switch (question.kind) {
@@ -50,7 +50,7 @@ export function runSchedulerJob(question: SchedulerJob): SchedulerResult {
   }
 }
 
-/** Refused when nothing would move, or when it would go straight back: then only a pin does what was meant. */
+/** Refuses a move that is impossible, or that the next scheduler run would undo unless a constraint is added. */
 function judgeMove(before: ScheduleInput, wish: Move): Refusal | undefined {
   const id = wish.resource;
   const run = runScheduler({ ...before, wishes: [...before.wishes, wish] });

@@ -1,6 +1,6 @@
 /**
- * Records simulated results in a copy of a scheduler input, as the DC records real results in its status table.
- * The original input is not modified. Each edit takes time proportional to one resource's history on one node.
+ * Records simulated results in a copy of a scheduler input, as the DC records real results in the status. The original
+ * input is not modified. Each edit takes time proportional to one resource's history on one node.
  */
 import type { AgentName, Values } from "../cib/configuration.js";
 import { isFailedOperation, isProbe } from "../cib/operation-result.js";

@@ -1,6 +1,4 @@
-/**
- * What is struck from a node's status when a resource's failures, or its whole history there, are to mean nothing any more.
- */
+/** Clears a resource's failures, or its whole operation history, from a node's status. */
 import { countsFailuresOf, resourceOfFailures } from "../cib/failure-attributes.js";
 import { lastFailureKey, type NodeStatus } from "../cib/status.js";
 import type { Forgotten } from "../cib/status-changes.js";
@@ -22,7 +20,7 @@ export function failureAttributesOf(attributes: NodeStatus["attributes"], id: Re
   return resource === id ? names : names.filter((name) => name.split("#")[0]?.endsWith(id));
 }
 
-/** The fail counts, and the times of the last failures, of all resources that the condition admits; perhaps of one operation only. */
+/** The names of the failure attributes of all matching resources, optionally limited to one operation. */
 export function failCountAttributes(
   attributes: NodeStatus["attributes"],
   concerned: (resource: ResourceId) => boolean,

@@ -14,7 +14,7 @@ import { addScores, formatScore, INFINITY, parseScore } from "../model/score.js"
 
 type FailedOperation = Pick<OperationRecord, "resource" | "operation" | "interval">;
 
-/** Returns the node attributes to set. `now` is the DC's clock (ms), because that is the clock by which failures expire. */
+/** Returns the node attributes to set. `now` is the DC's wall clock (ms), by which failures also expire. */
 export function countFailure(
   configuration: Configuration,
   attributes: Values,
@@ -27,7 +27,7 @@ export function countFailure(
   const known = failureTimeout > 0 ? timesIn(attributes[names.times]) : [];
   const recent = known.filter((at) => at * 1000 > now - failureTimeout);
   const times = failureTimeout > 0 ? [...recent, seconds(now)] : [];
-  // What somebody has set, or was counted before there was a failure-timeout, has no time and does not get old.
+  // Failures that were set manually, or counted before failure-timeout was set, have no timestamp and stay counted.
   const counted = addScores(before, 1 - (known.length - recent.length));
   return {
     [names.count]: formatScore(isFatal(configuration, record) ? INFINITY : counted),
@@ -36,10 +36,10 @@ export function countFailure(
   };
 }
 
-/** More than any threshold that makes sense. */
+/** Bounds the attribute's size. Higher than any realistic migration-threshold. */
 const MOST_TIMES = 100;
 
-/** In seconds. */
+/** Parses a `failure-times-` attribute into seconds since the epoch. */
 function timesIn(text = ""): readonly number[] {
   return text.split(" ").filter(Boolean).map(Number);
 }

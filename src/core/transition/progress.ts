@@ -1,14 +1,14 @@
 /**
- * How far a transition graph has been carried out, and so what may start: an action starts when all of its inputs have
- * succeeded. One that failed holds back whatever waits for it, directly or not.
+ * Tracks which actions of a transition graph are ready. An action is ready when all its prerequisites have succeeded,
+ * so a failed action blocks everything that depends on it.
  *
- * Changes in place, for graphs of a hundred thousand actions are walked by simulations; `copy` costs no more than the memory.
+ * The class is mutable because simulations execute graphs of 100,000 actions. `copy` only copies two typed arrays.
  */
 import { invariant } from "../model/invariant.js";
 
 export interface Step {
   readonly id: number;
-  /** Ids of what must have succeeded before; what is not in the graph never does. */
+  /** The ids of the prerequisites. An id that is not in the graph blocks the action forever. */
   readonly after: readonly number[];
 }
 
@@ -17,10 +17,10 @@ export type StepState = "waiting" | "running" | "done" | "failed";
 const STATES: readonly StepState[] = ["waiting", "running", "done", "failed"];
 const [WAITING, RUNNING, DONE, FAILED] = [0, 1, 2, 3];
 
-/** What never changes while a graph is walked. */
+/** The immutable structure of the graph, shared between copies. */
 interface Index {
   readonly positions: ReadonlyMap<number, number>;
-  /** For each position those that wait for it. */
+  /** For each position, the positions of the actions that depend on it. */
   readonly waiters: readonly (readonly number[])[];
 }
 
@@ -30,7 +30,7 @@ export class Progress {
   private constructor(
     private readonly index: Index,
     private readonly states: Uint8Array,
-    /** How many inputs each still waits for. */
+    /** For each position, the number of prerequisites that have not succeeded yet. */
     private readonly missing: Int32Array,
   ) {}
 
@@ -57,7 +57,7 @@ export class Progress {
     return STATES[this.states[this.positionOf(id)] ?? WAITING] ?? "waiting";
   }
 
-  /** Positions of what may start, in the order of the graph. */
+  /** The positions of the ready actions, in graph order. */
   ready(): number[] {
     const found: number[] = [];
     for (let position = 0; position < this.states.length; position++) if (this.isReady(position)) found.push(position);
@@ -71,7 +71,7 @@ export class Progress {
     this.running++;
   }
 
-  /** Positions of what may start because of this, and could not before. */
+  /** Records an action's result, and returns the positions of the actions that became ready. */
   end(id: number, succeeded: boolean): readonly number[] {
     const position = this.positionOf(id);
     invariant(this.states[position] === RUNNING, "an action ends after it started", { id });

@@ -1,23 +1,23 @@
 /**
- * Walks a transition graph: what may start now, what that makes possible, and when it is over.
+ * The execution state of a transition graph: which actions are ready, which are in flight, and when it is finished.
  *
- * In: a graph, and how its actions end.   Out: actions that are ready.
- * Never: an action starts before all that it waits for has succeeded; anything new starts after an abort, but for what is urgent,
- * and the points on the way there: copies are told of what was done.
- * Why an abort only stops new actions: what is under way cannot be taken back. The next graph is computed from its
- * result, when the last of it has come in.
+ * Never: an action starts before all its prerequisites have succeeded.
+ * Never: an action starts after an abort, except urgent ones (clone notifications) and pseudo-actions.
+ *
+ * An abort does not cancel actions in flight, because they cannot be undone. The next graph is computed from their
+ * results.
  */
 import { type Action, describeAction, type ResourceAction, type TransitionGraph } from "../scheduler/graph.js";
 import { Progress } from "./progress.js";
 
 export interface Transition {
-  /** Counts the transitions of a DC. */
+  /** Increases with each transition of a DC. */
   readonly id: number;
   readonly graph: TransitionGraph;
-  /** Never changed once it is here. */
+  /** Treat as immutable: copy it before changing it. */
   readonly progress: Progress;
   readonly hasUrgent: boolean;
-  /** Why no more actions start. */
+  /** The reason for the abort, if the transition was aborted. */
   readonly aborted?: string;
 }
 
@@ -37,7 +37,7 @@ export function readyActions(walk: Transition, isDelayed?: (action: Action) => b
   return atOnce === undefined && migrationsAtOnce === undefined ? wanted : withinLimits(walk, wanted);
 }
 
-/** What is too much now is ready again when something has ended. */
+/** Applies `batch-limit` and `migration-limit`. Actions over a limit stay ready for a later call. */
 function withinLimits(walk: Transition, ready: readonly Action[]): readonly Action[] {
   const { atOnce = Number.POSITIVE_INFINITY, migrationsAtOnce = Number.POSITIVE_INFINITY } = walk.graph;
   const begun = runningActions(walk).filter(({ kind }) => kind === "resource");
@@ -66,12 +66,12 @@ export function actionEnded(walk: Transition, id: number, succeeded: boolean): T
   return { ...walk, progress };
 }
 
-/** The first reason stays: it is what a person wants to read. */
+/** Marks the transition as aborted. Keeps the first reason, which is the root cause. */
 export function abortWalk(walk: Transition, why: string): Transition {
   return walk.aborted === undefined ? { ...walk, aborted: why } : walk;
 }
 
-/** Nothing is under way and nothing can start any more. */
+/** Whether no action is in flight and none can start. */
 export function isOver(walk: Transition): boolean {
   return !walk.progress.anyRunning && (walk.aborted === undefined ? !walk.progress.anyReady : !anyReady(walk));
 }
@@ -80,7 +80,7 @@ export function anyReady(walk: Transition): boolean {
   return readyActions(walk).length > 0;
 }
 
-/** Over, with every action done. */
+/** Whether every action has succeeded. */
 export function isComplete(walk: Transition): boolean {
   return walk.progress.complete;
 }
@@ -89,7 +89,7 @@ export function runningActions(walk: Transition): readonly Action[] {
   return walk.graph.actions.filter((action) => walk.progress.stateOf(action.id) === "running");
 }
 
-/** As in `transition 7: start vip on lb2, fence lb1`; for people. */
+/** Summarizes a transition for status output: `transition 7: start vip on lb2, fence lb1 (reboot)`. */
 export function describeWalk(walk: Transition): string {
   const under = runningActions(walk).map(describeAction).join(", ");
   const aborted = walk.aborted === undefined ? "" : ` (aborted: ${walk.aborted})`;

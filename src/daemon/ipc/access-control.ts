@@ -91,7 +91,7 @@ export class AccessControl {
   authorizeInvite(caller: Caller): Refused | undefined {
     const user = this.resolveUser(caller);
     if (user.kind === "refused") return user;
-    return user.permissions && this.checkPermission(user.name, user.permissions, "whole");
+    return user.permissions && this.checkPermission(user.name, user.permissions, "cib");
   }
 
   /** The part of a response that the caller may see. */
@@ -163,13 +163,13 @@ export class AccessControl {
 
   private checkPermission(name: string, permissions: readonly Permission[], needed: Needed): Refused | undefined {
     switch (needed) {
-      case "look":
+      case "read":
         return undefined;
       case "status":
         return accessAt(permissions, "cib", "status") === "write"
           ? undefined
           : denied(name, "change the status", "write status");
-      case "whole":
+      case "cib":
         return writesCib(permissions) ? undefined : denied(name, "do that", "write cib");
       default:
         return this.checkEditTargets(name, permissions, needed);
