@@ -234,7 +234,7 @@ export type Edit =
       readonly kind: "property";
       readonly set: Values;
       readonly remove: readonly string[];
-      /** Values that an agent keeps: in this property set of its own (core/cib/agent-values.ts). */
+      /** The agent's own property set in which to store the values (agent-values.ts). */
       readonly agentsSet?: string;
     }
   | {
@@ -255,31 +255,29 @@ export type Edit =
       readonly set: Values;
       readonly remove: readonly string[];
     }
-  /** What a primitive needs of its node's capacities. */
   | {
       readonly kind: "resource-utilization";
       readonly resource: ResourceId;
       readonly set: Values;
       readonly remove: readonly string[];
     }
-  /** What a node has to give. */
   | {
       readonly kind: "node-utilization";
       readonly node: NodeName;
       readonly set: Values;
       readonly remove: readonly string[];
     }
-  /** `score` INFINITY pins it there (`cli-prefer-RSC`), -INFINITY keeps it away (`cli-ban-RSC-on-NODE`). */
+  /** Adds `cli-prefer-RSC` if `score` is INFINITY, or `cli-ban-RSC-on-NODE` if it is -INFINITY. */
   | {
       readonly kind: "pin";
       readonly resource: ResourceId;
       readonly node: NodeName;
       readonly score: number;
       readonly until?: string;
-      /** Only as promoted: of a promotable clone. */
+      /** Limits the constraint to the promoted role. */
       readonly role?: "Promoted";
     }
-  /** Drops all pins and bans of the resource; perhaps only those of a node, or those that had ended by then (wall clock). */
+  /** Removes those constraints: all, or only the ones for `node` or expired by `endedBy` (wall clock). */
   | {
       readonly kind: "clear-pins";
       readonly resource: ResourceId;

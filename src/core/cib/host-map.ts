@@ -1,7 +1,7 @@
-/** The lists and maps of nodes in the parameters of fence devices (pacemaker-fenced(7)). */
+/** Parses the `pcmk_host_list` and `pcmk_host_map` parameters of fence devices (pacemaker-fenced(7)). */
 import type { NodeName } from "../model/names.js";
 
-/** `lb1:1;lb2:2` or separated by spaces; a node may have several values (`lb1:1,2`): they are kept together. */
+/** Entries are separated by `;` or spaces: `lb1:1;lb2:2`. Several ports of one node (`lb1:1,2`) stay one string. */
 export function parseHostMap(text: string): ReadonlyMap<NodeName, string> {
   const entries = text.split(/[;\s]+/).flatMap((entry) => {
     const colon = entry.indexOf(":");
@@ -10,7 +10,7 @@ export function parseHostMap(text: string): ReadonlyMap<NodeName, string> {
   return new Map(entries);
 }
 
-/** `lb1,lb2`, also with spaces or semicolons between. */
+/** Names are separated by commas, spaces or semicolons. */
 export function parseHosts(text: string): readonly string[] {
   return text.split(/[\s,;]+/).filter((word) => word !== "");
 }

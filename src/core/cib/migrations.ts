@@ -1,31 +1,33 @@
 /**
- * What a node was sending away when it forgot everything: it was shot, or its daemon has started anew.
+ * Finds live migrations that may have reached their target without the status showing it.
  *
- * In: its last known operations.   Out: what the targets of its migrations are to look at again: the resource may have arrived there,
- * although nobody ever asked that node to take it in.
- * Nothing is looked at again where the target has had to do with the resource since.
+ * `migrate_to` runs on the source, so the resource can be active on the target even though the target ran no operation.
+ * If the source is fenced, restarts or is partitioned away, the target's records for the resource are unreliable.
+ * Clearing them makes the scheduler probe the target again. That is unnecessary if the target has since acted on the
+ * resource.
  */
 import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "./status.js";
 import { forgettingChanges, type StatusChange } from "./status-changes.js";
 
-/** A resource that this daemon was sending to the node, which has had nothing to do with it since. */
+/** A migration to this node that it has not confirmed. `node` and `incarnation` identify the source. */
 export interface SentHere {
   readonly node: NodeName;
   readonly incarnation: number;
-  /** Keys of the operations of the node itself that are about it, from before. */
+  /** The keys of the target's records for the resource. */
   readonly operations: readonly string[];
 }
 
 export interface UnconfirmedMigration {
   readonly node: NodeName;
-  /** Keys of its operations that say nothing any more. */
+  /** The keys of the target's outdated records for the resource. */
   readonly operations: readonly string[];
 }
 
 type Nodes = Readonly<Record<NodeName, NodeStatus>>;
 
+/** The migrations from `source` whose target has completed no operation on the resource since. */
 function arrivalsInDoubt(nodes: Nodes, forgotten: NodeStatus): readonly UnconfirmedMigration[] {
   return Object.values(forgotten.operations).flatMap((sent) => {
     const target = sent.operation === "migrate_to" ? sent.migrateTarget : undefined;
@@ -37,7 +39,7 @@ function arrivalsInDoubt(nodes: Nodes, forgotten: NodeStatus): readonly Unconfir
   });
 }
 
-/** The same of a sender that nobody will hear any more of it: what was found at the target meanwhile may have been before it arrived. */
+/** The unconfirmed migrations of a source that will not report again, including those probed before they arrived. */
 export function arrivalsFrom(nodes: Nodes, sender: NodeStatus): readonly UnconfirmedMigration[] {
   return [
     ...arrivalsInDoubt(nodes, sender),
@@ -45,7 +47,7 @@ export function arrivalsFrom(nodes: Nodes, sender: NodeStatus): readonly Unconfi
   ];
 }
 
-/** That node has been told to stop the resource, which may have arrived while it did. */
+/** Finished migrations that may have arrived while `target` was stopping the resource. */
 export function arrivedDuringStop(
   nodes: Nodes,
   target: NodeName,
@@ -59,19 +61,20 @@ export function arrivedDuringStop(
 }
 
 /**
- * What was sent away and had arrived, or was lost, before this view. Who sent it may have had to do with it since: it stopped what it still had, while nobody
- * could ask where the rest went; the scheduler goes by its last word, which says nothing of that. And that nothing was found at the target may have been before it
- * arrived: who was told to look again there may not have heard that.
+ * The unconfirmed migrations that a new view inherits. There are two cases:
+ * - The source has since run another operation on the resource, such as a stop. The scheduler uses only that latest
+ *   record, which does not show the migration.
+ * - The target was probed before the resource arrived, and may have missed the order to probe again.
  */
 export function arrivalsBefore(nodes: Nodes): readonly UnconfirmedMigration[] {
   return Object.values(nodes).flatMap((sender) => {
     const all = Object.entries(sender.operations);
-    // Of tens of thousands of records few are of migrations, and a new view waits for this.
+    // Filter first: few of possibly tens of thousands of records are migrations, and the new view waits for this.
     const sent = all.filter(([, each]) => each.operation === "migrate_to");
     const isOvertaken = ([, { resource, callId }]: (typeof sent)[number]) =>
       all.some(([, other]) => other.resource === resource && other.callId > callId);
     const overtaken = Object.fromEntries(sent.filter(isOvertaken));
-    // What others are still sending will be heard of only when they are back.
+    // A source outside the view cannot report the result of a pending migration until it rejoins.
     const isOutOfSight = sender.state !== "member";
     const over = sent.filter(
       ([key, { outcome }]) => isOutOfSight || outcome !== "pending" || Object.hasOwn(overtaken, key),
@@ -81,15 +84,12 @@ export function arrivalsBefore(nodes: Nodes): readonly UnconfirmedMigration[] {
   });
 }
 
-/** What may run on a node that is about to leave, although nobody has found it there. */
+/** The unconfirmed migrations to `target`. Checked before that node leaves the cluster. */
 export function arrivalsAt(nodes: Nodes, target: NodeName): readonly UnconfirmedMigration[] {
   return Object.values(nodes).flatMap((sender) => arrivalsInDoubt(nodes, sender).filter(({ node }) => node === target));
 }
 
-/**
- * What other nodes were sending to this one, as far as it knows; that nothing was found here since may have been before it arrived. `nodes`: with its own
- * operations at first hand.
- */
+/** The unconfirmed migrations to this node. `nodes` must contain this node's own, authoritative records. */
 export function sentTo(self: NodeName, nodes: Nodes): readonly SentHere[] {
   return Object.entries(nodes).flatMap(([node, sender]) =>
     arrivalsFrom(nodes, sender)
@@ -99,8 +99,8 @@ export function sentTo(self: NodeName, nodes: Nodes): readonly SentHere[] {
 }
 
 /**
- * Of a node that was shot, or took leave, nobody keeps what it did; and one that was about to leave when the network tore has forgotten it, too. If that
- * happened out of sight of whom something was sent to, only he still knows that it was.
+ * The migrations that only their target still knows about. The source's records are lost if it was fenced, left or
+ * restarted, or had cleared them for a shutdown when the network split.
  */
 export function untoldArrivals(
   nodes: Nodes,
@@ -119,8 +119,8 @@ export function untoldArrivals(
 }
 
 /**
- * A migration has ended that an earlier view ordered, or out of sight. Its target may have been looked at meanwhile, and have said that nothing runs there, or have been told to
- * stop it without having looked: that was before it arrived.
+ * For a migration that ended outside this view: the target's later records are outdated if they are all stops, or
+ * monitors that did not find the resource, because those may have run before it arrived.
  */
 function arrivedLate(nodes: Nodes, sent: OperationRecord): readonly UnconfirmedMigration[] {
   return arrivedAfter(nodes, sent, ({ operation, outcome, rc }) => {
@@ -128,12 +128,12 @@ function arrivedLate(nodes: Nodes, sent: OperationRecord): readonly UnconfirmedM
   });
 }
 
-/** It has ended just now: what was stopped there meanwhile had not arrived either. */
+/** For a migration that has just ended: any monitor or stop on the target since it began is outdated. */
 export function arrivesNow(nodes: Nodes, sent: OperationRecord): readonly UnconfirmedMigration[] {
   return arrivedAfter(nodes, sent, ({ operation }) => operation === "monitor" || operation === "stop");
 }
 
-/** `isIdle`: an operation that says nothing of what came later. */
+/** Reports the migration if the target has newer records for the resource and all of them are inconclusive. */
 function arrivedAfter(
   nodes: Nodes,
   { operation, migrateTarget: target, resource, callId }: OperationRecord,
@@ -146,7 +146,7 @@ function arrivedAfter(
   return newer.length > 0 && newer.every(isIdle) ? [{ node: target, operations }] : [];
 }
 
-/** What is being sent there and was not found there yet, as far as is known here; also by nodes that are out of sight, and not fenced yet. */
+/** The resources with a pending migration to `target` that no monitor has found there, including from lost nodes. */
 export function underWayTo(nodes: Nodes, target: NodeName): readonly ResourceId[] {
   const own = Object.values(nodes[target]?.operations ?? {});
   const wasFound = ({ resource, callId }: OperationRecord) =>
@@ -161,7 +161,7 @@ export function underWayTo(nodes: Nodes, target: NodeName): readonly ResourceId[
   );
 }
 
-/** Something was sent to the node, which has not had to do with it since: it may run there, although nobody asked the node to take it in. */
+/** Whether `target` may be running a migrated resource on which it has completed no operation since. */
 export function mayHaveArrived(nodes: Nodes, target: NodeName): boolean {
   const own = Object.values(nodes[target]?.operations ?? {});
   const sent = Object.values(nodes).flatMap(({ operations }) =>
@@ -172,18 +172,19 @@ export function mayHaveArrived(nodes: Nodes, target: NodeName): boolean {
   return sent.some((each) => !own.some((other) => other.resource === each.resource && isSince(each, other)));
 }
 
-/** What was only ordered may never have been heard. */
+/** A pending operation does not count, because its node may never have received it. */
 function isSince(sent: OperationRecord, { callId, outcome }: OperationRecord): boolean {
   return callId > sent.callId && outcome !== "pending";
 }
 
-/** Of its operations of that resource, without what it is to do or does just now. */
+/** The keys of a node's records for a resource, except pending operations other than monitors. */
 function keysOf({ operations }: NodeStatus, resource: ResourceId): readonly string[] {
   const isPastOf = (each: OperationRecord | undefined) =>
     each?.resource === resource && (each.outcome !== "pending" || each.operation === "monitor");
   return sortedNames(Object.keys(operations).filter((key) => isPastOf(operations[key])));
 }
 
+/** The status changes that clear the outdated records, so that the scheduler probes the target again. */
 export function lookAgain({ node, operations }: UnconfirmedMigration): readonly StatusChange[] {
   return forgettingChanges(node, { attributes: [], operations });
 }

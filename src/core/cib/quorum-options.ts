@@ -1,9 +1,8 @@
 /**
- * The quorum options as an administrator writes them, in quorate.yaml and in commands alike: names and meanings of
- * votequorum(5), and the witness's own.
+ * Parses and formats the quorum options of quorate.yaml and of commands: those of votequorum(5), plus the witness.
  *
- * Reading is total: what cannot be read is a complaint that names its option, and the rest is read all the same.
- * What single options mean is decided here; which of them go together is decided by membership-validation.ts.
+ * Parsing never throws. It reports each invalid option and continues. Combinations of options are checked in
+ * membership-validation.ts.
  */
 
 import { parseBoolean } from "../model/boolean.js";
@@ -21,19 +20,23 @@ import {
   type WitnessOptions,
 } from "./membership-config.js";
 
-/** What each one means, for help and for displays; its default in brackets. */
+/** The description of each option, for help and the option reference. Each ends with its default in parentheses. */
 export const QUORUM_OPTIONS = {
-  expected_votes: "votes that count as all, not less than the nodes have (the nodes' votes)",
-  two_node: "two nodes: one alone is quorate, and fencing decides; implies wait_for_all (false)",
-  wait_for_all: "after a start of all, not quorate before all nodes were seen at once (false)",
-  auto_tie_breaker: "of two halves the one with the tie-breaker node stays quorate (false)",
-  auto_tie_breaker_node: "lowest, highest, or nodes by name or id, the first that counts (lowest)",
-  last_man_standing: "nodes that are gone for a window count no longer, until they are back (false)",
-  last_man_standing_window: "how long; a bare number counts milliseconds (10s)",
-  witness: "address of a quorate-witness (none)",
-  witness_port: "its TCP port (5403)",
-  witness_algorithm: "ffsplit: a vote for one of two halves; lms: enough votes for the last node (ffsplit)",
-  witness_tie_breaker: "lowest, highest or a node: which of two equal parts gets the vote (lowest)",
+  expected_votes:
+    "Total number of votes from which quorum is computed; at least the sum of the nodes' votes (that sum)",
+  two_node:
+    "In a two-node cluster, one node is quorate alone and fencing resolves a split; implies wait_for_all (false)",
+  wait_for_all: "After a full restart, the cluster is not quorate until all nodes are online at the same time (false)",
+  auto_tie_breaker: "In an even split, the partition with the tie-breaker node stays quorate (false)",
+  auto_tie_breaker_node: "The tie-breaker node: lowest, highest, or node names or ids in order of preference (lowest)",
+  last_man_standing: "Lost nodes stop counting towards the expected votes until they return (false)",
+  last_man_standing_window:
+    "How long a node must be lost before last_man_standing applies; a bare number is milliseconds (10s)",
+  witness: "IP address of a quorate-witness, which adds votes from outside the cluster (none)",
+  witness_port: "TCP port of the witness (5403)",
+  witness_algorithm:
+    "ffsplit gives one vote to one side of an even split; lms gives enough votes for a single node (ffsplit)",
+  witness_tie_breaker: "Which of two equal partitions gets the witness's vote: lowest, highest or a node (lowest)",
 } as const;
 
 export type QuorumOption = keyof typeof QUORUM_OPTIONS;
@@ -41,7 +44,7 @@ export const QUORUM_OPTION_NAMES = Object.keys(QUORUM_OPTIONS) as readonly Quoru
 
 export interface QuorumComplaint {
   readonly option: string;
-  /** A sentence that begins with the option's name. */
+  /** Starts with the option's name. */
   readonly message: string;
   readonly hint?: string;
 }
@@ -52,7 +55,7 @@ const WITNESS_PORT = 5403;
 
 type Nodes = Readonly<Record<NodeName, Pick<MembershipNode, "id">>>;
 
-/** Unknown names are complained about, too. */
+/** Parses the options, using defaults for invalid values. Unknown names are reported too. */
 export function readQuorumOptions(
   values: Values,
   nodes: Nodes,
@@ -75,7 +78,7 @@ export function readQuorumOptions(
   return { options, complaints: reader.complaints };
 }
 
-/** As `readQuorumOptions` reads them back; what is off or by default is left out, but for the switches. */
+/** The inverse of `readQuorumOptions`. Optional settings that are not set are omitted. */
 export function quorumValues(options: QuorumOptions): Values {
   const { expectedVotes, autoTieBreaker, witness } = options;
   return {
@@ -104,8 +107,8 @@ export function formatTieBreaker(rule: TieBreaker): string {
 }
 
 /**
- * Some set, some taken back to their defaults. What one option brings along comes along: two_node waits for all unless
- * told otherwise; a tie-breaker without auto_tie_breaker, or a witness's port without a witness, goes with it.
+ * Applies an edit, including its implied changes: enabling two_node enables wait_for_all unless that is given too, and
+ * disabling auto_tie_breaker or the witness removes their dependent options.
  */
 export function editedQuorumValues({ quorum }: MembershipConfig, set: Values, remove: readonly string[]): Values {
   const dropped = [...remove, ...companions(set, remove)];
@@ -147,7 +150,7 @@ class Reader {
     return undefined;
   }
 
-  /** votequorum(5) counts it in milliseconds, unlike all other times here. */
+  /** As in votequorum(5), a bare number is milliseconds. In all other durations it is seconds. */
   window(): Millis | undefined {
     const text = this.text("last_man_standing_window");
     if (text === undefined) return undefined;
@@ -226,7 +229,7 @@ class Reader {
   }
 }
 
-/** Options of votequorum(5) that operators may bring along, and what to do instead. */
+/** Unsupported options of votequorum(5), each with its alternative. */
 export const UNSUPPORTED_OPTIONS: Readonly<Record<string, string>> = {
   allow_downscale: "remove nodes that shall no longer count (crm node delete NODE)",
   expected_votes_tracking: "the expected votes are part of the configuration's history, and on every disk, anyway",

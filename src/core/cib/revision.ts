@@ -53,7 +53,7 @@ export function formatVersion(version: RevisionVersion): string {
   return `${version.epoch}.${version.number}`;
 }
 
-/** By the owner of the parameters: a resource, a template, an alert. */
+/** Secret values by owner (a resource, template or alert) and parameter name. */
 export type SecretValues = Readonly<Record<ResourceId, Values>>;
 
 export function credentialsOf(revision: Revision): Credentials {

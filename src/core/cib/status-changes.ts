@@ -111,7 +111,7 @@ function withFencing(before: readonly FencingRecord[], record: FencingRecord): r
   return [...others.slice(0, at), record, ...others.slice(at)].slice(-FENCING_HISTORY);
 }
 
-/** One change to the table. Changes are facts, not edits: applying one twice gives the same table. */
+/** One change to the status. Changes carry absolute values, so applying one twice is harmless. */
 export type StatusChange =
   | { readonly kind: "operation"; readonly node: NodeName; readonly key: string; readonly record: OperationRecord }
   | { readonly kind: "forget-operations"; readonly node: NodeName; readonly keys: readonly string[] }
@@ -132,7 +132,7 @@ export function forgettingChanges(node: NodeName, { attributes, operations }: Fo
   ];
 }
 
-/** Names of attributes, and keys of operations. */
+/** The attribute names and operation keys to remove from a node's status. */
 export interface Forgotten {
   readonly attributes: readonly string[];
   readonly operations: readonly string[];

@@ -1,6 +1,8 @@
 /** The error with which the cluster rejects a request. */
 
-/** Each has one exit code in the tools. All but `outcome-unknown` mean that this attempt was not and will not be applied. */
+/**
+ * Each code has a CLI exit status. All but `outcome-unknown` mean that this attempt was not and will not be applied.
+ */
 export type RefusalCode =
   | "outcome-unknown" // 112
   | "no-such-object" // 105

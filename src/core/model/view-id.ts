@@ -2,13 +2,13 @@
 import { compareNames, type NodeName } from "./names.js";
 
 export interface ViewId {
-  /** Above every epoch that any of its members had promised; on disk before it is used. */
+  /** Higher than every epoch that any member had promised. Written to disk before it is used. */
   readonly epoch: number;
-  /** Its coordinator, who is its DC. */
+  /** The view's coordinator, which is also its DC. */
   readonly node: NodeName;
   /**
-   * Of its coordinator's daemon. Makes the id unique: a daemon proposes an epoch once, while one that has lost its disk
-   * may begin with epochs that it used before.
+   * The incarnation of the coordinator's daemon. A daemon proposes each epoch only once, but one that has lost its disk
+   * may reuse epochs, so the id needs this to be unique.
    */
   readonly incarnation: number;
 }
@@ -21,12 +21,12 @@ export function sameViewId(a: ViewId | undefined, b: ViewId | undefined): boolea
   return a === b || (a !== undefined && b !== undefined && compareViewIds(a, b) === 0);
 }
 
-/** Tells any two views apart. */
+/** A string that is unique to the view. */
 export function viewKey(id: ViewId): string {
   return `${formatViewId(id)}#${id.incarnation}`;
 }
 
-/** For people. */
+/** Formats the id for display. Unlike `viewKey`, it omits the incarnation. */
 export function formatViewId(id: ViewId): string {
   return `${id.epoch}@${id.node}`;
 }

@@ -75,7 +75,7 @@ test("every field of a denied request is truncated", () => {
   assert.ok(JSON.stringify(askedCommand({ kind: "edit", edit, comment: long }, DENIED_LIMITS)).length < 700);
 });
 
-test("strangers share one budget of journalled refusals, and cannot use up that of a known user", () => {
+test("unauthenticated callers share one budget of journalled refusals, and cannot use up a known user's", () => {
   const budget = new RefusalBudget();
   const stranger = (now: number) => budget.admit({ name: `user${now}`, isProven: false }, "denied", now);
   assert.equal(Array.from({ length: 100 }, (_, index) => stranger(index * 6000)).filter(Boolean).length, 10);

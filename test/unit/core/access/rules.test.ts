@@ -1,4 +1,4 @@
-/** Who may do what by which permissions: the rules of Pacemaker's manual, one case each. */
+/** ACL evaluation, with one case for each rule in Pacemaker's manual. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { subjectFor } from "../../../../src/core/access/needed.js";
@@ -19,7 +19,7 @@ interface Facts {
   readonly more?: readonly CibElement[];
 }
 
-/** A primitive in a group, a cluster option, and perhaps a location constraint. */
+/** A CIB with a primitive in a group, a cluster property and, optionally, a location constraint. */
 function cib({ role, ip = "192.0.2.1", mode = "false", pin = false, more = [] }: Facts = {}): CibElement {
   const pair = (set: string, name: string, value: string) => element("nvpair", { id: `${set}-${name}`, name, value });
   const meta = role === undefined ? [] : [element("meta_attributes", { id: "m" }, pair("m", "target-role", role))];
@@ -48,13 +48,13 @@ function permissions(...texts: readonly string[]): readonly Permission[] {
   });
 }
 
-/** What is missing for that change, or nothing. */
+/** The subject of the permission that the change lacks, or undefined if it is allowed. */
 function missing(rules: readonly string[], before: Facts, after: Facts): string | undefined {
   const chain = deniedChange(permissions(...rules), cib(before), cib(after));
   return chain && subjectFor(chain, cib(before));
 }
 
-test("a change needs `write` on what it changes, and the refusal names the narrowest permission that would do", () => {
+test("a change needs write access, and the refusal names the narrowest sufficient permission", () => {
   const cases: readonly (readonly [needed: string, before: Facts, after: Facts])[] = [
     ["meta:vip:target-role", { role: "Started" }, { role: "Stopped" }],
     ["meta:vip:target-role", {}, { role: "Stopped" }],
@@ -73,7 +73,7 @@ test("a change needs `write` on what it changes, and the refusal names the narro
   assert.equal(missing([], { role: "Stopped" }, { role: "Stopped" }), undefined);
 });
 
-test("the permission for the innermost element counts, of several for the same deny, write, read", () => {
+test("the innermost permission wins; on one element deny overrides write, which overrides read", () => {
   const role = [{ role: "Started" }, { role: "Stopped" }] as const;
   assert.equal(missing(["write ref:vip"], ...role), undefined);
   assert.equal(missing(["write ref:web", "read ref:vip"], ...role), "meta:vip:target-role");
@@ -84,7 +84,7 @@ test("the permission for the innermost element counts, of several for the same d
   assert.equal(missing(["write type:nvpair attribute:score"], ...role), "meta:vip:target-role");
 });
 
-test("what may not be read is not there; of what encloses the rest there is only what it is", () => {
+test("unreadable elements are hidden, and ancestors of readable ones keep only their identity", () => {
   const whole = cib({ role: "Started" });
   assert.equal(readable(permissions("read cib"), whole), whole);
   assert.equal(readable(permissions("read ref:other"), whole), undefined);
@@ -101,15 +101,15 @@ test("what may not be read is not there; of what encloses the rest there is only
   assert.deepEqual(group?.children[0]?.attributes, { id: "vip", class: "ocf", type: "IPaddr2" });
 });
 
-test("while enable-acl is on nobody may do anything without a role but root and hacluster", () => {
+test("with enable-acl, only root and hacluster have access without a role", () => {
   const configuration = {
     ...EMPTY_CONFIGURATION,
     properties: { "enable-acl": "true" },
     aclRoles: [
-      { id: "looks", permissions: ["read cib"] },
+      { id: "reader", permissions: ["read cib"] },
       { id: "other", permissions: ["write cib"] },
     ],
-    aclTargets: ["joe", "root", "hacluster", "eve"].map((id) => ({ id, roles: id === "eve" ? [] : ["looks"] })),
+    aclTargets: ["joe", "root", "hacluster", "eve"].map((id) => ({ id, roles: id === "eve" ? [] : ["reader"] })),
   };
   const access = (user: string, changed = {}) => {
     const found = permissionsOf(user, { ...configuration, ...changed });

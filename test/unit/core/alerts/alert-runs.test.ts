@@ -16,7 +16,7 @@ function to(value: string, parts: Partial<Alert["recipients"][number]> = {}) {
   return { value, attributes: {}, meta: {}, ...parts };
 }
 
-/** The variables of one run by the field's first name for them. */
+/** The event-specific `CRM_alert_` variables of one run, without the prefix. */
 function facts(event: AlertEvent): object {
   const [run] = alertRuns([alert({ select: ["nodes", "fencing", "resources", "attributes"] })], event, TELLING);
   const named = Object.entries(run?.environment ?? {}).filter(([name]) => name.startsWith("CRM_alert_"));
@@ -28,7 +28,7 @@ function facts(event: AlertEvent): object {
   );
 }
 
-test("each recipient of each alert that selects the event is told, numbered in order", () => {
+test("each recipient of each matching alert gets one run, with consecutive sequence numbers", () => {
   const alerts = [
     alert({ recipients: [to("x"), to("y")] }),
     alert({ id: "b" }),
@@ -47,7 +47,7 @@ test("each recipient of each alert that selects the event is told, numbered in o
   assert.ok(!Object.hasOwn(runs[2]?.environment ?? {}, "CRM_alert_recipient"));
 });
 
-test("attributes are told of only where they are selected", () => {
+test("attribute events are sent only to alerts that select them", () => {
   const told = (parts: Partial<Alert>) => alertRuns([alert(parts)], PINGD, TELLING).length;
   assert.equal(told({}), 0);
   assert.equal(told({ select: ["attributes"] }), 1);
@@ -55,7 +55,7 @@ test("attributes are told of only where they are selected", () => {
   assert.equal(told({ select: ["attributes"], selectAttributes: ["standby"] }), 0);
 });
 
-test("what a recipient says counts more than what its alert says, and no attribute hides an event", () => {
+test("recipient options override alert options, and attributes cannot override event variables", () => {
   const recipients = [
     to("x", { attributes: { lang: "de" }, meta: { timeout: "2s" } }),
     to("y", { meta: { enabled: "false" } }),
@@ -69,7 +69,7 @@ test("what a recipient says counts more than what its alert says, and no attribu
   assert.deepEqual([lang, mode, CRM_alert_kind], ["de", "short", "node"]);
 });
 
-test("events are told in the variables of the manual", () => {
+test("each kind of event sets the variables that Pacemaker documents", () => {
   assert.deepEqual(facts(LOST), { kind: "node", node: "lb1", desc: "lost", nodeid: "1" });
   assert.deepEqual(facts(PINGD), { kind: "attribute", node: "lb1", attribute_name: "pingd", attribute_value: "100" });
   const record = {

@@ -1,10 +1,10 @@
-/** Permissions as they are written: what they select, what is refused, and that short words and XPaths say the same. */
+/** Parsing of ACL permissions, their short forms and the XPath subset. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readPermission, subjectOf, withNewIds, xpathOf } from "../../../../src/core/cib/acl-permission.js";
 import { parseXPath, selects } from "../../../../src/core/cib/xpath.js";
 
-test("short words stand for an XPath, and are found again in it", () => {
+test("short forms convert to an XPath and back", () => {
   const cases: readonly (readonly [words: string, xpath: string])[] = [
     ["cib", "/cib"],
     ["meta:vip:target-role", "//*[@id='vip']/meta_attributes/nvpair[@name='target-role']"],
@@ -21,7 +21,7 @@ test("short words stand for an XPath, and are found again in it", () => {
   assert.equal(xpathOf("tag:primitive"), xpathOf("type:primitive"));
 });
 
-test("what cannot be supported is refused, and never taken for something else", () => {
+test("malformed permissions and unsupported XPaths are refused", () => {
   const refused = ["write", "look cib", "read vip", "read meta:", "read xpath:", "read cib more"];
   const beyond = [
     "cib",
@@ -39,7 +39,7 @@ test("what cannot be supported is refused, and never taken for something else", 
   }
 });
 
-test("steps and conditions of an XPath", () => {
+test("an XPath selects elements by its steps and predicates", () => {
   const chain = ["cib", "a", "b", "a", "c"].map((tag, at) => ({ tag, attributes: { id: String(at) }, children: [] }));
   const cases: readonly (readonly [xpath: string, selected: boolean])[] = [
     ["//c", true],
@@ -63,7 +63,7 @@ test("steps and conditions of an XPath", () => {
   }
 });
 
-test("permissions follow an object to its new name", () => {
+test("renaming an object updates the permissions that refer to it", () => {
   const rename = (id: string) => (id === "vip" ? "address" : id);
   assert.equal(withNewIds("deny ref:vip", rename), "deny ref:address");
   assert.equal(withNewIds("write location:vip", rename), "write location:address");

@@ -1,4 +1,4 @@
-/** What agents keep in property sets of their own: beside the cluster's options, never among them. */
+/** Property sets in which agents store their own values. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
@@ -23,7 +23,7 @@ function complaints(configuration: Configuration): readonly string[] {
   return issues.filter(({ severity }) => severity === "error").map(({ message }) => message);
 }
 
-test("an agent's value lies in its own set, and the cluster's options where they were", () => {
+test("an agent's value is stored in its own set, apart from the cluster properties", () => {
   const kept = after(BASE, promoted("lb1"));
   assert.deepEqual(
     kept.propertySets?.map(({ id, values }) => [id, values]),
@@ -36,13 +36,13 @@ test("an agent's value lies in its own set, and the cluster's options where they
   assert.deepEqual(plainProperties(after(kept, promoted("lb2"))), { "stonith-enabled": "false", db_REPL: "lb2" });
 });
 
-test("the same value again changes nothing, and no value leaves no set", () => {
+test("setting the same value changes nothing, and removing the last value removes the set", () => {
   const kept = after(BASE, promoted("lb1"));
   assert.equal(after(kept, promoted("lb1")), kept);
   assert.deepEqual(after(kept, { set: {}, remove: ["db_REPL"], agentsSet: "redis_replication" }), BASE);
 });
 
-test("an option of the cluster goes among its options, whatever agents keep", () => {
+test("a cluster property is never stored in an agent's set", () => {
   const option = { set: { "batch-limit": "3" }, remove: [] };
   for (const edit of [option, { ...option, agentsSet: "redis_replication" }]) {
     const [first, second] = after(BASE, promoted("lb1"), edit).propertySets ?? [];
@@ -51,7 +51,7 @@ test("an option of the cluster goes among its options, whatever agents keep", ()
   }
 });
 
-test("a word that is no option is refused outside of a set of an agent's own", () => {
+test("unknown property names are refused outside an agent's set", () => {
   assert.match(complaints(after(BASE, { set: { db_REPL: "lb1" }, remove: [] })).join(), /unknown property/);
   const mixed = { id: "mine", score: 0, values: { "batch-limit": "3", "stonith-enbled": "true" } };
   assert.match(complaints({ ...BASE, properties: {}, propertySets: [mixed] }).join(), /unknown property/);

@@ -45,13 +45,13 @@ describe("edits", () => {
     assert.deepEqual(after({ kind: "property", set: {}, remove: ["fencing-enabled"] }).properties, {});
   });
 
-  it("set and remove attributes of a node, and forget a node without any", () => {
+  it("set and remove node attributes, and drop a node entry that becomes empty", () => {
     const standby = after({ kind: "node-attribute", node: "lb2", set: { standby: "on" }, remove: [] });
     assert.deepEqual(standby.nodes, { lb1: { attributes: { rack: "r1" } }, lb2: { attributes: { standby: "on" } } });
     assert.deepEqual(after({ kind: "node-attribute", node: "lb1", set: {}, remove: ["rack"] }).nodes, {});
   });
 
-  it("reach resources wherever they are", () => {
+  it("apply to resources inside groups and clones", () => {
     for (const id of ["web", "proxy", "cl", "api"]) {
       const changed = after({ kind: "resource-meta", resource: id, set: { "target-role": "Stopped" }, remove: [] });
       assert.deepEqual(diffConfigurations(BASE, changed), [`+ ${id}: meta target-role: Stopped`]);
@@ -60,7 +60,7 @@ describe("edits", () => {
     assert.deepEqual(diffConfigurations(BASE, param), ["~ api: params state: /x -> /y"]);
   });
 
-  it("say what nodes have to give, and what primitives need of it", () => {
+  it("set and remove the utilization of nodes and primitives", () => {
     const given = after({ kind: "node-utilization", node: "lb2", set: { cpu: "8" }, remove: [] });
     assert.deepEqual(given.nodes.lb2, { attributes: {}, utilization: { cpu: "8" } });
     const taken = after({ kind: "node-utilization", node: "lb2", set: {}, remove: ["cpu"] }, given);
@@ -78,7 +78,7 @@ describe("edits", () => {
     assert.deepEqual(refused, { kind: "refused", code: "invalid", message });
   });
 
-  it("give back the very same configuration when there is nothing to change", () => {
+  it("return the same object when nothing changes", () => {
     const edits: readonly Edit[] = [
       { kind: "node-utilization", node: "lb2", set: {}, remove: ["cpu"] },
       { kind: "resource-utilization", resource: "vip", set: {}, remove: ["cpu"] },
@@ -91,7 +91,7 @@ describe("edits", () => {
     for (const edit of edits) assert.equal(after(edit), BASE);
   });
 
-  it("pin a resource under the field's names, one preference at a time", () => {
+  it("create one cli-prefer constraint for each resource", () => {
     const first = after(pinned("lb1"));
     assert.deepEqual(first.constraints, [
       { kind: "location", id: "cli-prefer-web", resource: "web", node: "lb1", score: INF },
@@ -121,7 +121,7 @@ describe("edits", () => {
     );
   });
 
-  it("say so when a pin is there already; a new end is a change", () => {
+  it("refuse a duplicate cli-prefer constraint, but accept a new lifetime", () => {
     const result = applyEdit(after(pinned("lb1")), pinned("lb1"), NODES);
     assert.deepEqual(result, {
       kind: "refused",
@@ -132,7 +132,7 @@ describe("edits", () => {
     assert.equal(applyEdit(after(pinned("lb1")), ending, NODES).kind, "changed");
   });
 
-  it("clear pins, not other constraints, and count them", () => {
+  it("clear and count only the constraints made by move and ban", () => {
     const own = { kind: "location", id: "l-web", resource: "web", node: "lb1", score: 5 } as const;
     const base = after(pinned("lb2", -INF), after(pinned("lb1"), { ...BASE, constraints: [own] }));
     assert.deepEqual(after({ kind: "clear-pins", resource: "web" }, base).constraints, [own]);
@@ -166,8 +166,8 @@ describe("edits", () => {
   });
 });
 
-describe("the difference between configurations", () => {
-  it("is one line for each change", () => {
+describe("diffConfigurations", () => {
+  it("returns one line for each change", () => {
     const changed: Configuration = {
       ...BASE,
       properties: { "stonith-enabled": "false", "batch-limit": "3" },
@@ -198,7 +198,7 @@ describe("the difference between configurations", () => {
     assert.deepEqual(diffConfigurations(BASE, BASE), []);
   });
 
-  it("tells that a password changed, not to what", () => {
+  it("reports a changed password without its value", () => {
     const device = (passwd: string): Configuration => ({
       ...EMPTY_CONFIGURATION,
       resources: [{ ...primitive("f"), agent: { class: "stonith", type: "fence_x" }, params: { passwd } }],

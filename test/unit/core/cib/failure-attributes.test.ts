@@ -26,7 +26,7 @@ test("failures of a resource are counted together, or by operation", () => {
     assert.equal(countedFailures(ATTRIBUTES, resource, operation), count, `${resource} ${operation}`);
 });
 
-test("failures of one operation are forgotten without the others", () => {
+test("failure attributes can be selected by operation", () => {
   const isVip = (id: string) => id === "vip";
   assert.deepEqual(failCountAttributes(ATTRIBUTES, isVip, "start_0"), ["fail-count-vip#start_0"]);
   assert.equal(failCountAttributes(ATTRIBUTES, isVip).length, 3);

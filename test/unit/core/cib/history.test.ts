@@ -30,7 +30,7 @@ function orphans(...revisions: readonly Revision[]): string {
     .join(" ");
 }
 
-test("the newest revision is in force, in whatever order they came", () => {
+test("revisions are sorted by version and deduplicated, regardless of arrival order", () => {
   assert.equal(versions(historyOf([])), formatVersion(NO_REVISION.version));
   assert.equal(
     versions(historyOf([revision("7.3"), revision("1.1"), revision("8.1"), revision("7.3")])),
@@ -38,29 +38,29 @@ test("the newest revision is in force, in whatever order they came", () => {
   );
 });
 
-test("what the losing side of a split wrote is orphaned", () => {
+test("revisions written by the losing partition are orphaned", () => {
   const chain = [revision("1.1", "0.0"), revision("7.2", "1.1"), revision("8.3", "7.2"), revision("8.4", "8.3")];
   assert.equal(orphans(...chain), "");
   assert.equal(orphans(...chain, revision("7.3", "7.2")), "7.3<8.3");
   assert.equal(orphans(...chain, revision("7.3", "7.2"), revision("7.4", "7.3")), "7.4<8.3 7.3<8.3");
 });
 
-test("an orphan of an orphan's side comes into force with it when that one wins after all", () => {
+test("an orphan rejoins the chain when a newer revision descends from it", () => {
   const both = [revision("1.1", "0.0"), revision("7.2", "1.1"), revision("8.2", "1.1")];
   assert.equal(orphans(...both), "7.2<8.2");
   assert.equal(orphans(...both, revision("9.3", "7.2")), "8.2<9.3");
 });
 
-test("nothing is said of what lies below a gap", () => {
+test("revisions older than a missing ancestor are not reported as orphans", () => {
   assert.equal(orphans(revision("5.1"), revision("7.3", "7.2"), revision("8.4", "8.3")), "");
   assert.equal(orphans(revision("5.1"), revision("7.3", "7.2"), revision("8.4", "7.2")), "7.3<8.4");
 });
 
-test("a revision without a parent was written from nothing", () => {
+test("a revision without a parent orphans all older ones", () => {
   assert.equal(orphans(revision("3.1", "0.0"), revision("7.1")), "3.1<7.1");
 });
 
-test("any two nodes that know the same revisions keep the same ones, never without the newest", () => {
+test("the retained revisions do not depend on arrival order, and include the newest", () => {
   const numbers = fc.uniqueArray(fc.integer({ min: 1, max: 400 }), { minLength: 1, maxLength: 300 });
   const shuffled = numbers.chain((list) =>
     fc.tuple(fc.constant(list), fc.shuffledSubarray(list, { minLength: list.length })),

@@ -1,10 +1,10 @@
-/** What is different between two layouts. */
+/** Descriptions of membership configuration changes. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { describeMembershipChanges } from "../../../../src/core/cib/membership-changes.js";
 import { membershipConfig } from "../quorum/membership-configs.js";
 
-test("nodes that come and go, votes, addresses, options", () => {
+test("changes to nodes, votes, addresses and options are listed", () => {
   const before = membershipConfig("a b c", { expectedVotes: 5 });
   const after = membershipConfig("a:2 b d", { twoNode: true, autoTieBreaker: { kind: "highest" } });
   assert.deepEqual(describeMembershipChanges(before, after), [
@@ -23,7 +23,7 @@ test("nodes that come and go, votes, addresses, options", () => {
   ]);
 });
 
-test("what the DC adapts by itself is no difference", () => {
+test("the DC's automatic adjustments are not listed", () => {
   const layout = membershipConfig("a b c", { lastManStanding: true });
   assert.deepEqual(describeMembershipChanges(layout, { ...layout, standing: { voters: ["a"] } }), []);
 });

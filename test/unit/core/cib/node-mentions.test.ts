@@ -1,4 +1,4 @@
-/** Where a configuration names a node. */
+/** Finding and removing a configuration's references to a node. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
@@ -26,7 +26,7 @@ const CONFIGURATION: Configuration = {
   fencingTopology: [{ target: "a", index: 1, devices: ["f1"] }],
 };
 
-test("attributes, constraints and topology are named, and go with the node", () => {
+test("a node's attributes, constraints and fencing levels are listed and removed", () => {
   assert.deepEqual(mentionsOf(CONFIGURATION, "a"), [
     "attributes of a (rack, standby)",
     "location l-a",
@@ -38,7 +38,7 @@ test("attributes, constraints and topology are named, and go with the node", () 
   assert.equal(withoutNode(without, "a"), without);
 });
 
-test("fence devices that name it are listed", () => {
+test("shared fence devices that refer to a node are listed", () => {
   assert.deepEqual(devicesNaming(CONFIGURATION, "a"), ["f1 (pcmk_host_list)"]);
   assert.deepEqual(devicesNaming(CONFIGURATION, "b"), ["f1 (pcmk_host_list)", "f2 (pcmk_host_map)"]);
 });

@@ -1,4 +1,4 @@
-/** Every name of every option, with the boundary values of its type, through validation and through `readOption`. */
+/** Runs the boundary values of every option and alias through validation and `readOption`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
@@ -44,7 +44,7 @@ function issuesOf(change: Partial<Configuration>) {
   return validateConfiguration({ ...EMPTY_CONFIGURATION, ...change }, { nodes: ["a"] });
 }
 
-/** Texts with their values; undefined means refused. */
+/** Maps each input to its parsed value, or to undefined if it must be refused. */
 function boundaries(kind: ValueKind): Record<string, unknown> {
   const refused = (...texts: string[]) => Object.fromEntries(["", ...texts].map((text) => [text, undefined]));
   const only = (allowed: boolean | undefined, value: number) => (allowed ? value : undefined);

@@ -1,4 +1,4 @@
-/** Options in several sets: edited one by one, read without rules, obscured and restored, laid over each other. */
+/** Editing, reading, obscuring and merging options that are stored in several attribute sets. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mergeConfiguration } from "../../../../src/cli/crm/configuration-merge.js";
@@ -38,14 +38,14 @@ function edited(configuration: Configuration, edit: Parameters<typeof applyEdit>
   return result.configuration;
 }
 
-test("what is set goes where it is decided, what is removed goes everywhere; rules are left alone", () => {
+test("an option is set in the set that supplies it, and removed from all sets without a rule", () => {
   const whole: Configuration = { ...EMPTY_CONFIGURATION, propertySets: SETS };
   const after = edited(whole, { kind: "property", set: { b: "9", c: "1" }, remove: ["a"] });
   assert.deepEqual(after.propertySets, [SETS[0], set("low", 0, { b: "2" }), set("high", 5, { b: "9", c: "1" })]);
   assert.equal(edited(whole, { kind: "property", set: { b: "3" }, remove: ["none"] }), whole);
 });
 
-test("an edit of a resource or of a node keeps its sets, and what else there is", () => {
+test("editing a resource or node preserves its other sets and fields", () => {
   const whole: Configuration = {
     ...EMPTY_CONFIGURATION,
     nodes: { lb1: { attributes: {}, attributeSets: SETS, utilization: { cpu: "2" } } },
@@ -74,13 +74,13 @@ test("an edit of a resource or of a node keeps its sets, and what else there is"
   ]);
 });
 
-test("outside of the scheduler rules are not looked at, and the usual set comes first", () => {
+test("plainProperties skips sets with rules, and cib-bootstrap-options overrides other sets", () => {
   assert.deepEqual(plainProperties({ ...EMPTY_CONFIGURATION, propertySets: SETS }), { a: "2", b: "3" });
   const usual = [...SETS, set("cib-bootstrap-options", -5, { b: "4" })];
   assert.deepEqual(plainProperties({ ...EMPTY_CONFIGURATION, propertySets: usual }), { a: "2", b: "4" });
 });
 
-test("a fence device has its template's parameters, too", () => {
+test("a fence device inherits its template's parameters", () => {
   const { kind: _, ...body } = primitive("t", { params: { ip: "1", plug: "1" } });
   const device = primitive("f", { template: "t", params: {}, paramSets: [set("p", 0, { plug: "2" })] });
   const whole: Configuration = {
@@ -93,7 +93,7 @@ test("a fence device has its template's parameters, too", () => {
   ]);
 });
 
-test("passwords in sets, templates and notes are obscured, and come back", () => {
+test("passwords in sets, templates and XML notes are obscured and restored", () => {
   const { kind: _, ...body } = primitive("t", { params: { passwd: "one" } });
   const whole: Configuration = {
     ...EMPTY_CONFIGURATION,
@@ -110,7 +110,7 @@ test("passwords in sets, templates and notes are obscured, and come back", () =>
   assert.deepEqual(restored, expected);
 });
 
-test("an update is laid over sets, templates and tags by their ids", () => {
+test("an update is merged into sets and tags by id", () => {
   const base: Configuration = { ...EMPTY_CONFIGURATION, propertySets: SETS, tags: [{ id: "t", members: ["a"] }] };
   const plain = mergeConfiguration(base, { ...EMPTY_CONFIGURATION, properties: { b: "9" } });
   assert.deepEqual(plain.propertySets?.[2]?.values, { b: "9" });

@@ -1,4 +1,4 @@
-/** What is wrong is left out in the smallest parts, and what then makes no sense, too. */
+/** Pruning removes the smallest invalid elements, and then the elements that depended on them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
@@ -17,7 +17,7 @@ function primitive(id: string, parts: Partial<Primitive> = {}): Primitive {
   return { kind: "primitive", id, agent, params: {}, meta: {}, operations: [], ...parts };
 }
 
-test("options, operations, resources and what named them", () => {
+test("invalid options, operations and resources are removed, along with their constraints", () => {
   const unit = primitive("unit", { agent: { class: "systemd", type: "ng/inx" } });
   const operations: OperationConfig[] = [
     { name: "monitor", interval: 1000, options: { timeout: "5s", "start-delay": "1min" } },
@@ -63,7 +63,7 @@ test("options, operations, resources and what named them", () => {
   assert.equal(leftOut.length, 11);
 });
 
-test("nothing of a configuration without errors", () => {
+test("a valid configuration is unchanged", () => {
   const whole = { ...EMPTY_CONFIGURATION, resources: [primitive("a")] };
   assert.deepEqual(withoutErrors(whole, CONTEXT), { configuration: whole, leftOut: [] });
 });

@@ -1,4 +1,4 @@
-/** Quorum options as an administrator writes them: read, written back, edited. */
+/** Parsing, formatting and editing of quorum options. */
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";
@@ -20,9 +20,9 @@ const options = (values: Record<string, string>) => {
 };
 
 describe("quorum options", () => {
-  it("are off when nothing is said", () => assert.deepEqual(options({}), DEFAULT_QUORUM));
+  it("are disabled by default", () => assert.deepEqual(options({}), DEFAULT_QUORUM));
 
-  it("two_node waits for all, unless told otherwise", () => {
+  it("two_node implies wait_for_all unless that is set to false", () => {
     assert.equal(options({ two_node: "1" }).waitForAll, true);
     assert.equal(options({ two_node: "1", wait_for_all: "0" }).waitForAll, false);
     assert.equal(options({ wait_for_all: "yes" }).waitForAll, true);
@@ -74,7 +74,7 @@ describe("quorum options", () => {
     });
   }
 
-  it("are written as they are read", () => {
+  it("survive a round trip through quorumValues", () => {
     const some = fc.record(
       {
         expected_votes: fc.integer({ min: 1, max: 99 }).map(String),
@@ -95,7 +95,7 @@ describe("quorum options", () => {
     );
   });
 
-  it("answer any text with options or complaints", () => {
+  it("never throw, and every problem starts with the option's name", () => {
     const name = fc.oneof(fc.constantFrom(...QUORUM_OPTION_NAMES), fc.string({ unit: "binary" }));
     fc.assert(
       fc.property(fc.dictionary(name, fc.string({ unit: "binary" })), (values) => {
@@ -109,7 +109,7 @@ describe("edited quorum options", () => {
   const edited = (before: Record<string, string>, set: Record<string, string>, remove: readonly string[] = []) =>
     options(editedQuorumValues(membershipConfig("a b c d", options(before)), set, remove));
 
-  it("take along what goes with them", () => {
+  it("apply implied changes to dependent options", () => {
     assert.equal(edited({}, { two_node: "1" }).waitForAll, true);
     assert.equal(edited({}, { two_node: "1", wait_for_all: "0" }).waitForAll, false);
     const tied = { auto_tie_breaker: "1", auto_tie_breaker_node: "c" };
@@ -120,7 +120,7 @@ describe("edited quorum options", () => {
     assert.equal(edited(witnessed, { witness_port: "7" }).witness?.port, 7);
   });
 
-  it("go back to their defaults", () => {
+  it("return to their defaults when removed", () => {
     assert.equal(edited({ expected_votes: "9" }, {}, ["expected_votes"]).expectedVotes, undefined);
     assert.equal(
       edited({ last_man_standing_window: "1s" }, {}, ["last_man_standing_window"]).lastManStandingWindowMs,

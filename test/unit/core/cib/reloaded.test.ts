@@ -29,7 +29,7 @@ function tableOf(...records: readonly OperationRecord[]) {
 const RELOAD = record("reload-agent", 9, { digest: "new", restartDigest: "r", restartNames: ["file"] });
 const NOW = { digest: "new", restartDigest: "r", restartNames: ["file"] };
 
-test("the start counts as made with the parameters of now, and stays when it was", () => {
+test("a reload updates the digests of the start record, but not its call id", () => {
   const before = tableOf(record("monitor", 1, { rc: 7 }), record("start", 2), record("promote", 3), record("stop", 0));
   assert.deepEqual(withReloaded(before, RELOAD), {
     ...before,
@@ -39,18 +39,18 @@ test("the start counts as made with the parameters of now, and stays when it was
   });
 });
 
-test("of what was found running, the probe does", () => {
+test("a reload updates the probe record if there is no start record", () => {
   assert.deepEqual(withReloaded(tableOf(record("monitor", 1)), RELOAD), tableOf(record("monitor", 1, NOW)));
 });
 
-test("an agent that cannot be reloaded any more leaves nothing of it behind", () => {
+test("the restart digest is removed if the reload has none", () => {
   const before = tableOf(record("start", 2, { restartDigest: "r", restartNames: ["file"] }));
   const { web_start_0: start } = withReloaded(before, record("reload-agent", 9, { digest: "new" }));
   assert.equal(start?.restartDigest, undefined);
   assert.equal(start?.digest, "new");
 });
 
-test("only a reload that succeeded is one", () => {
+test("isReload accepts only a successful reload-agent", () => {
   const outcomes = [RELOAD, { ...RELOAD, rc: 1 }, { ...RELOAD, outcome: "timed-out" as const }, record("start", 1)];
   assert.deepEqual(outcomes.map(isReload), [true, false, false, false]);
 });

@@ -1,4 +1,4 @@
-/** Objects that go, or go by another name, and whatever names them. */
+/** Removing and renaming objects, and the references to them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Configuration, type Constraint, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
@@ -23,7 +23,7 @@ const WHOLE: Configuration = {
   tags: [{ id: "t", members: ["vip"] }],
 };
 
-test("what a group held stays in its place; what is left with nothing goes, too", () => {
+test("members replace a removed group, and empty groups and clones are removed", () => {
   const { resources, constraints } = withoutObjects(WHOLE, ["g-web"]).configuration;
   assert.deepEqual(resources, [FENCE, VIP, HAPROXY, CONFIGURATION.resources[2]]);
   assert.deepEqual(constraints, [ORDER]);
@@ -33,7 +33,7 @@ test("what a group held stays in its place; what is left with nothing goes, too"
   assert.deepEqual(both.configuration.constraints, []);
 });
 
-test("who refers to it is named: a set loses a member, a tag and a level of fencing have no sense without", () => {
+test("referring objects are reported: sets shrink, and tags and fencing levels are removed", () => {
   const { configuration, referring } = withoutObjects(WHOLE, ["vip", "fence-lb1"]);
   assert.deepEqual(referring, ["order o", "tag t", "fencing_topology of lb1"]);
   assert.deepEqual(configuration.resources[0], { ...WEB, members: [HAPROXY] });
@@ -43,7 +43,7 @@ test("who refers to it is named: a set loses a member, a tag and a level of fenc
   assert.deepEqual(one?.kind === "order-set" && one.sets.map(({ members }) => members), [["fence-lb1"], ["api"]]);
 });
 
-test("options and the fencing topology go by the names under which they are shown", () => {
+test("property sets and the fencing topology can be removed by their displayed ids", () => {
   assert.deepEqual(sectionIds(WHOLE), ["cib-bootstrap-options", "fencing_topology"]);
   const { configuration } = withoutObjects(WHOLE, sectionIds(WHOLE));
   assert.deepEqual([configuration.properties, configuration.fencingTopology], [{}, []]);
@@ -52,7 +52,7 @@ test("options and the fencing topology go by the names under which they are show
   assert.deepEqual(left, EMPTY_CONFIGURATION);
 });
 
-test("a new name is in all places at once, and the old one in none", () => {
+test("renaming updates every reference", () => {
   const after = renamed(renamed(WHOLE, "vip", "address"), "fence-lb1", "fence");
   assert.doesNotMatch(JSON.stringify(after), /"vip"|"fence-lb1"/);
   assert.deepEqual(renamed(renamed(after, "address", "vip"), "fence", "fence-lb1"), WHOLE);

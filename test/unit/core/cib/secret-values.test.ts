@@ -18,7 +18,7 @@ function paramsOf({ resources: [db] }: Configuration): Values | undefined {
   return db?.kind === "primitive" ? db.params : undefined;
 }
 
-/** What the configuration says after the change, what an agent is given, and what is kept; or why not. */
+/** Returns the stored parameters, the agent's parameters and the secrets after a change, or the refusal. */
 function after(params: Values, kept: Values, change: Omit<SecretChange, "resource">) {
   const revision = { configuration: having(params), secrets: { db: kept } };
   const changed = changeSecret(revision, { resource: "db", ...change });
@@ -30,7 +30,7 @@ function after(params: Values, kept: Values, change: Omit<SecretChange, "resourc
 
 const SECRET = { user: "u", key: "lrm://" };
 
-test("a value is set, kept elsewhere, written again, and forgotten", () => {
+test("a secret can be set, stashed, unstashed and deleted", () => {
   const given = { user: "u", key: "new" };
   assert.deepEqual(after({ user: "u" }, {}, { name: "key", change: "set", value: "new" }), [
     SECRET,
@@ -46,7 +46,7 @@ test("a value is set, kept elsewhere, written again, and forgotten", () => {
   ]);
 });
 
-test("what makes no sense is refused", () => {
+test("invalid secret changes are refused", () => {
   assert.equal(after(SECRET, { key: "x" }, { name: "key", change: "stash" }), "key of db is a secret already");
   assert.equal(after({}, {}, { name: "key", change: "stash" }), "db has no parameter key");
   assert.equal(after({ key: "x" }, {}, { name: "key", change: "unstash" }), "key of db is no secret");
@@ -56,7 +56,7 @@ test("what makes no sense is refused", () => {
   assert.equal(other.kind === "refused" && other.code, "no-such-object");
 });
 
-test("a secret that the configuration speaks of and nobody has is named", () => {
+test("a placeholder without a stored value is reported", () => {
   assert.equal(secretsFor(having(SECRET), {}).missing, "key of db");
   assert.equal(secretsFor(having(SECRET), { db: { key: "" } }).missing, undefined);
 });

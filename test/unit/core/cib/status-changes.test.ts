@@ -31,7 +31,7 @@ function table(node: Partial<NodeStatus> = {}): ClusterStatus {
 
 const KEY = "vip_monitor_1000";
 
-test("table: an older word of the DC's does not overwrite what a node knows of itself", () => {
+test("status: an older record from the DC does not overwrite a node's own record", () => {
   const before = table({ operations: { [KEY]: record({ rc: 7 }) } });
   const echo = { kind: "operation" as const, node: "a", key: KEY, record: record({ rc: 0 }) };
   assert.equal(applyChanges(before, [echo], "a").nodes.a?.operations[KEY]?.rc, 7);
@@ -40,7 +40,7 @@ test("table: an older word of the DC's does not overwrite what a node knows of i
   assert.equal(applyChanges(before, [newer], "a").nodes.a?.operations[KEY]?.rc, 0);
 });
 
-test("table: a late result does not hide that the same was ordered anew", () => {
+test("status: a late result does not replace the pending record of a newer call", () => {
   const before = table({ operations: { [KEY]: record({ outcome: "pending", callId: 6 }) } });
   const late = { kind: "operation" as const, node: "a", key: KEY, record: record({ callId: 5 }) };
   assert.equal(applyChanges(before, [late], "b").nodes.a?.operations[KEY]?.outcome, "pending");
@@ -48,7 +48,7 @@ test("table: a late result does not hide that the same was ordered anew", () => 
   assert.equal(applyChanges(before, [answer], "b").nodes.a?.operations[KEY]?.outcome, "complete");
 });
 
-test("table: changes are facts: applied twice they give the same table", () => {
+test("status: changes are idempotent", () => {
   const changes = [
     { kind: "attributes" as const, node: "a", set: { x: "1" }, remove: ["y"] },
     { kind: "operation" as const, node: "a", key: KEY, record: record() },
@@ -66,14 +66,14 @@ const FAILURES: readonly {
   options?: Record<string, string>;
   count?: string;
 }[] = [
-  { why: "a monitor that finds it gone counts one", record: { rc: 7 }, count: "1" },
-  { why: "a timeout counts one", record: { outcome: "timed-out", rc: 1 }, count: "1" },
-  { why: "a success counts nothing", record: {} },
+  { why: "a monitor that finds the resource stopped counts as one failure", record: { rc: 7 }, count: "1" },
+  { why: "a timeout counts as one failure", record: { outcome: "timed-out", rc: 1 }, count: "1" },
+  { why: "a success is not counted", record: {} },
   { why: "degraded is a success", record: { rc: 190 } },
-  { why: "a probe counts nothing", record: { interval: 0, rc: 1, expectedRc: 7 } },
+  { why: "a failed probe is not counted", record: { interval: 0, rc: 1, expectedRc: 7 } },
   { why: "a failed start is fatal", record: { operation: "start", interval: 0, rc: 1 }, count: "INFINITY" },
   {
-    why: "a failed start is not, where start-failure-is-fatal is off",
+    why: "a failed start counts as one failure if start-failure-is-fatal is off",
     record: { operation: "start", interval: 0, rc: 1 },
     options: { "start-failure-is-fatal": "false" },
     count: "1",
@@ -100,13 +100,13 @@ for (const { why, record: changes, options = {}, count } of FAILURES) {
   });
 }
 
-test("fail counts: they add up", () => {
+test("fail counts: failures accumulate", () => {
   const status = table({ attributes: { "fail-count-vip#monitor_1000": "2" } }).nodes.a;
   const [change] = failureChanges(EMPTY_CONFIGURATION, "a", status, record({ rc: 7 }), 0, 120_000);
   assert.equal(change?.kind === "attributes" && change.set["fail-count-vip#monitor_1000"], "3");
 });
 
-test("fail counts: where failures are forgotten after a time, only those within it add up", () => {
+test("fail counts: with a failure-timeout, only unexpired failures accumulate", () => {
   let attributes = {};
   const counts = [100, 160, 199, 201, 261].map((seconds) => {
     const status = table({ attributes }).nodes.a;
@@ -117,7 +117,7 @@ test("fail counts: where failures are forgotten after a time, only those within 
   assert.deepEqual(counts, ["1", "2", "3", "3", "3"]);
 });
 
-test("fail counts: one that was set by hand counts on, though failures are forgotten after a time", () => {
+test("fail counts: a manually set count is kept despite a failure-timeout", () => {
   const status = table({ attributes: { "fail-count-vip#monitor_1000": "2" } }).nodes.a;
   const [change] = failureChanges(EMPTY_CONFIGURATION, "a", status, record({ rc: 7 }), 100_000, 120_000);
   assert.equal(change?.kind === "attributes" && change.set["fail-count-vip#monitor_1000"], "3");

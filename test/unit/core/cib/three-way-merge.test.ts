@@ -1,4 +1,4 @@
-/** Two administrators at the same time. */
+/** Merging concurrent configuration changes. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration, Constraint } from "../../../../src/core/cib/configuration.js";
@@ -15,7 +15,7 @@ function merged(ours: Configuration, theirs: Configuration): unknown {
   return result.kind === "merged" ? result.configuration : result.paths.map((path) => path.join("."));
 }
 
-test("changes of different things are both there", () => {
+test("changes to different objects are both kept", () => {
   const added = primitive("d", "ocf:quorate:Dummy");
   const ours = { ...BASE, resources: [...BASE.resources, added], properties: { "stonith-enabled": "false" } };
   const address = { ...VIP, params: { ip: "198.18.0.9" } };
@@ -36,7 +36,7 @@ test("changes of different things are both there", () => {
   assert.deepEqual(merged(ours, ours), ours);
 });
 
-test("what one side removed is gone, and a new order stays", () => {
+test("removals and reorderings by one side are kept", () => {
   const ours = { ...BASE, constraints: [] };
   const theirs = { ...BASE, resources: [CLONE, FENCE, WEB], constraints: [...BASE.constraints, location("l2")] };
   const both = { ...theirs, constraints: [location("l2")] };
@@ -44,7 +44,7 @@ test("what one side removed is gone, and a new order stays", () => {
   assert.deepEqual(merged(theirs, ours), both);
 });
 
-test("the same thing changed twice is nobody's to decide", () => {
+test("different changes to the same value are a conflict", () => {
   const withAddress = (ip: string) => ({
     ...BASE,
     resources: [FENCE, { ...WEB, members: [{ ...VIP, params: { ip } }, HAPROXY] }, CLONE],

@@ -10,7 +10,7 @@ function configured(meta: Values, agentClass: "ocf" | "stonith" | "systemd" = "o
   return { ...EMPTY_CONFIGURATION, resources: [{ kind: "group", id: "g", members: [primitive], meta: {} }] };
 }
 
-test("which runs are traced", () => {
+test("trace selectors match operations by name and interval", () => {
   const runs = {
     start: ["start", 0],
     probe: ["monitor", 0],
@@ -40,7 +40,7 @@ test("which runs are traced", () => {
   assert.equal(traceOf(configured({}), "vip", start), undefined);
 });
 
-test("what cannot be traced is refused", () => {
+test("invalid trace settings are refused", () => {
   const complaint = (configuration: Configuration) =>
     validateConfiguration(configuration, { nodes: [] }).find(({ severity }) => severity === "error")?.message;
   const words = ", but must be all, or operations such as start, probe, monitor or monitor:10s";

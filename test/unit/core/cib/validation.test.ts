@@ -75,7 +75,7 @@ function colocation(id: string, resource: string, primary: string, score = INF):
 
 const ABC = [primitive("a"), primitive("b"), group("g", primitive("m1"), primitive("m2")), clone("c", primitive("k"))];
 
-describe("a configuration that makes sense", () => {
+describe("a valid configuration", () => {
   it("has no errors", () => {
     assert.deepEqual(
       findings({
@@ -96,7 +96,7 @@ describe("a configuration that makes sense", () => {
     );
   });
 
-  it("warns when nothing of a lost node could ever be recovered", () => {
+  it("has a warning if fencing is enabled without a fence device", () => {
     const warning =
       "resources: there is no fence device: what runs on a lost node is not recovered until someone confirms it is off";
     assert.deepEqual(findings({ resources: ABC }, "warning"), [warning]);
@@ -108,12 +108,12 @@ describe("a configuration that makes sense", () => {
 });
 
 describe("options", () => {
-  it("no-quorum-policy has five values, and one of them two names", () => {
+  it("no-quorum-policy accepts all its values, including fence as an alias of suicide", () => {
     for (const policy of ["stop", "freeze", "ignore", "demote", "suicide", "fence"])
       assert.deepEqual(findings({ properties: { "no-quorum-policy": policy } }), [], policy);
   });
 
-  it("must exist and have a value of their kind", () => {
+  it("must be known and have a valid value", () => {
     assert.deepEqual(
       findings({
         properties: {
@@ -138,7 +138,7 @@ describe("options", () => {
     );
   });
 
-  it("have a second name that counts as the same", () => {
+  it("can be set under an alias, but not under both names", () => {
     assert.deepEqual(findings({ properties: { "fencing-action": "off" } }), []);
     assert.deepEqual(findings({ properties: { "fencing-actoin": "off" } }), [
       'properties.fencing-actoin: unknown property "fencing-actoin" [fencing-action]',
@@ -148,7 +148,7 @@ describe("options", () => {
     ]);
   });
 
-  it("that are not there yet are refused, unless they say what is so anyway", () => {
+  it("that are unsupported are refused, unless set to the default", () => {
     for (const [name, value] of [
       ["shutdown-lock", "true"],
       ["shutdown-lock-limit", "5min"],
@@ -162,7 +162,7 @@ describe("options", () => {
     ]);
   });
 
-  it("have defaults of their own kind, and a line that says what they do", () => {
+  it("have a valid default and a description", () => {
     const tables = [
       CLUSTER_PROPERTIES,
       RESOURCE_META,
@@ -182,7 +182,7 @@ describe("options", () => {
 });
 
 describe("names and values", () => {
-  it("must not be able to pass for something else", () => {
+  it("are refused if they could inject input or shadow an object property", () => {
     assert.deepEqual(
       findings({
         resources: [
@@ -204,14 +204,14 @@ describe("names and values", () => {
     );
   });
 
-  it("must be nodes of the cluster where nodes are meant", () => {
+  it("of nodes must be in the node list", () => {
     assert.deepEqual(findings({ nodes: { lb3: { attributes: { standby: "maybe" } } } }), [
       'nodes.lb3: unknown node "lb3" [lb1]',
       'nodes.lb3.attributes.standby: standby is "maybe", but must be true or false',
     ]);
   });
 
-  it("are used once", () => {
+  it("of objects must be unique", () => {
     assert.deepEqual(
       findings({ resources: [primitive("a"), group("g", primitive("a"))], constraints: [order("g", "a", "g")] }).slice(
         0,
@@ -223,7 +223,7 @@ describe("names and values", () => {
 });
 
 describe("resources", () => {
-  it("are nested sensibly", () => {
+  it("must not be empty groups, or fence devices in groups or clones", () => {
     assert.deepEqual(findings({ resources: [group("g"), clone("c", device("f")), group("h", device("f2"))] }), [
       "resources.g: group g has no members",
       "resources.c.f: fence device f cannot be in c: any node can use it as it is",
@@ -231,7 +231,7 @@ describe("resources", () => {
     ]);
   });
 
-  it("have operations that exist, each once for an interval, with options that exist", () => {
+  it("must have known, unique operations with valid options", () => {
     const op = (name: string, interval: number, options = {}) => ({ name, interval, options });
     const operations = [
       op("monitor", 1000),
@@ -250,7 +250,7 @@ describe("resources", () => {
     ]);
   });
 
-  it("that fence know nodes of the cluster only", () => {
+  it("that are fence devices must have valid pcmk_ parameters", () => {
     const params = {
       pcmk_host_list: "lb1,lb9",
       pcmk_host_map: "lb1=1",
@@ -277,7 +277,7 @@ describe("resources", () => {
 });
 
 describe("constraints", () => {
-  it("name what exists", () => {
+  it("must refer to existing resources and nodes", () => {
     const location = { kind: "location", id: "l", resource: "aa", node: "lb3", score: 1, until: "tomorrow" } as const;
     assert.deepEqual(
       findings({
@@ -295,7 +295,7 @@ describe("constraints", () => {
     );
   });
 
-  it("say nothing of something and a part of it", () => {
+  it("produce a warning if they colocate a resource with its own member", () => {
     const sets = [["a"], ["b", "g", "a"], ["m1"]].map((members, index) => ({ id: `set-${index}`, members }));
     assert.deepEqual(
       findings(
@@ -323,7 +323,7 @@ describe("constraints", () => {
     );
   });
 
-  it("of kind Serialize have no reverse", () => {
+  it("of kind Serialize cannot be symmetrical", () => {
     assert.deepEqual(findings({ resources: ABC, constraints: [order("s", "a", "b", { orderKind: "Serialize" })] }), [
       "constraints.s.symmetrical: an order of kind Serialize cannot be symmetrical",
     ]);
@@ -339,7 +339,7 @@ describe("constraints", () => {
     ["members against their group's order", [order("o", "m2", "m1")], /constraints\.o: .*m1 -> m2/],
     ["a clone through its child", [order("o1", "c", "a"), order("o2", "a", "k")], /constraints\.o2: these orders/],
     [
-      "a stop in the order of the start",
+      "a stop ordered in the same direction as the start",
       [order("o1", "a", "b"), order("o2", "a", "b", { firstAction: "stop", thenAction: "stop" })],
       /constraints\.o2: these orders/,
     ],
@@ -374,14 +374,14 @@ describe("constraints", () => {
       "constraints.k2: these colocations lead in a circle: c -> b -> a -> c",
     ],
   ] as const) {
-    it(`must not lead in a circle: ${what}`, () => {
+    it(`must not form a cycle: ${what}`, () => {
       const found = findings({ resources: ABC, constraints }).join("\n");
       if (typeof expected === "string") assert.equal(found, expected);
       else assert.match(found, expected);
     });
   }
 
-  it("may look like a circle where none is", () => {
+  it("are accepted if an apparent cycle can be satisfied", () => {
     const harmless = [
       [order("o1", "a", "b"), order("o2", "b", "a", { orderKind: "Optional" })],
       [order("o1", "a", "b"), order("o2", "b", "a", { firstAction: "stop", thenAction: "stop" })],
@@ -396,7 +396,7 @@ describe("constraints", () => {
     for (const constraints of harmless) assert.deepEqual(findings({ resources: ABC, constraints }), []);
   });
 
-  it("are checked without recursion, however many there are", () => {
+  it("are checked without a stack overflow on a long chain", () => {
     const resources = Array.from({ length: 5000 }, (_, index) => primitive(`r${index}`));
     const chain = resources.slice(1).map((each, index) => order(`o${index}`, `r${index}`, each.id));
     assert.deepEqual(findings({ resources, constraints: chain }), []);
@@ -405,7 +405,7 @@ describe("constraints", () => {
 });
 
 describe("the fencing topology", () => {
-  it("names nodes and devices, level by level", () => {
+  it("must have consecutive levels with known nodes and devices", () => {
     const level = (target: string, index: number, ...devices: string[]) => ({ target, index, devices });
     assert.deepEqual(
       findings({
@@ -430,7 +430,7 @@ describe("sets, rules, templates and tags", () => {
     return { id: "s", score: 0, values, ...parts };
   };
 
-  it("are checked wherever options may stand", () => {
+  it("are validated wherever options can appear", () => {
     assert.deepEqual(
       findings({
         propertySets: [
@@ -459,7 +459,7 @@ describe("sets, rules, templates and tags", () => {
     );
   });
 
-  it("have conditions that say what they need", () => {
+  it("must have complete conditions", () => {
     const compare: Condition = { kind: "attribute", id: "", attribute: "pingd", operation: "lt" };
     const conditions = [
       compare,
@@ -480,7 +480,7 @@ describe("sets, rules, templates and tags", () => {
     ]);
   });
 
-  it("name what exists", () => {
+  it("must refer to existing objects", () => {
     const template: Template = { ...primitive("t"), kind: "template" };
     const sets = [{ id: "s", members: ["a", "t", "web", "zz"] }];
     const symmetrical = { orderKind: "Mandatory", symmetrical: true } as const;
@@ -525,8 +525,8 @@ describe("sets, rules, templates and tags", () => {
   });
 });
 
-describe("what no cluster of ours carries out yet", () => {
-  it("is refused by its name", () => {
+describe("an unsupported feature", () => {
+  it("is refused with a message that names it", () => {
     assert.deepEqual(
       findings({
         nodes: { far: { attributes: {}, type: "remote" } },

@@ -17,12 +17,12 @@ function layoutOf(size: number, quorum: Partial<QuorumOptions> = {}): Membership
 
 const lb3 = { node: "lb3", addresses: ["198.18.0.3"] };
 
-test("a machine that is new is added", () => {
+test("a new machine is added as a node", () => {
   const admission = admit(layoutOf(1), lb3);
   assert.deepEqual(admission, { kind: "new", edits: [{ kind: "add-node", ...lb3 }] });
 });
 
-test("the third node ends what two nodes needed", () => {
+test("a third node disables two_node and wait_for_all", () => {
   const two = layoutOf(2, { twoNode: true, waitForAll: true });
   const admission = admit(two, lb3);
   assert.ok(admission.kind === "new");
@@ -32,14 +32,14 @@ test("the third node ends what two nodes needed", () => {
   assert.deepEqual([twoNode, waitForAll, edited.notes], [false, false, []]);
 });
 
-test("who asks again is known; who has the name of another is refused", () => {
+test("a repeated join is accepted, and a duplicate name with other addresses is refused", () => {
   assert.deepEqual(admit(layoutOf(3), lb3), { kind: "known" });
   const other = admit(layoutOf(3), { node: "lb3", addresses: ["198.18.0.9"] });
   assert.ok(other.kind === "refused" && other.code === "already-so");
   assert.match(other.message, /lb3 is a node of this cluster already, at 198.18.0.3: .*crm cluster remove lb3$/);
 });
 
-test("two nodes alone get two_node, others what they have", () => {
+test("two_node is enabled only for two nodes without another tie-breaker", () => {
   assert.deepEqual(quorumForSize(layoutOf(2)), { two_node: "true" });
   const witness = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
   const settled = [layoutOf(1), layoutOf(3), layoutOf(2, { twoNode: true }), layoutOf(2, { witness })];

@@ -4,13 +4,13 @@ import { it } from "node:test";
 import fc from "fast-check";
 import { isHostAddress, parseIpAddress } from "../../../../src/core/model/ip-address.js";
 
-it("reads one address the same however it is written", () => {
+it("gives all spellings of an address the same canonical form", () => {
   assert.equal(parseIpAddress("2001:DB8::1")?.canonical, "2001:db8:0:0:0:0:0:1");
   assert.equal(parseIpAddress("::ffff:198.18.0.1")?.canonical, "0:0:0:0:0:ffff:c612:1");
   assert.equal(parseIpAddress("::")?.canonical, "0:0:0:0:0:0:0:0");
 });
 
-it("agrees with the platform on what an address is", () => {
+it("accepts the same addresses as node:net", () => {
   const addressLike = fc.oneof(
     fc.ipV4(),
     fc.ipV6(),
@@ -24,7 +24,7 @@ it("agrees with the platform on what an address is", () => {
   );
 });
 
-it("knows what no host can have as its address", () => {
+it("rejects unspecified, multicast and broadcast addresses as host addresses", () => {
   const own = (text: string) => {
     const address = parseIpAddress(text);
     return address !== undefined && isHostAddress(address);

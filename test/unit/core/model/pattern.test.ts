@@ -3,17 +3,17 @@ import { test } from "node:test";
 import { parseXPath, selects } from "../../../../src/core/cib/xpath.js";
 import { compilePattern, patternError } from "../../../../src/core/model/pattern.js";
 
-test("POSIX classes and groups", () => {
+test("POSIX character classes and capture groups are supported", () => {
   const match = compilePattern("^([[:alpha:]]+)-([[:digit:]]{1,63})(x)?")?.exec("web-12.a");
   assert.deepEqual([...(match ?? [])], ["web-12", "web", "12", undefined]);
 });
 
-test("patterns on which a backtracking engine would never finish", () => {
+test("patterns that cause catastrophic backtracking finish quickly", () => {
   for (const source of ["^(a+)+$", "^(a|aa)*b", `${".*".repeat(30)}b`])
     assert.equal(compilePattern(source)?.test(`${"a".repeat(250)}!`), false);
 });
 
-test("an XPath on which backtracking would never finish", () => {
+test("an XPath with many descendant steps finishes quickly", () => {
   const chain = Array.from({ length: 80 }, () => ({ tag: "rule", attributes: {}, children: [] }));
   assert.equal(selects(parseXPath(`/cib${"//*".repeat(40)}`) ?? [], chain), false);
   assert.equal(selects(parseXPath(`/rule${"//*".repeat(40)}`) ?? [], chain), true);

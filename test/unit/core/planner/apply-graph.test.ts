@@ -65,7 +65,7 @@ test("fencing clears the node's history and fulfils the request to fence it", ()
   assert.deepEqual([records(after), after.wishes, after.states[0]?.expected], [[], [], "down"]);
 });
 
-test("forgetting the failures of a unique clone instance keeps those of the others", () => {
+test("clearing the failures of a unique clone instance keeps those of the others", () => {
   const other = { "fail-count-a:11#start_0": "1" };
   const failed = tableInput(input(withStatusAttributes(CLUSTER, "n1", { "fail-count-a:1#start_0": "1", ...other })));
   const forget: Action = { kind: "forget", id: 1, after: [], node: "n1", resource: "a:1", what: "failures" };

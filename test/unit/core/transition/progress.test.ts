@@ -9,7 +9,7 @@ const CHAIN = [
   { id: 4, after: [] },
 ];
 
-test("progress: what is ready is told by its position, in the order of the graph", () => {
+test("progress: ready actions are reported by position, in graph order", () => {
   const progress = Progress.of(CHAIN);
   assert.deepEqual(progress.ready(), [1, 3]);
   progress.start(1);
@@ -17,7 +17,7 @@ test("progress: what is ready is told by its position, in the order of the graph
   assert.deepEqual(progress.ready(), [2, 3]);
 });
 
-test("progress: what failed holds back what waits for it, and nothing else", () => {
+test("progress: a failed action blocks only its dependents", () => {
   const progress = Progress.of(CHAIN);
   progress.start(1);
   assert.deepEqual(progress.end(1, false), []);
@@ -25,7 +25,7 @@ test("progress: what failed holds back what waits for it, and nothing else", () 
   assert.equal(progress.complete, false);
 });
 
-test("progress: a copy goes its own way", () => {
+test("progress: a copy is independent of the original", () => {
   const progress = Progress.of(CHAIN);
   const copy = progress.copy();
   copy.start(1);
@@ -33,6 +33,6 @@ test("progress: a copy goes its own way", () => {
   assert.equal(copy.stateOf(1), "running");
 });
 
-test("progress: what waits for something outside of the graph never starts", () => {
+test("progress: an action whose prerequisite is not in the graph never starts", () => {
   assert.deepEqual(Progress.of([{ id: 1, after: [9] }]).ready(), []);
 });

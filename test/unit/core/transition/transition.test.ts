@@ -16,7 +16,7 @@ function action(id: number, ...after: number[]): PseudoAction {
   return { kind: "pseudo", id, after, task: `t${id}` };
 }
 
-/** Something that is done, of whatever kind. */
+/** An action that is neither a pseudo-action nor a resource operation. */
 function deed(id: number, ...after: number[]): ForgetAction {
   return { kind: "forget", id, after, node: "a", resource: `r${id}`, what: "failures" };
 }
@@ -31,7 +31,7 @@ function run(walk: Transition, id: number, succeeded = true): Transition {
 
 const DIAMOND = { actions: [action(4, 2, 3), action(1), action(2, 1), action(3, 1)] };
 
-test("walker: an action is ready when all that it waits for is done", () => {
+test("transition: an action is ready when all its prerequisites have succeeded", () => {
   let walk = beginWalk(1, DIAMOND);
   assert.deepEqual(ready(walk), [1]);
   walk = run(walk, 1);
@@ -42,14 +42,14 @@ test("walker: an action is ready when all that it waits for is done", () => {
   assert.ok(isOver(walk) && isComplete(walk));
 });
 
-test("walker: what waits for a failure never starts, and the walk is over without it", () => {
+test("transition: the dependents of a failed action never start, and the transition ends incomplete", () => {
   let walk = run(beginWalk(1, DIAMOND), 1);
   walk = run(run(walk, 2, false), 3);
   assert.deepEqual(ready(walk), []);
   assert.ok(isOver(walk) && !isComplete(walk));
 });
 
-test("walker: after an abort nothing starts, and it is over when the last running action has ended", () => {
+test("transition: after an abort nothing starts, and it ends when the last running action does", () => {
   let walk = actionStarted(run(beginWalk(1, DIAMOND), 1), 2);
   walk = abortWalk(abortWalk(walk, "first"), "second");
   assert.deepEqual(ready(walk), []);
@@ -59,11 +59,11 @@ test("walker: after an abort nothing starts, and it is over when the last runnin
   assert.equal(walk.aborted, "first");
 });
 
-test("walker: an action that was not started cannot end", () => {
+test("transition: an action that was not started cannot end", () => {
   assert.throws(() => actionEnded(beginWalk(1, DIAMOND), 1, true), /an action ends after it started/);
 });
 
-test("walker: what is urgent starts after an abort as well, once its way there is clear", () => {
+test("transition: urgent actions still start after an abort, once their prerequisites have succeeded", () => {
   const graph = { actions: [deed(1), action(2, 1), { ...deed(3, 2), urgent: true as const }, deed(4, 2)] };
   let walk = abortWalk(actionStarted(beginWalk(1, graph), 1), "news");
   assert.deepEqual(ready(walk), []);
@@ -91,7 +91,7 @@ function operation(id: number, name: string, node: string): ResourceAction {
   };
 }
 
-test("walker: no more operations at once than batch-limit says; what is no operation does not count", () => {
+test("transition: batch-limit limits concurrent resource operations only", () => {
   const starts = [1, 2, 3].map((id) => operation(id, "start", "a"));
   let walk = beginWalk(1, { actions: [...starts, deed(4)], atOnce: 2 });
   assert.deepEqual(ready(walk), [1, 2, 4]);
@@ -101,7 +101,7 @@ test("walker: no more operations at once than batch-limit says; what is no opera
   assert.deepEqual(ready(actionEnded(walk, 1, true)), [3]);
 });
 
-test("walker: no more migrations at once on a node than migration-limit says", () => {
+test("transition: migration-limit limits concurrent migrations on each node", () => {
   const actions = [operation(1, "migrate_to", "a"), operation(2, "migrate_to", "a"), operation(3, "migrate_to", "b")];
   const walk = beginWalk(1, { actions: [...actions, operation(4, "start", "a")], migrationsAtOnce: 1 });
   assert.deepEqual(ready(walk), [1, 3, 4]);
