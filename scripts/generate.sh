@@ -23,6 +23,7 @@ generate "$out/commented.js"
 node_modules/.bin/pbts --no-comments -o "$out/messages.d.ts" "$out/commented.js"
 rm "$out/commented.js"
 generate "$out/messages.js" --no-comments
+node scripts/generate-enums.js "$out" proto/*.proto
 
 # Node finds protobufjs (CommonJS) from an ES module only as a default import of the file with its extension.
 # shellcheck disable=SC2016  # the dollar is JavaScript's
@@ -31,7 +32,7 @@ sed -i "s#^import .*\\\$protobuf from .*#$wanted#" "$out/messages.js"
 grep -qxF "$wanted" "$out/messages.js"
 
 if [ "$out" != proto/generated ]; then
-  for file in messages.js messages.d.ts; do
+  for file in messages.js messages.d.ts enums.js enums.d.ts; do
     cmp -s "$out/$file" "proto/generated/$file" || { echo "proto/generated/$file is not current: run npm run generate" >&2; exit 1; }
   done
 fi

@@ -3,25 +3,1175 @@ import Long = require("long");
 
 export namespace quorate {
 
-    interface ITextEntry extends quorate.TextEntry.$Properties {
+    interface IRequest extends quorate.Request.$Properties {
     }
 
-    class TextEntry {
-        constructor(properties?: quorate.TextEntry.$Properties);
+    class Request {
+        constructor(properties?: quorate.Request.$Properties);
+        $unknowns?: Uint8Array[];
+        getState?: (quorate.GetState.$Properties|null);
+        getHistory?: (quorate.GetHistory.$Properties|null);
+        replaceConfiguration?: (quorate.ReplaceConfiguration.$Properties|null);
+        edit?: (quorate.EditRequest.$Properties|null);
+        move?: (quorate.MoveRequest.$Properties|null);
+        restart?: (quorate.RestartRequest.$Properties|null);
+        cleanup?: (quorate.CleanupRequest.$Properties|null);
+        refresh?: (quorate.CleanupRequest.$Properties|null);
+        fence?: (quorate.FenceRequest.$Properties|null);
+        confirmOff?: (quorate.ConfirmFenced.$Properties|null);
+        setStatusAttributes?: (quorate.AttributesRequest.$Properties|null);
+        changeLayout?: (quorate.ChangeMembership.$Properties|null);
+        cancelWaitForAll?: (quorate.CancelWaitForAll.$Properties|null);
+        confirmConfiguration?: (quorate.ConfirmConfiguration.$Properties|null);
+        getJournal?: (quorate.GetJournal.$Properties|null);
+        askDevice?: (quorate.QueryDevice.$Properties|null);
+        changeSecret?: (quorate.ChangeSecret.$Properties|null);
+        runByHand?: (quorate.ForceOperation.$Properties|null);
+        fail?: (quorate.FailRequest.$Properties|null);
+        tidyFencing?: (quorate.ClearFencingHistory.$Properties|null);
+        changeCredentials?: (quorate.ChangeCredentials.$Properties|null);
+        getJoinTokens?: (quorate.GetJoinTokens.$Properties|null);
+        attempt?: (quorate.RequestAttempt.$Properties|null);
+        kind?: ("getState"|"getHistory"|"replaceConfiguration"|"edit"|"move"|"restart"|"cleanup"|"refresh"|"fence"|"confirmOff"|"setStatusAttributes"|"changeLayout"|"cancelWaitForAll"|"confirmConfiguration"|"getJournal"|"askDevice"|"changeSecret"|"runByHand"|"fail"|"tidyFencing"|"changeCredentials"|"getJoinTokens");
+        static encode(message: quorate.Request.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Request & quorate.Request.$Shape;
+    }
+
+    namespace Request {
+        interface $Properties {
+            getState?: (quorate.GetState.$Properties|null);
+            getHistory?: (quorate.GetHistory.$Properties|null);
+            replaceConfiguration?: (quorate.ReplaceConfiguration.$Properties|null);
+            edit?: (quorate.EditRequest.$Properties|null);
+            move?: (quorate.MoveRequest.$Properties|null);
+            restart?: (quorate.RestartRequest.$Properties|null);
+            cleanup?: (quorate.CleanupRequest.$Properties|null);
+            refresh?: (quorate.CleanupRequest.$Properties|null);
+            fence?: (quorate.FenceRequest.$Properties|null);
+            confirmOff?: (quorate.ConfirmFenced.$Properties|null);
+            setStatusAttributes?: (quorate.AttributesRequest.$Properties|null);
+            changeLayout?: (quorate.ChangeMembership.$Properties|null);
+            cancelWaitForAll?: (quorate.CancelWaitForAll.$Properties|null);
+            confirmConfiguration?: (quorate.ConfirmConfiguration.$Properties|null);
+            getJournal?: (quorate.GetJournal.$Properties|null);
+            askDevice?: (quorate.QueryDevice.$Properties|null);
+            changeSecret?: (quorate.ChangeSecret.$Properties|null);
+            runByHand?: (quorate.ForceOperation.$Properties|null);
+            fail?: (quorate.FailRequest.$Properties|null);
+            tidyFencing?: (quorate.ClearFencingHistory.$Properties|null);
+            changeCredentials?: (quorate.ChangeCredentials.$Properties|null);
+            getJoinTokens?: (quorate.GetJoinTokens.$Properties|null);
+            attempt?: (quorate.RequestAttempt.$Properties|null);
+            kind?: ("getState"|"getHistory"|"replaceConfiguration"|"edit"|"move"|"restart"|"cleanup"|"refresh"|"fence"|"confirmOff"|"setStatusAttributes"|"changeLayout"|"cancelWaitForAll"|"confirmConfiguration"|"getJournal"|"askDevice"|"changeSecret"|"runByHand"|"fail"|"tidyFencing"|"changeCredentials"|"getJoinTokens");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          getState?: quorate.GetState.$Shape|null;
+          getHistory?: quorate.GetHistory.$Shape|null;
+          replaceConfiguration?: quorate.ReplaceConfiguration.$Shape|null;
+          edit?: quorate.EditRequest.$Shape|null;
+          move?: quorate.MoveRequest.$Shape|null;
+          restart?: quorate.RestartRequest.$Shape|null;
+          cleanup?: quorate.CleanupRequest.$Shape|null;
+          refresh?: quorate.CleanupRequest.$Shape|null;
+          fence?: quorate.FenceRequest.$Shape|null;
+          confirmOff?: quorate.ConfirmFenced.$Shape|null;
+          setStatusAttributes?: quorate.AttributesRequest.$Shape|null;
+          changeLayout?: quorate.ChangeMembership.$Shape|null;
+          cancelWaitForAll?: quorate.CancelWaitForAll.$Shape|null;
+          confirmConfiguration?: quorate.ConfirmConfiguration.$Shape|null;
+          getJournal?: quorate.GetJournal.$Shape|null;
+          askDevice?: quorate.QueryDevice.$Shape|null;
+          changeSecret?: quorate.ChangeSecret.$Shape|null;
+          runByHand?: quorate.ForceOperation.$Shape|null;
+          fail?: quorate.FailRequest.$Shape|null;
+          tidyFencing?: quorate.ClearFencingHistory.$Shape|null;
+          changeCredentials?: quorate.ChangeCredentials.$Shape|null;
+          getJoinTokens?: quorate.GetJoinTokens.$Shape|null;
+          attempt?: quorate.RequestAttempt.$Shape|null;
+          $unknowns?: Uint8Array[];
+        } & (
+          ({ kind?: undefined; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "getState"; getState: quorate.GetState.$Shape; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "getHistory"; getState?: null; getHistory: quorate.GetHistory.$Shape; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "replaceConfiguration"; getState?: null; getHistory?: null; replaceConfiguration: quorate.ReplaceConfiguration.$Shape; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "edit"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit: quorate.EditRequest.$Shape; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "move"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move: quorate.MoveRequest.$Shape; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "restart"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart: quorate.RestartRequest.$Shape; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "cleanup"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup: quorate.CleanupRequest.$Shape; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "refresh"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh: quorate.CleanupRequest.$Shape; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "fence"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence: quorate.FenceRequest.$Shape; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "confirmOff"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff: quorate.ConfirmFenced.$Shape; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "setStatusAttributes"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes: quorate.AttributesRequest.$Shape; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "changeLayout"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout: quorate.ChangeMembership.$Shape; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "cancelWaitForAll"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll: quorate.CancelWaitForAll.$Shape; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "confirmConfiguration"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration: quorate.ConfirmConfiguration.$Shape; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "getJournal"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal: quorate.GetJournal.$Shape; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "askDevice"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice: quorate.QueryDevice.$Shape; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "changeSecret"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret: quorate.ChangeSecret.$Shape; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "runByHand"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand: quorate.ForceOperation.$Shape; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "fail"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail: quorate.FailRequest.$Shape; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "tidyFencing"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing: quorate.ClearFencingHistory.$Shape; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "changeCredentials"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials: quorate.ChangeCredentials.$Shape; getJoinTokens?: null }|{ kind?: "getJoinTokens"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens: quorate.GetJoinTokens.$Shape })
+        );
+    }
+
+    interface IRequestAttempt extends quorate.RequestAttempt.$Properties {
+    }
+
+    class RequestAttempt {
+        constructor(properties?: quorate.RequestAttempt.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        retrySince?: (quorate.RevisionVersion.$Properties|null);
+        static encode(message: quorate.RequestAttempt.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RequestAttempt & quorate.RequestAttempt.$Shape;
+    }
+
+    namespace RequestAttempt {
+        interface $Properties {
+            id?: (string|null);
+            retrySince?: (quorate.RevisionVersion.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RequestAttempt.$Properties;
+    }
+
+    interface IConfirmConfiguration extends quorate.ConfirmConfiguration.$Properties {
+    }
+
+    class ConfirmConfiguration {
+        constructor(properties?: quorate.ConfirmConfiguration.$Properties);
+        $unknowns?: Uint8Array[];
+        version?: (quorate.RevisionVersion.$Properties|null);
+        epoch: number;
+        static encode(message: quorate.ConfirmConfiguration.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ConfirmConfiguration & quorate.ConfirmConfiguration.$Shape;
+    }
+
+    namespace ConfirmConfiguration {
+        interface $Properties {
+            version?: (quorate.RevisionVersion.$Properties|null);
+            epoch?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.ConfirmConfiguration.$Properties;
+    }
+
+    interface IChangeCredentials extends quorate.ChangeCredentials.$Properties {
+    }
+
+    class ChangeCredentials {
+        constructor(properties?: quorate.ChangeCredentials.$Properties);
+        $unknowns?: Uint8Array[];
+        change?: (quorate.CredentialChange.$Properties|null);
+        comment: string;
+        static encode(message: quorate.ChangeCredentials.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ChangeCredentials & quorate.ChangeCredentials.$Shape;
+    }
+
+    namespace ChangeCredentials {
+        interface $Properties {
+            change?: (quorate.CredentialChange.$Properties|null);
+            comment?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          change?: quorate.CredentialChange.$Shape|null;
+          comment?: string|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface ICredentialChange extends quorate.CredentialChange.$Properties {
+    }
+
+    class CredentialChange {
+        constructor(properties?: quorate.CredentialChange.$Properties);
+        $unknowns?: Uint8Array[];
+        createToken?: (quorate.CreateToken.$Properties|null);
+        revokeToken?: (quorate.RevokeToken.$Properties|null);
+        redeemToken?: (quorate.RedeemToken.$Properties|null);
+        rotateKey?: (quorate.RotateKey.$Properties|null);
+        kind?: ("createToken"|"revokeToken"|"redeemToken"|"rotateKey");
+        static encode(message: quorate.CredentialChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CredentialChange & quorate.CredentialChange.$Shape;
+    }
+
+    namespace CredentialChange {
+        interface $Properties {
+            createToken?: (quorate.CreateToken.$Properties|null);
+            revokeToken?: (quorate.RevokeToken.$Properties|null);
+            redeemToken?: (quorate.RedeemToken.$Properties|null);
+            rotateKey?: (quorate.RotateKey.$Properties|null);
+            kind?: ("createToken"|"revokeToken"|"redeemToken"|"rotateKey");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          createToken?: quorate.CreateToken.$Shape|null;
+          revokeToken?: quorate.RevokeToken.$Shape|null;
+          redeemToken?: quorate.RedeemToken.$Shape|null;
+          rotateKey?: quorate.RotateKey.$Shape|null;
+          $unknowns?: Uint8Array[];
+        } & (
+          ({ kind?: undefined; createToken?: null; revokeToken?: null; redeemToken?: null; rotateKey?: null }|{ kind?: "createToken"; createToken: quorate.CreateToken.$Shape; revokeToken?: null; redeemToken?: null; rotateKey?: null }|{ kind?: "revokeToken"; createToken?: null; revokeToken: quorate.RevokeToken.$Shape; redeemToken?: null; rotateKey?: null }|{ kind?: "redeemToken"; createToken?: null; revokeToken?: null; redeemToken: quorate.RedeemToken.$Shape; rotateKey?: null }|{ kind?: "rotateKey"; createToken?: null; revokeToken?: null; redeemToken?: null; rotateKey: quorate.RotateKey.$Shape })
+        );
+    }
+
+    interface ICreateToken extends quorate.CreateToken.$Properties {
+    }
+
+    class CreateToken {
+        constructor(properties?: quorate.CreateToken.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        secret: string;
+        ttlMs: number;
+        maxUses: number;
+        static encode(message: quorate.CreateToken.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CreateToken & quorate.CreateToken.$Shape;
+    }
+
+    namespace CreateToken {
+        interface $Properties {
+            id?: (string|null);
+            secret?: (string|null);
+            ttlMs?: (number|null);
+            maxUses?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.CreateToken.$Properties;
+    }
+
+    interface IRevokeToken extends quorate.RevokeToken.$Properties {
+    }
+
+    class RevokeToken {
+        constructor(properties?: quorate.RevokeToken.$Properties);
+        $unknowns?: Uint8Array[];
+        id?: (string|null);
+        static encode(message: quorate.RevokeToken.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RevokeToken & quorate.RevokeToken.$Shape;
+    }
+
+    namespace RevokeToken {
+        interface $Properties {
+            id?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RevokeToken.$Properties;
+    }
+
+    interface IRedeemToken extends quorate.RedeemToken.$Properties {
+    }
+
+    class RedeemToken {
+        constructor(properties?: quorate.RedeemToken.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        node: string;
+        addresses: string[];
+        static encode(message: quorate.RedeemToken.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RedeemToken & quorate.RedeemToken.$Shape;
+    }
+
+    namespace RedeemToken {
+        interface $Properties {
+            id?: (string|null);
+            node?: (string|null);
+            addresses?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RedeemToken.$Properties;
+    }
+
+    interface IRotateKey extends quorate.RotateKey.$Properties {
+    }
+
+    class RotateKey {
+        constructor(properties?: quorate.RotateKey.$Properties);
+        $unknowns?: Uint8Array[];
+        excludeOffline: boolean;
+        static encode(message: quorate.RotateKey.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RotateKey & quorate.RotateKey.$Shape;
+    }
+
+    namespace RotateKey {
+        interface $Properties {
+            excludeOffline?: (boolean|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RotateKey.$Properties;
+    }
+
+    interface IGetJoinTokens extends quorate.GetJoinTokens.$Properties {
+    }
+
+    class GetJoinTokens {
+        constructor(properties?: quorate.GetJoinTokens.$Properties);
+        $unknowns?: Uint8Array[];
+        static encode(message: quorate.GetJoinTokens.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.GetJoinTokens & quorate.GetJoinTokens.$Shape;
+    }
+
+    namespace GetJoinTokens {
+        interface $Properties {
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.GetJoinTokens.$Properties;
+    }
+
+    interface IJoinTokens extends quorate.JoinTokens.$Properties {
+    }
+
+    class JoinTokens {
+        constructor(properties?: quorate.JoinTokens.$Properties);
+        $unknowns?: Uint8Array[];
+        tokens: quorate.JoinTokenRecord.$Properties[];
+        static encode(message: quorate.JoinTokens.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JoinTokens & quorate.JoinTokens.$Shape;
+    }
+
+    namespace JoinTokens {
+        interface $Properties {
+            tokens?: (quorate.JoinTokenRecord.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.JoinTokens.$Properties;
+    }
+
+    interface IForceOperation extends quorate.ForceOperation.$Properties {
+    }
+
+    class ForceOperation {
+        constructor(properties?: quorate.ForceOperation.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        operation: string;
+        timeoutMs?: (number|null);
+        level?: (string|null);
+        static encode(message: quorate.ForceOperation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ForceOperation & quorate.ForceOperation.$Shape;
+    }
+
+    namespace ForceOperation {
+        interface $Properties {
+            resource?: (string|null);
+            operation?: (string|null);
+            timeoutMs?: (number|null);
+            level?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.ForceOperation.$Properties;
+    }
+
+    interface IFailRequest extends quorate.FailRequest.$Properties {
+    }
+
+    class FailRequest {
+        constructor(properties?: quorate.FailRequest.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        node: string;
+        static encode(message: quorate.FailRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FailRequest & quorate.FailRequest.$Shape;
+    }
+
+    namespace FailRequest {
+        interface $Properties {
+            resource?: (string|null);
+            node?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.FailRequest.$Properties;
+    }
+
+    interface IClearFencingHistory extends quorate.ClearFencingHistory.$Properties {
+    }
+
+    class ClearFencingHistory {
+        constructor(properties?: quorate.ClearFencingHistory.$Properties);
+        $unknowns?: Uint8Array[];
+        node?: (string|null);
+        static encode(message: quorate.ClearFencingHistory.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClearFencingHistory & quorate.ClearFencingHistory.$Shape;
+    }
+
+    namespace ClearFencingHistory {
+        interface $Properties {
+            node?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.ClearFencingHistory.$Properties;
+    }
+
+    interface IGetState extends quorate.GetState.$Properties {
+    }
+
+    class GetState {
+        constructor(properties?: quorate.GetState.$Properties);
+        $unknowns?: Uint8Array[];
+        static encode(message: quorate.GetState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.GetState & quorate.GetState.$Shape;
+    }
+
+    namespace GetState {
+        interface $Properties {
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.GetState.$Properties;
+    }
+
+    interface IGetHistory extends quorate.GetHistory.$Properties {
+    }
+
+    class GetHistory {
+        constructor(properties?: quorate.GetHistory.$Properties);
+        $unknowns?: Uint8Array[];
+        static encode(message: quorate.GetHistory.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.GetHistory & quorate.GetHistory.$Shape;
+    }
+
+    namespace GetHistory {
+        interface $Properties {
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.GetHistory.$Properties;
+    }
+
+    interface IChangeMembership extends quorate.ChangeMembership.$Properties {
+    }
+
+    class ChangeMembership {
+        constructor(properties?: quorate.ChangeMembership.$Properties);
+        $unknowns?: Uint8Array[];
+        edits: quorate.MembershipEdit.$Properties[];
+        force: boolean;
+        comment: string;
+        static encode(message: quorate.ChangeMembership.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ChangeMembership & quorate.ChangeMembership.$Shape;
+    }
+
+    namespace ChangeMembership {
+        interface $Properties {
+            edits?: (quorate.MembershipEdit.$Properties[]|null);
+            force?: (boolean|null);
+            comment?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          edits?: quorate.MembershipEdit.$Shape[]|null;
+          force?: boolean|null;
+          comment?: string|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface ICancelWaitForAll extends quorate.CancelWaitForAll.$Properties {
+    }
+
+    class CancelWaitForAll {
+        constructor(properties?: quorate.CancelWaitForAll.$Properties);
+        $unknowns?: Uint8Array[];
+        static encode(message: quorate.CancelWaitForAll.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CancelWaitForAll & quorate.CancelWaitForAll.$Shape;
+    }
+
+    namespace CancelWaitForAll {
+        interface $Properties {
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.CancelWaitForAll.$Properties;
+    }
+
+    interface IReplaceConfiguration extends quorate.ReplaceConfiguration.$Properties {
+    }
+
+    class ReplaceConfiguration {
+        constructor(properties?: quorate.ReplaceConfiguration.$Properties);
+        $unknowns?: Uint8Array[];
+        configuration?: (quorate.Configuration.$Properties|null);
+        base?: (quorate.RevisionVersion.$Properties|null);
+        comment: string;
+        static encode(message: quorate.ReplaceConfiguration.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ReplaceConfiguration & quorate.ReplaceConfiguration.$Shape;
+    }
+
+    namespace ReplaceConfiguration {
+        interface $Properties {
+            configuration?: (quorate.Configuration.$Properties|null);
+            base?: (quorate.RevisionVersion.$Properties|null);
+            comment?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          configuration?: quorate.Configuration.$Shape|null;
+          base?: quorate.RevisionVersion.$Shape|null;
+          comment?: string|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IChangeSecret extends quorate.ChangeSecret.$Properties {
+    }
+
+    class ChangeSecret {
+        constructor(properties?: quorate.ChangeSecret.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        name: string;
+        change: quorate.SecretChange;
+        value?: (string|null);
+        comment: string;
+        static encode(message: quorate.ChangeSecret.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ChangeSecret & quorate.ChangeSecret.$Shape;
+    }
+
+    namespace ChangeSecret {
+        interface $Properties {
+            resource?: (string|null);
+            name?: (string|null);
+            change?: (quorate.SecretChange|null);
+            value?: (string|null);
+            comment?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.ChangeSecret.$Properties;
+    }
+
+    enum SecretChange {
+        SECRET_CHANGE_UNSPECIFIED = 0,
+        SECRET_CHANGE_SET = 1,
+        SECRET_CHANGE_STASH = 2,
+        SECRET_CHANGE_UNSTASH = 3,
+        SECRET_CHANGE_DELETE = 4
+    }
+
+    interface IEditRequest extends quorate.EditRequest.$Properties {
+    }
+
+    class EditRequest {
+        constructor(properties?: quorate.EditRequest.$Properties);
+        $unknowns?: Uint8Array[];
+        edit?: (quorate.Edit.$Properties|null);
+        comment: string;
+        static encode(message: quorate.EditRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.EditRequest & quorate.EditRequest.$Shape;
+    }
+
+    namespace EditRequest {
+        interface $Properties {
+            edit?: (quorate.Edit.$Properties|null);
+            comment?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          edit?: quorate.Edit.$Shape|null;
+          comment?: string|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IMoveRequest extends quorate.MoveRequest.$Properties {
+    }
+
+    class MoveRequest {
+        constructor(properties?: quorate.MoveRequest.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        to?: (string|null);
+        from?: (string|null);
+        static encode(message: quorate.MoveRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MoveRequest & quorate.MoveRequest.$Shape;
+    }
+
+    namespace MoveRequest {
+        interface $Properties {
+            resource?: (string|null);
+            to?: (string|null);
+            from?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.MoveRequest.$Properties;
+    }
+
+    interface IRestartRequest extends quorate.RestartRequest.$Properties {
+    }
+
+    class RestartRequest {
+        constructor(properties?: quorate.RestartRequest.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        static encode(message: quorate.RestartRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RestartRequest & quorate.RestartRequest.$Shape;
+    }
+
+    namespace RestartRequest {
+        interface $Properties {
+            resource?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RestartRequest.$Properties;
+    }
+
+    interface ICleanupRequest extends quorate.CleanupRequest.$Properties {
+    }
+
+    class CleanupRequest {
+        constructor(properties?: quorate.CleanupRequest.$Properties);
+        $unknowns?: Uint8Array[];
+        resource?: (string|null);
+        node?: (string|null);
+        operation?: (string|null);
+        static encode(message: quorate.CleanupRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CleanupRequest & quorate.CleanupRequest.$Shape;
+    }
+
+    namespace CleanupRequest {
+        interface $Properties {
+            resource?: (string|null);
+            node?: (string|null);
+            operation?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.CleanupRequest.$Properties;
+    }
+
+    interface IConfirmFenced extends quorate.ConfirmFenced.$Properties {
+    }
+
+    class ConfirmFenced {
+        constructor(properties?: quorate.ConfirmFenced.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        static encode(message: quorate.ConfirmFenced.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ConfirmFenced & quorate.ConfirmFenced.$Shape;
+    }
+
+    namespace ConfirmFenced {
+        interface $Properties {
+            node?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.ConfirmFenced.$Properties;
+    }
+
+    interface IFenceRequest extends quorate.FenceRequest.$Properties {
+    }
+
+    class FenceRequest {
+        constructor(properties?: quorate.FenceRequest.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        action?: (quorate.FencingAction|null);
+        tag?: (string|null);
+        static encode(message: quorate.FenceRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FenceRequest & quorate.FenceRequest.$Shape;
+    }
+
+    namespace FenceRequest {
+        interface $Properties {
+            node?: (string|null);
+            action?: (quorate.FencingAction|null);
+            tag?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.FenceRequest.$Properties;
+    }
+
+    interface IQueryDevice extends quorate.QueryDevice.$Properties {
+    }
+
+    class QueryDevice {
+        constructor(properties?: quorate.QueryDevice.$Properties);
+        $unknowns?: Uint8Array[];
+        device: string;
+        question: quorate.DeviceQuery;
+        node?: (string|null);
+        static encode(message: quorate.QueryDevice.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QueryDevice & quorate.QueryDevice.$Shape;
+    }
+
+    namespace QueryDevice {
+        interface $Properties {
+            device?: (string|null);
+            question?: (quorate.DeviceQuery|null);
+            node?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.QueryDevice.$Properties;
+    }
+
+    enum DeviceQuery {
+        DEVICE_QUERY_UNSPECIFIED = 0,
+        DEVICE_QUERY_MONITOR = 1,
+        DEVICE_QUERY_LIST = 2,
+        DEVICE_QUERY_STATUS = 3
+    }
+
+    interface IAttributesRequest extends quorate.AttributesRequest.$Properties {
+    }
+
+    class AttributesRequest {
+        constructor(properties?: quorate.AttributesRequest.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        set: quorate.StringEntry.$Properties[];
+        remove: string[];
+        delayMs?: (number|null);
+        static encode(message: quorate.AttributesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AttributesRequest & quorate.AttributesRequest.$Shape;
+    }
+
+    namespace AttributesRequest {
+        interface $Properties {
+            node?: (string|null);
+            set?: (quorate.StringEntry.$Properties[]|null);
+            remove?: (string[]|null);
+            delayMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.AttributesRequest.$Properties;
+    }
+
+    interface IEdit extends quorate.Edit.$Properties {
+    }
+
+    class Edit {
+        constructor(properties?: quorate.Edit.$Properties);
+        $unknowns?: Uint8Array[];
+        property?: (quorate.PropertyEdit.$Properties|null);
+        nodeAttribute?: (quorate.AttributesRequest.$Properties|null);
+        resourceMeta?: (quorate.ResourceEdit.$Properties|null);
+        resourceParams?: (quorate.ResourceEdit.$Properties|null);
+        pin?: (quorate.AddLocationEdit.$Properties|null);
+        clearPins?: (quorate.ClearLocationsEdit.$Properties|null);
+        resourceUtilization?: (quorate.ResourceEdit.$Properties|null);
+        nodeUtilization?: (quorate.AttributesRequest.$Properties|null);
+        kind?: ("property"|"nodeAttribute"|"resourceMeta"|"resourceParams"|"pin"|"clearPins"|"resourceUtilization"|"nodeUtilization");
+        static encode(message: quorate.Edit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Edit & quorate.Edit.$Shape;
+    }
+
+    namespace Edit {
+        interface $Properties {
+            property?: (quorate.PropertyEdit.$Properties|null);
+            nodeAttribute?: (quorate.AttributesRequest.$Properties|null);
+            resourceMeta?: (quorate.ResourceEdit.$Properties|null);
+            resourceParams?: (quorate.ResourceEdit.$Properties|null);
+            pin?: (quorate.AddLocationEdit.$Properties|null);
+            clearPins?: (quorate.ClearLocationsEdit.$Properties|null);
+            resourceUtilization?: (quorate.ResourceEdit.$Properties|null);
+            nodeUtilization?: (quorate.AttributesRequest.$Properties|null);
+            kind?: ("property"|"nodeAttribute"|"resourceMeta"|"resourceParams"|"pin"|"clearPins"|"resourceUtilization"|"nodeUtilization");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          property?: quorate.PropertyEdit.$Shape|null;
+          nodeAttribute?: quorate.AttributesRequest.$Shape|null;
+          resourceMeta?: quorate.ResourceEdit.$Shape|null;
+          resourceParams?: quorate.ResourceEdit.$Shape|null;
+          pin?: quorate.AddLocationEdit.$Shape|null;
+          clearPins?: quorate.ClearLocationsEdit.$Shape|null;
+          resourceUtilization?: quorate.ResourceEdit.$Shape|null;
+          nodeUtilization?: quorate.AttributesRequest.$Shape|null;
+          $unknowns?: Uint8Array[];
+        } & (
+          ({ kind?: undefined; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "property"; property: quorate.PropertyEdit.$Shape; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "nodeAttribute"; property?: null; nodeAttribute: quorate.AttributesRequest.$Shape; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "resourceMeta"; property?: null; nodeAttribute?: null; resourceMeta: quorate.ResourceEdit.$Shape; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "resourceParams"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams: quorate.ResourceEdit.$Shape; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "pin"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin: quorate.AddLocationEdit.$Shape; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "clearPins"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins: quorate.ClearLocationsEdit.$Shape; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "resourceUtilization"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization: quorate.ResourceEdit.$Shape; nodeUtilization?: null }|{ kind?: "nodeUtilization"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization: quorate.AttributesRequest.$Shape })
+        );
+    }
+
+    interface IMembershipEdit extends quorate.MembershipEdit.$Properties {
+    }
+
+    class MembershipEdit {
+        constructor(properties?: quorate.MembershipEdit.$Properties);
+        $unknowns?: Uint8Array[];
+        addNode?: (quorate.AddNode.$Properties|null);
+        removeNode?: (quorate.RemoveNode.$Properties|null);
+        nodeAddresses?: (quorate.NodeAddresses.$Properties|null);
+        nodeVotes?: (quorate.NodeVotes.$Properties|null);
+        quorum?: (quorate.PropertyEdit.$Properties|null);
+        kind?: ("addNode"|"removeNode"|"nodeAddresses"|"nodeVotes"|"quorum");
+        static encode(message: quorate.MembershipEdit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MembershipEdit & quorate.MembershipEdit.$Shape;
+    }
+
+    namespace MembershipEdit {
+        interface $Properties {
+            addNode?: (quorate.AddNode.$Properties|null);
+            removeNode?: (quorate.RemoveNode.$Properties|null);
+            nodeAddresses?: (quorate.NodeAddresses.$Properties|null);
+            nodeVotes?: (quorate.NodeVotes.$Properties|null);
+            quorum?: (quorate.PropertyEdit.$Properties|null);
+            kind?: ("addNode"|"removeNode"|"nodeAddresses"|"nodeVotes"|"quorum");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          addNode?: quorate.AddNode.$Shape|null;
+          removeNode?: quorate.RemoveNode.$Shape|null;
+          nodeAddresses?: quorate.NodeAddresses.$Shape|null;
+          nodeVotes?: quorate.NodeVotes.$Shape|null;
+          quorum?: quorate.PropertyEdit.$Shape|null;
+          $unknowns?: Uint8Array[];
+        } & (
+          ({ kind?: undefined; addNode?: null; removeNode?: null; nodeAddresses?: null; nodeVotes?: null; quorum?: null }|{ kind?: "addNode"; addNode: quorate.AddNode.$Shape; removeNode?: null; nodeAddresses?: null; nodeVotes?: null; quorum?: null }|{ kind?: "removeNode"; addNode?: null; removeNode: quorate.RemoveNode.$Shape; nodeAddresses?: null; nodeVotes?: null; quorum?: null }|{ kind?: "nodeAddresses"; addNode?: null; removeNode?: null; nodeAddresses: quorate.NodeAddresses.$Shape; nodeVotes?: null; quorum?: null }|{ kind?: "nodeVotes"; addNode?: null; removeNode?: null; nodeAddresses?: null; nodeVotes: quorate.NodeVotes.$Shape; quorum?: null }|{ kind?: "quorum"; addNode?: null; removeNode?: null; nodeAddresses?: null; nodeVotes?: null; quorum: quorate.PropertyEdit.$Shape })
+        );
+    }
+
+    interface IAddNode extends quorate.AddNode.$Properties {
+    }
+
+    class AddNode {
+        constructor(properties?: quorate.AddNode.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        id?: (number|null);
+        addresses: string[];
+        votes?: (number|null);
+        static encode(message: quorate.AddNode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AddNode & quorate.AddNode.$Shape;
+    }
+
+    namespace AddNode {
+        interface $Properties {
+            node?: (string|null);
+            id?: (number|null);
+            addresses?: (string[]|null);
+            votes?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.AddNode.$Properties;
+    }
+
+    interface IRemoveNode extends quorate.RemoveNode.$Properties {
+    }
+
+    class RemoveNode {
+        constructor(properties?: quorate.RemoveNode.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        static encode(message: quorate.RemoveNode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RemoveNode & quorate.RemoveNode.$Shape;
+    }
+
+    namespace RemoveNode {
+        interface $Properties {
+            node?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RemoveNode.$Properties;
+    }
+
+    interface INodeAddresses extends quorate.NodeAddresses.$Properties {
+    }
+
+    class NodeAddresses {
+        constructor(properties?: quorate.NodeAddresses.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        addresses: string[];
+        static encode(message: quorate.NodeAddresses.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeAddresses & quorate.NodeAddresses.$Shape;
+    }
+
+    namespace NodeAddresses {
+        interface $Properties {
+            node?: (string|null);
+            addresses?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.NodeAddresses.$Properties;
+    }
+
+    interface INodeVotes extends quorate.NodeVotes.$Properties {
+    }
+
+    class NodeVotes {
+        constructor(properties?: quorate.NodeVotes.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        votes: number;
+        static encode(message: quorate.NodeVotes.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeVotes & quorate.NodeVotes.$Shape;
+    }
+
+    namespace NodeVotes {
+        interface $Properties {
+            node?: (string|null);
+            votes?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.NodeVotes.$Properties;
+    }
+
+    interface IPropertyEdit extends quorate.PropertyEdit.$Properties {
+    }
+
+    class PropertyEdit {
+        constructor(properties?: quorate.PropertyEdit.$Properties);
+        $unknowns?: Uint8Array[];
+        set: quorate.StringEntry.$Properties[];
+        remove: string[];
+        agentsSet?: (string|null);
+        static encode(message: quorate.PropertyEdit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.PropertyEdit & quorate.PropertyEdit.$Shape;
+    }
+
+    namespace PropertyEdit {
+        interface $Properties {
+            set?: (quorate.StringEntry.$Properties[]|null);
+            remove?: (string[]|null);
+            agentsSet?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.PropertyEdit.$Properties;
+    }
+
+    interface IResourceEdit extends quorate.ResourceEdit.$Properties {
+    }
+
+    class ResourceEdit {
+        constructor(properties?: quorate.ResourceEdit.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        set: quorate.StringEntry.$Properties[];
+        remove: string[];
+        static encode(message: quorate.ResourceEdit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ResourceEdit & quorate.ResourceEdit.$Shape;
+    }
+
+    namespace ResourceEdit {
+        interface $Properties {
+            resource?: (string|null);
+            set?: (quorate.StringEntry.$Properties[]|null);
+            remove?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.ResourceEdit.$Properties;
+    }
+
+    interface IAddLocationEdit extends quorate.AddLocationEdit.$Properties {
+    }
+
+    class AddLocationEdit {
+        constructor(properties?: quorate.AddLocationEdit.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        node: string;
+        score: number;
+        until?: (string|null);
+        role?: (quorate.Role|null);
+        static encode(message: quorate.AddLocationEdit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AddLocationEdit & quorate.AddLocationEdit.$Shape;
+    }
+
+    namespace AddLocationEdit {
+        interface $Properties {
+            resource?: (string|null);
+            node?: (string|null);
+            score?: (number|null);
+            until?: (string|null);
+            role?: (quorate.Role|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.AddLocationEdit.$Properties;
+    }
+
+    interface IClearLocationsEdit extends quorate.ClearLocationsEdit.$Properties {
+    }
+
+    class ClearLocationsEdit {
+        constructor(properties?: quorate.ClearLocationsEdit.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        node?: (string|null);
+        endedBy?: (number|null);
+        static encode(message: quorate.ClearLocationsEdit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClearLocationsEdit & quorate.ClearLocationsEdit.$Shape;
+    }
+
+    namespace ClearLocationsEdit {
+        interface $Properties {
+            resource?: (string|null);
+            node?: (string|null);
+            endedBy?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.ClearLocationsEdit.$Properties;
+    }
+
+    interface IResponse extends quorate.Response.$Properties {
+    }
+
+    class Response {
+        constructor(properties?: quorate.Response.$Properties);
+        $unknowns?: Uint8Array[];
+        done?: (quorate.Done.$Properties|null);
+        state?: (quorate.StateResponse.$Properties|null);
+        history?: (quorate.HistoryResponse.$Properties|null);
+        refused?: (quorate.Refused.$Properties|null);
+        journal?: (quorate.JournalResponse.$Properties|null);
+        ran?: (quorate.OperationResponse.$Properties|null);
+        joinTokens?: (quorate.JoinTokens.$Properties|null);
+        kind?: ("done"|"state"|"history"|"refused"|"journal"|"ran"|"joinTokens");
+        static encode(message: quorate.Response.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Response & quorate.Response.$Shape;
+    }
+
+    namespace Response {
+        interface $Properties {
+            done?: (quorate.Done.$Properties|null);
+            state?: (quorate.StateResponse.$Properties|null);
+            history?: (quorate.HistoryResponse.$Properties|null);
+            refused?: (quorate.Refused.$Properties|null);
+            journal?: (quorate.JournalResponse.$Properties|null);
+            ran?: (quorate.OperationResponse.$Properties|null);
+            joinTokens?: (quorate.JoinTokens.$Properties|null);
+            kind?: ("done"|"state"|"history"|"refused"|"journal"|"ran"|"joinTokens");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          done?: quorate.Done.$Shape|null;
+          state?: quorate.StateResponse.$Shape|null;
+          history?: quorate.HistoryResponse.$Shape|null;
+          refused?: quorate.Refused.$Shape|null;
+          journal?: quorate.JournalResponse.$Shape|null;
+          ran?: quorate.OperationResponse.$Shape|null;
+          joinTokens?: quorate.JoinTokens.$Shape|null;
+          $unknowns?: Uint8Array[];
+        } & (
+          ({ kind?: undefined; done?: null; state?: null; history?: null; refused?: null; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "done"; done: quorate.Done.$Shape; state?: null; history?: null; refused?: null; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "state"; done?: null; state: quorate.StateResponse.$Shape; history?: null; refused?: null; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "history"; done?: null; state?: null; history: quorate.HistoryResponse.$Shape; refused?: null; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "refused"; done?: null; state?: null; history?: null; refused: quorate.Refused.$Shape; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "journal"; done?: null; state?: null; history?: null; refused?: null; journal: quorate.JournalResponse.$Shape; ran?: null; joinTokens?: null }|{ kind?: "ran"; done?: null; state?: null; history?: null; refused?: null; journal?: null; ran: quorate.OperationResponse.$Shape; joinTokens?: null }|{ kind?: "joinTokens"; done?: null; state?: null; history?: null; refused?: null; journal?: null; ran?: null; joinTokens: quorate.JoinTokens.$Shape })
+        );
+    }
+
+    interface IOperationResponse extends quorate.OperationResponse.$Properties {
+    }
+
+    class OperationResponse {
+        constructor(properties?: quorate.OperationResponse.$Properties);
+        $unknowns?: Uint8Array[];
+        timedOut: boolean;
+        rc: number;
+        reason: string;
+        static encode(message: quorate.OperationResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationResponse & quorate.OperationResponse.$Shape;
+    }
+
+    namespace OperationResponse {
+        interface $Properties {
+            timedOut?: (boolean|null);
+            rc?: (number|null);
+            reason?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.OperationResponse.$Properties;
+    }
+
+    interface IDone extends quorate.Done.$Properties {
+    }
+
+    class Done {
+        constructor(properties?: quorate.Done.$Properties);
+        $unknowns?: Uint8Array[];
+        message: string;
+        static encode(message: quorate.Done.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Done & quorate.Done.$Shape;
+    }
+
+    namespace Done {
+        interface $Properties {
+            message?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.Done.$Properties;
+    }
+
+    interface IStateResponse extends quorate.StateResponse.$Properties {
+    }
+
+    class StateResponse {
+        constructor(properties?: quorate.StateResponse.$Properties);
+        $unknowns?: Uint8Array[];
+        state?: (quorate.ClusterState.$Properties|null);
+        static encode(message: quorate.StateResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StateResponse & quorate.StateResponse.$Shape;
+    }
+
+    namespace StateResponse {
+        interface $Properties {
+            state?: (quorate.ClusterState.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          state?: quorate.ClusterState.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IHistoryResponse extends quorate.HistoryResponse.$Properties {
+    }
+
+    class HistoryResponse {
+        constructor(properties?: quorate.HistoryResponse.$Properties);
+        $unknowns?: Uint8Array[];
+        revisions: quorate.Revision.$Properties[];
+        static encode(message: quorate.HistoryResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.HistoryResponse & quorate.HistoryResponse.$Shape;
+    }
+
+    namespace HistoryResponse {
+        interface $Properties {
+            revisions?: (quorate.Revision.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          revisions?: quorate.Revision.$Shape[]|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IGetJournal extends quorate.GetJournal.$Properties {
+    }
+
+    class GetJournal {
+        constructor(properties?: quorate.GetJournal.$Properties);
+        $unknowns?: Uint8Array[];
+        since?: (number|null);
+        limit?: (number|null);
+        static encode(message: quorate.GetJournal.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.GetJournal & quorate.GetJournal.$Shape;
+    }
+
+    namespace GetJournal {
+        interface $Properties {
+            since?: (number|null);
+            limit?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.GetJournal.$Properties;
+    }
+
+    interface IJournalResponse extends quorate.JournalResponse.$Properties {
+    }
+
+    class JournalResponse {
+        constructor(properties?: quorate.JournalResponse.$Properties);
+        $unknowns?: Uint8Array[];
+        entries: quorate.JournalEntry.$Properties[];
+        static encode(message: quorate.JournalResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalResponse & quorate.JournalResponse.$Shape;
+    }
+
+    namespace JournalResponse {
+        interface $Properties {
+            entries?: (quorate.JournalEntry.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          entries?: quorate.JournalEntry.$Shape[]|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IStringEntry extends quorate.StringEntry.$Properties {
+    }
+
+    class StringEntry {
+        constructor(properties?: quorate.StringEntry.$Properties);
         $unknowns?: Uint8Array[];
         name: string;
         value: string;
-        static encode(message: quorate.TextEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TextEntry & quorate.TextEntry.$Shape;
+        static encode(message: quorate.StringEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StringEntry & quorate.StringEntry.$Shape;
     }
 
-    namespace TextEntry {
+    namespace StringEntry {
         interface $Properties {
             name?: (string|null);
             value?: (string|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.TextEntry.$Properties;
+        type $Shape = quorate.StringEntry.$Properties;
     }
 
     interface INumberEntry extends quorate.NumberEntry.$Properties {
@@ -131,6 +1281,1759 @@ export namespace quorate {
         type $Shape = quorate.RevisionVersion.$Properties;
     }
 
+    interface IStringMap extends quorate.StringMap.$Properties {
+    }
+
+    class StringMap {
+        constructor(properties?: quorate.StringMap.$Properties);
+        $unknowns?: Uint8Array[];
+        items: quorate.StringEntry.$Properties[];
+        static encode(message: quorate.StringMap.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StringMap & quorate.StringMap.$Shape;
+    }
+
+    namespace StringMap {
+        interface $Properties {
+            items?: (quorate.StringEntry.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.StringMap.$Properties;
+    }
+
+    interface INameList extends quorate.NameList.$Properties {
+    }
+
+    class NameList {
+        constructor(properties?: quorate.NameList.$Properties);
+        $unknowns?: Uint8Array[];
+        names: string[];
+        static encode(message: quorate.NameList.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NameList & quorate.NameList.$Shape;
+    }
+
+    namespace NameList {
+        interface $Properties {
+            names?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.NameList.$Properties;
+    }
+
+    enum Role {
+        ROLE_UNSPECIFIED = 0,
+        ROLE_STOPPED = 1,
+        ROLE_STARTED = 2,
+        ROLE_UNPROMOTED = 3,
+        ROLE_PROMOTED = 4
+    }
+
+    enum RefusalCode {
+        REFUSAL_CODE_UNSPECIFIED = 0,
+        REFUSAL_CODE_NO_SUCH_OBJECT = 1,
+        REFUSAL_CODE_NO_QUORUM = 2,
+        REFUSAL_CODE_UNSAFE = 3,
+        REFUSAL_CODE_ALREADY_SO = 4,
+        REFUSAL_CODE_CONFLICT = 5,
+        REFUSAL_CODE_INVALID = 6,
+        REFUSAL_CODE_NOT_CONNECTED = 7,
+        REFUSAL_CODE_OUTCOME_UNKNOWN = 8,
+        REFUSAL_CODE_FAILED = 9,
+        REFUSAL_CODE_NOT_PERMITTED = 10,
+        REFUSAL_CODE_TRY_AGAIN = 11
+    }
+
+    interface IRefused extends quorate.Refused.$Properties {
+    }
+
+    class Refused {
+        constructor(properties?: quorate.Refused.$Properties);
+        $unknowns?: Uint8Array[];
+        code: quorate.RefusalCode;
+        message: string;
+        static encode(message: quorate.Refused.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Refused & quorate.Refused.$Shape;
+    }
+
+    namespace Refused {
+        interface $Properties {
+            code?: (quorate.RefusalCode|null);
+            message?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.Refused.$Properties;
+    }
+
+    interface IEntryId extends quorate.EntryId.$Properties {
+    }
+
+    class EntryId {
+        constructor(properties?: quorate.EntryId.$Properties);
+        $unknowns?: Uint8Array[];
+        view?: (quorate.ViewId.$Properties|null);
+        number: number;
+        static encode(message: quorate.EntryId.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.EntryId & quorate.EntryId.$Shape;
+    }
+
+    namespace EntryId {
+        interface $Properties {
+            view?: (quorate.ViewId.$Properties|null);
+            number?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.EntryId.$Properties;
+    }
+
+    interface IJournalEntry extends quorate.JournalEntry.$Properties {
+    }
+
+    class JournalEntry {
+        constructor(properties?: quorate.JournalEntry.$Properties);
+        $unknowns?: Uint8Array[];
+        id?: (quorate.EntryId.$Properties|null);
+        time: number;
+        node: string;
+        cause?: (quorate.EntryId.$Properties|null);
+        event?: (quorate.JournalEvent.$Properties|null);
+        static encode(message: quorate.JournalEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalEntry & quorate.JournalEntry.$Shape;
+    }
+
+    namespace JournalEntry {
+        interface $Properties {
+            id?: (quorate.EntryId.$Properties|null);
+            time?: (number|null);
+            node?: (string|null);
+            cause?: (quorate.EntryId.$Properties|null);
+            event?: (quorate.JournalEvent.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          id?: quorate.EntryId.$Shape|null;
+          time?: number|null;
+          node?: string|null;
+          cause?: quorate.EntryId.$Shape|null;
+          event?: quorate.JournalEvent.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IJournalNote extends quorate.JournalNote.$Properties {
+    }
+
+    class JournalNote {
+        constructor(properties?: quorate.JournalNote.$Properties);
+        $unknowns?: Uint8Array[];
+        time: number;
+        node: string;
+        event?: (quorate.JournalEvent.$Properties|null);
+        static encode(message: quorate.JournalNote.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalNote & quorate.JournalNote.$Shape;
+    }
+
+    namespace JournalNote {
+        interface $Properties {
+            time?: (number|null);
+            node?: (string|null);
+            event?: (quorate.JournalEvent.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          time?: number|null;
+          node?: string|null;
+          event?: quorate.JournalEvent.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IJournalSpan extends quorate.JournalSpan.$Properties {
+    }
+
+    class JournalSpan {
+        constructor(properties?: quorate.JournalSpan.$Properties);
+        $unknowns?: Uint8Array[];
+        view?: (quorate.ViewId.$Properties|null);
+        first: number;
+        last: number;
+        static encode(message: quorate.JournalSpan.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalSpan & quorate.JournalSpan.$Shape;
+    }
+
+    namespace JournalSpan {
+        interface $Properties {
+            view?: (quorate.ViewId.$Properties|null);
+            first?: (number|null);
+            last?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.JournalSpan.$Properties;
+    }
+
+    interface IJournalEvent extends quorate.JournalEvent.$Properties {
+    }
+
+    class JournalEvent {
+        constructor(properties?: quorate.JournalEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        view?: (quorate.ViewEvent.$Properties|null);
+        quorum?: (quorate.QuorumEvent.$Properties|null);
+        decided?: (quorate.DecidedEvent.$Properties|null);
+        ordered?: (quorate.OrderedEvent.$Properties|null);
+        operation?: (quorate.OperationEvent.$Properties|null);
+        transitionEnded?: (quorate.TransitionEndedEvent.$Properties|null);
+        revision?: (quorate.RevisionEvent.$Properties|null);
+        fencing?: (quorate.FencingEvent.$Properties|null);
+        command?: (quorate.CommandEvent.$Properties|null);
+        stall?: (quorate.StallEvent.$Properties|null);
+        disk?: (quorate.DiskEvent.$Properties|null);
+        link?: (quorate.LinkEvent.$Properties|null);
+        stopping?: (quorate.StoppingEvent.$Properties|null);
+        awaited?: (quorate.AwaitedEvent.$Properties|null);
+        repair?: (quorate.RepairEvent.$Properties|null);
+        scheduler?: (quorate.SchedulerHealth.$Properties|null);
+        fault?: (quorate.FaultEvent.$Properties|null);
+        kind?: ("view"|"quorum"|"decided"|"ordered"|"operation"|"transitionEnded"|"revision"|"fencing"|"command"|"stall"|"disk"|"link"|"stopping"|"awaited"|"repair"|"scheduler"|"fault");
+        static encode(message: quorate.JournalEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalEvent & quorate.JournalEvent.$Shape;
+    }
+
+    namespace JournalEvent {
+        interface $Properties {
+            view?: (quorate.ViewEvent.$Properties|null);
+            quorum?: (quorate.QuorumEvent.$Properties|null);
+            decided?: (quorate.DecidedEvent.$Properties|null);
+            ordered?: (quorate.OrderedEvent.$Properties|null);
+            operation?: (quorate.OperationEvent.$Properties|null);
+            transitionEnded?: (quorate.TransitionEndedEvent.$Properties|null);
+            revision?: (quorate.RevisionEvent.$Properties|null);
+            fencing?: (quorate.FencingEvent.$Properties|null);
+            command?: (quorate.CommandEvent.$Properties|null);
+            stall?: (quorate.StallEvent.$Properties|null);
+            disk?: (quorate.DiskEvent.$Properties|null);
+            link?: (quorate.LinkEvent.$Properties|null);
+            stopping?: (quorate.StoppingEvent.$Properties|null);
+            awaited?: (quorate.AwaitedEvent.$Properties|null);
+            repair?: (quorate.RepairEvent.$Properties|null);
+            scheduler?: (quorate.SchedulerHealth.$Properties|null);
+            fault?: (quorate.FaultEvent.$Properties|null);
+            kind?: ("view"|"quorum"|"decided"|"ordered"|"operation"|"transitionEnded"|"revision"|"fencing"|"command"|"stall"|"disk"|"link"|"stopping"|"awaited"|"repair"|"scheduler"|"fault");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          view?: quorate.ViewEvent.$Shape|null;
+          quorum?: quorate.QuorumEvent.$Shape|null;
+          decided?: quorate.DecidedEvent.$Shape|null;
+          ordered?: quorate.OrderedEvent.$Shape|null;
+          operation?: quorate.OperationEvent.$Shape|null;
+          transitionEnded?: quorate.TransitionEndedEvent.$Shape|null;
+          revision?: quorate.RevisionEvent.$Shape|null;
+          fencing?: quorate.FencingEvent.$Shape|null;
+          command?: quorate.CommandEvent.$Shape|null;
+          stall?: quorate.StallEvent.$Shape|null;
+          disk?: quorate.DiskEvent.$Shape|null;
+          link?: quorate.LinkEvent.$Shape|null;
+          stopping?: quorate.StoppingEvent.$Shape|null;
+          awaited?: quorate.AwaitedEvent.$Shape|null;
+          repair?: quorate.RepairEvent.$Shape|null;
+          scheduler?: quorate.SchedulerHealth.$Shape|null;
+          fault?: quorate.FaultEvent.$Shape|null;
+          $unknowns?: Uint8Array[];
+        } & (
+          ({ kind?: undefined; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "view"; view: quorate.ViewEvent.$Shape; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "quorum"; view?: null; quorum: quorate.QuorumEvent.$Shape; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "decided"; view?: null; quorum?: null; decided: quorate.DecidedEvent.$Shape; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "ordered"; view?: null; quorum?: null; decided?: null; ordered: quorate.OrderedEvent.$Shape; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "operation"; view?: null; quorum?: null; decided?: null; ordered?: null; operation: quorate.OperationEvent.$Shape; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "transitionEnded"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded: quorate.TransitionEndedEvent.$Shape; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "revision"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision: quorate.RevisionEvent.$Shape; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "fencing"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing: quorate.FencingEvent.$Shape; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "command"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command: quorate.CommandEvent.$Shape; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "stall"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall: quorate.StallEvent.$Shape; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "disk"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk: quorate.DiskEvent.$Shape; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "link"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link: quorate.LinkEvent.$Shape; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "stopping"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping: quorate.StoppingEvent.$Shape; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "awaited"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited: quorate.AwaitedEvent.$Shape; repair?: null; scheduler?: null; fault?: null }|{ kind?: "repair"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair: quorate.RepairEvent.$Shape; scheduler?: null; fault?: null }|{ kind?: "scheduler"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler: quorate.SchedulerHealth.$Shape; fault?: null }|{ kind?: "fault"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault: quorate.FaultEvent.$Shape })
+        );
+    }
+
+    interface IViewEvent extends quorate.ViewEvent.$Properties {
+    }
+
+    class ViewEvent {
+        constructor(properties?: quorate.ViewEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        members: string[];
+        joined: string[];
+        lost: string[];
+        left: string[];
+        static encode(message: quorate.ViewEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ViewEvent & quorate.ViewEvent.$Shape;
+    }
+
+    namespace ViewEvent {
+        interface $Properties {
+            members?: (string[]|null);
+            joined?: (string[]|null);
+            lost?: (string[]|null);
+            left?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.ViewEvent.$Properties;
+    }
+
+    interface IQuorumEvent extends quorate.QuorumEvent.$Properties {
+    }
+
+    class QuorumEvent {
+        constructor(properties?: quorate.QuorumEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        quorate: boolean;
+        note: string;
+        static encode(message: quorate.QuorumEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QuorumEvent & quorate.QuorumEvent.$Shape;
+    }
+
+    namespace QuorumEvent {
+        interface $Properties {
+            quorate?: (boolean|null);
+            note?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.QuorumEvent.$Properties;
+    }
+
+    interface IDecidedEvent extends quorate.DecidedEvent.$Properties {
+    }
+
+    class DecidedEvent {
+        constructor(properties?: quorate.DecidedEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        transition: number;
+        why: string;
+        summary: quorate.SummaryLine.$Properties[];
+        more: number;
+        static encode(message: quorate.DecidedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.DecidedEvent & quorate.DecidedEvent.$Shape;
+    }
+
+    namespace DecidedEvent {
+        interface $Properties {
+            transition?: (number|null);
+            why?: (string|null);
+            summary?: (quorate.SummaryLine.$Properties[]|null);
+            more?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          transition?: number|null;
+          why?: string|null;
+          summary?: quorate.SummaryLine.$Shape[]|null;
+          more?: number|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    enum Change {
+        CHANGE_UNSPECIFIED = 0,
+        CHANGE_FENCE = 1,
+        CHANGE_START = 2,
+        CHANGE_STOP = 3,
+        CHANGE_MOVE = 4,
+        CHANGE_RESTART = 5,
+        CHANGE_RECOVER = 6,
+        CHANGE_PROMOTE = 7,
+        CHANGE_DEMOTE = 8,
+        CHANGE_LEAVE = 9,
+        CHANGE_MIGRATE = 10,
+        CHANGE_RELOAD = 11,
+        CHANGE_UNFENCE = 12
+    }
+
+    interface ISummaryLine extends quorate.SummaryLine.$Properties {
+    }
+
+    class SummaryLine {
+        constructor(properties?: quorate.SummaryLine.$Properties);
+        $unknowns?: Uint8Array[];
+        change: quorate.Change;
+        subject: string;
+        from?: (string|null);
+        to?: (string|null);
+        because: quorate.Reason.$Properties[];
+        static encode(message: quorate.SummaryLine.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.SummaryLine & quorate.SummaryLine.$Shape;
+    }
+
+    namespace SummaryLine {
+        interface $Properties {
+            change?: (quorate.Change|null);
+            subject?: (string|null);
+            from?: (string|null);
+            to?: (string|null);
+            because?: (quorate.Reason.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          change?: quorate.Change|null;
+          subject?: string|null;
+          from?: string|null;
+          to?: string|null;
+          because?: quorate.Reason.$Shape[]|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IReason extends quorate.Reason.$Properties {
+    }
+
+    class Reason {
+        constructor(properties?: quorate.Reason.$Properties);
+        $unknowns?: Uint8Array[];
+        highestScore?: (quorate.ReasonDetails.$Properties|null);
+        nodeUnavailable?: (quorate.ReasonDetails.$Properties|null);
+        constraint?: (quorate.ReasonDetails.$Properties|null);
+        stickiness?: (quorate.ReasonDetails.$Properties|null);
+        failures?: (quorate.ReasonDetails.$Properties|null);
+        noNode?: (quorate.ReasonDetails.$Properties|null);
+        operationFailed?: (quorate.ReasonDetails.$Properties|null);
+        unclean?: (quorate.ReasonDetails.$Properties|null);
+        option?: (quorate.ReasonDetails.$Properties|null);
+        requested?: (quorate.ReasonDetails.$Properties|null);
+        follows?: (quorate.ReasonDetails.$Properties|null);
+        followed?: (quorate.ReasonDetails.$Properties|null);
+        handsOff?: (quorate.ReasonDetails.$Properties|null);
+        orphan?: (quorate.ReasonDetails.$Properties|null);
+        enoughCopies?: (quorate.ReasonDetails.$Properties|null);
+        nodeFull?: (quorate.ReasonDetails.$Properties|null);
+        copyStays?: (quorate.ReasonDetails.$Properties|null);
+        order?: (quorate.ReasonDetails.$Properties|null);
+        severalActive?: (quorate.ReasonDetails.$Properties|null);
+        parametersChanged?: (quorate.ReasonDetails.$Properties|null);
+        interrupted?: (quorate.ReasonDetails.$Properties|null);
+        waitsForFencing?: (quorate.ReasonDetails.$Properties|null);
+        waitsForNode?: (quorate.ReasonDetails.$Properties|null);
+        noQuorum?: (quorate.ReasonDetails.$Properties|null);
+        noFenceDevice?: (quorate.ReasonDetails.$Properties|null);
+        unknown?: (quorate.ReasonDetails.$Properties|null);
+        unwatched?: (quorate.ReasonDetails.$Properties|null);
+        notWanted?: (quorate.ReasonDetails.$Properties|null);
+        alike?: (quorate.ReasonDetails.$Properties|null);
+        onlyNode?: (quorate.ReasonDetails.$Properties|null);
+        ticket?: (quorate.ReasonDetails.$Properties|null);
+        nodeHealth?: (quorate.ReasonDetails.$Properties|null);
+        shutdownLock?: (quorate.ReasonDetails.$Properties|null);
+        notExclusive?: (quorate.ReasonDetails.$Properties|null);
+        remoteNode?: (quorate.ReasonDetails.$Properties|null);
+        noCapacity?: (quorate.ReasonDetails.$Properties|null);
+        promotionScore?: (quorate.ReasonDetails.$Properties|null);
+        promoted?: (quorate.ReasonDetails.$Properties|null);
+        wouldReturn?: (quorate.ReasonDetails.$Properties|null);
+        waitsForLease?: (quorate.ReasonDetails.$Properties|null);
+        kind?: ("highestScore"|"nodeUnavailable"|"constraint"|"stickiness"|"failures"|"noNode"|"operationFailed"|"unclean"|"option"|"requested"|"follows"|"followed"|"handsOff"|"orphan"|"enoughCopies"|"nodeFull"|"copyStays"|"order"|"severalActive"|"parametersChanged"|"interrupted"|"waitsForFencing"|"waitsForNode"|"noQuorum"|"noFenceDevice"|"unknown"|"unwatched"|"notWanted"|"alike"|"onlyNode"|"ticket"|"nodeHealth"|"shutdownLock"|"notExclusive"|"remoteNode"|"noCapacity"|"promotionScore"|"promoted"|"wouldReturn"|"waitsForLease");
+        static encode(message: quorate.Reason.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Reason & quorate.Reason.$Shape;
+    }
+
+    namespace Reason {
+        interface $Properties {
+            highestScore?: (quorate.ReasonDetails.$Properties|null);
+            nodeUnavailable?: (quorate.ReasonDetails.$Properties|null);
+            constraint?: (quorate.ReasonDetails.$Properties|null);
+            stickiness?: (quorate.ReasonDetails.$Properties|null);
+            failures?: (quorate.ReasonDetails.$Properties|null);
+            noNode?: (quorate.ReasonDetails.$Properties|null);
+            operationFailed?: (quorate.ReasonDetails.$Properties|null);
+            unclean?: (quorate.ReasonDetails.$Properties|null);
+            option?: (quorate.ReasonDetails.$Properties|null);
+            requested?: (quorate.ReasonDetails.$Properties|null);
+            follows?: (quorate.ReasonDetails.$Properties|null);
+            followed?: (quorate.ReasonDetails.$Properties|null);
+            handsOff?: (quorate.ReasonDetails.$Properties|null);
+            orphan?: (quorate.ReasonDetails.$Properties|null);
+            enoughCopies?: (quorate.ReasonDetails.$Properties|null);
+            nodeFull?: (quorate.ReasonDetails.$Properties|null);
+            copyStays?: (quorate.ReasonDetails.$Properties|null);
+            order?: (quorate.ReasonDetails.$Properties|null);
+            severalActive?: (quorate.ReasonDetails.$Properties|null);
+            parametersChanged?: (quorate.ReasonDetails.$Properties|null);
+            interrupted?: (quorate.ReasonDetails.$Properties|null);
+            waitsForFencing?: (quorate.ReasonDetails.$Properties|null);
+            waitsForNode?: (quorate.ReasonDetails.$Properties|null);
+            noQuorum?: (quorate.ReasonDetails.$Properties|null);
+            noFenceDevice?: (quorate.ReasonDetails.$Properties|null);
+            unknown?: (quorate.ReasonDetails.$Properties|null);
+            unwatched?: (quorate.ReasonDetails.$Properties|null);
+            notWanted?: (quorate.ReasonDetails.$Properties|null);
+            alike?: (quorate.ReasonDetails.$Properties|null);
+            onlyNode?: (quorate.ReasonDetails.$Properties|null);
+            ticket?: (quorate.ReasonDetails.$Properties|null);
+            nodeHealth?: (quorate.ReasonDetails.$Properties|null);
+            shutdownLock?: (quorate.ReasonDetails.$Properties|null);
+            notExclusive?: (quorate.ReasonDetails.$Properties|null);
+            remoteNode?: (quorate.ReasonDetails.$Properties|null);
+            noCapacity?: (quorate.ReasonDetails.$Properties|null);
+            promotionScore?: (quorate.ReasonDetails.$Properties|null);
+            promoted?: (quorate.ReasonDetails.$Properties|null);
+            wouldReturn?: (quorate.ReasonDetails.$Properties|null);
+            waitsForLease?: (quorate.ReasonDetails.$Properties|null);
+            kind?: ("highestScore"|"nodeUnavailable"|"constraint"|"stickiness"|"failures"|"noNode"|"operationFailed"|"unclean"|"option"|"requested"|"follows"|"followed"|"handsOff"|"orphan"|"enoughCopies"|"nodeFull"|"copyStays"|"order"|"severalActive"|"parametersChanged"|"interrupted"|"waitsForFencing"|"waitsForNode"|"noQuorum"|"noFenceDevice"|"unknown"|"unwatched"|"notWanted"|"alike"|"onlyNode"|"ticket"|"nodeHealth"|"shutdownLock"|"notExclusive"|"remoteNode"|"noCapacity"|"promotionScore"|"promoted"|"wouldReturn"|"waitsForLease");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          highestScore?: quorate.ReasonDetails.$Shape|null;
+          nodeUnavailable?: quorate.ReasonDetails.$Shape|null;
+          constraint?: quorate.ReasonDetails.$Shape|null;
+          stickiness?: quorate.ReasonDetails.$Shape|null;
+          failures?: quorate.ReasonDetails.$Shape|null;
+          noNode?: quorate.ReasonDetails.$Shape|null;
+          operationFailed?: quorate.ReasonDetails.$Shape|null;
+          unclean?: quorate.ReasonDetails.$Shape|null;
+          option?: quorate.ReasonDetails.$Shape|null;
+          requested?: quorate.ReasonDetails.$Shape|null;
+          follows?: quorate.ReasonDetails.$Shape|null;
+          followed?: quorate.ReasonDetails.$Shape|null;
+          handsOff?: quorate.ReasonDetails.$Shape|null;
+          orphan?: quorate.ReasonDetails.$Shape|null;
+          enoughCopies?: quorate.ReasonDetails.$Shape|null;
+          nodeFull?: quorate.ReasonDetails.$Shape|null;
+          copyStays?: quorate.ReasonDetails.$Shape|null;
+          order?: quorate.ReasonDetails.$Shape|null;
+          severalActive?: quorate.ReasonDetails.$Shape|null;
+          parametersChanged?: quorate.ReasonDetails.$Shape|null;
+          interrupted?: quorate.ReasonDetails.$Shape|null;
+          waitsForFencing?: quorate.ReasonDetails.$Shape|null;
+          waitsForNode?: quorate.ReasonDetails.$Shape|null;
+          noQuorum?: quorate.ReasonDetails.$Shape|null;
+          noFenceDevice?: quorate.ReasonDetails.$Shape|null;
+          unknown?: quorate.ReasonDetails.$Shape|null;
+          unwatched?: quorate.ReasonDetails.$Shape|null;
+          notWanted?: quorate.ReasonDetails.$Shape|null;
+          alike?: quorate.ReasonDetails.$Shape|null;
+          onlyNode?: quorate.ReasonDetails.$Shape|null;
+          ticket?: quorate.ReasonDetails.$Shape|null;
+          nodeHealth?: quorate.ReasonDetails.$Shape|null;
+          shutdownLock?: quorate.ReasonDetails.$Shape|null;
+          notExclusive?: quorate.ReasonDetails.$Shape|null;
+          remoteNode?: quorate.ReasonDetails.$Shape|null;
+          noCapacity?: quorate.ReasonDetails.$Shape|null;
+          promotionScore?: quorate.ReasonDetails.$Shape|null;
+          promoted?: quorate.ReasonDetails.$Shape|null;
+          wouldReturn?: quorate.ReasonDetails.$Shape|null;
+          waitsForLease?: quorate.ReasonDetails.$Shape|null;
+          $unknowns?: Uint8Array[];
+        } & (
+          ({ kind?: undefined; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "highestScore"; highestScore: quorate.ReasonDetails.$Shape; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "nodeUnavailable"; highestScore?: null; nodeUnavailable: quorate.ReasonDetails.$Shape; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "constraint"; highestScore?: null; nodeUnavailable?: null; constraint: quorate.ReasonDetails.$Shape; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "stickiness"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness: quorate.ReasonDetails.$Shape; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "failures"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures: quorate.ReasonDetails.$Shape; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "noNode"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode: quorate.ReasonDetails.$Shape; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "operationFailed"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed: quorate.ReasonDetails.$Shape; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "unclean"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean: quorate.ReasonDetails.$Shape; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "option"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option: quorate.ReasonDetails.$Shape; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "requested"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested: quorate.ReasonDetails.$Shape; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "follows"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows: quorate.ReasonDetails.$Shape; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "followed"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed: quorate.ReasonDetails.$Shape; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "handsOff"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff: quorate.ReasonDetails.$Shape; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "orphan"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan: quorate.ReasonDetails.$Shape; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "enoughCopies"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies: quorate.ReasonDetails.$Shape; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "nodeFull"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull: quorate.ReasonDetails.$Shape; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "copyStays"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays: quorate.ReasonDetails.$Shape; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "order"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order: quorate.ReasonDetails.$Shape; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "severalActive"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive: quorate.ReasonDetails.$Shape; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "parametersChanged"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged: quorate.ReasonDetails.$Shape; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "interrupted"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted: quorate.ReasonDetails.$Shape; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "waitsForFencing"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing: quorate.ReasonDetails.$Shape; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "waitsForNode"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode: quorate.ReasonDetails.$Shape; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "noQuorum"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum: quorate.ReasonDetails.$Shape; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "noFenceDevice"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice: quorate.ReasonDetails.$Shape; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "unknown"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown: quorate.ReasonDetails.$Shape; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "unwatched"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched: quorate.ReasonDetails.$Shape; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "notWanted"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted: quorate.ReasonDetails.$Shape; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "alike"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike: quorate.ReasonDetails.$Shape; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "onlyNode"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode: quorate.ReasonDetails.$Shape; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "ticket"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket: quorate.ReasonDetails.$Shape; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "nodeHealth"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth: quorate.ReasonDetails.$Shape; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "shutdownLock"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock: quorate.ReasonDetails.$Shape; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "notExclusive"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive: quorate.ReasonDetails.$Shape; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "remoteNode"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode: quorate.ReasonDetails.$Shape; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "noCapacity"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity: quorate.ReasonDetails.$Shape; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "promotionScore"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore: quorate.ReasonDetails.$Shape; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "promoted"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted: quorate.ReasonDetails.$Shape; wouldReturn?: null; waitsForLease?: null }|{ kind?: "wouldReturn"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn: quorate.ReasonDetails.$Shape; waitsForLease?: null }|{ kind?: "waitsForLease"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease: quorate.ReasonDetails.$Shape })
+        );
+    }
+
+    interface IReasonDetails extends quorate.ReasonDetails.$Properties {
+    }
+
+    class ReasonDetails {
+        constructor(properties?: quorate.ReasonDetails.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        resource: string;
+        id: string;
+        why: string;
+        what: string;
+        operation: string;
+        word: string;
+        option: string;
+        value: string;
+        policy: string;
+        score: number;
+        count: number;
+        threshold: number;
+        max: number;
+        nodes: string[];
+        ticket: string;
+        static encode(message: quorate.ReasonDetails.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ReasonDetails & quorate.ReasonDetails.$Shape;
+    }
+
+    namespace ReasonDetails {
+        interface $Properties {
+            node?: (string|null);
+            resource?: (string|null);
+            id?: (string|null);
+            why?: (string|null);
+            what?: (string|null);
+            operation?: (string|null);
+            word?: (string|null);
+            option?: (string|null);
+            value?: (string|null);
+            policy?: (string|null);
+            score?: (number|null);
+            count?: (number|null);
+            threshold?: (number|null);
+            max?: (number|null);
+            nodes?: (string[]|null);
+            ticket?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.ReasonDetails.$Properties;
+    }
+
+    interface IOrderedEvent extends quorate.OrderedEvent.$Properties {
+    }
+
+    class OrderedEvent {
+        constructor(properties?: quorate.OrderedEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        actions: quorate.DispatchedAction.$Properties[];
+        static encode(message: quorate.OrderedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OrderedEvent & quorate.OrderedEvent.$Shape;
+    }
+
+    namespace OrderedEvent {
+        interface $Properties {
+            actions?: (quorate.DispatchedAction.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.OrderedEvent.$Properties;
+    }
+
+    interface IDispatchedAction extends quorate.DispatchedAction.$Properties {
+    }
+
+    class DispatchedAction {
+        constructor(properties?: quorate.DispatchedAction.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        operation: string;
+        interval: number;
+        node: string;
+        static encode(message: quorate.DispatchedAction.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.DispatchedAction & quorate.DispatchedAction.$Shape;
+    }
+
+    namespace DispatchedAction {
+        interface $Properties {
+            resource?: (string|null);
+            operation?: (string|null);
+            interval?: (number|null);
+            node?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.DispatchedAction.$Properties;
+    }
+
+    interface IOperationEvent extends quorate.OperationEvent.$Properties {
+    }
+
+    class OperationEvent {
+        constructor(properties?: quorate.OperationEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        operation: string;
+        interval: number;
+        node: string;
+        outcome: quorate.OperationOutcome;
+        rc: number;
+        expectedRc: number;
+        exitReason: string;
+        execMs: number;
+        queueMs: number;
+        static encode(message: quorate.OperationEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationEvent & quorate.OperationEvent.$Shape;
+    }
+
+    namespace OperationEvent {
+        interface $Properties {
+            resource?: (string|null);
+            operation?: (string|null);
+            interval?: (number|null);
+            node?: (string|null);
+            outcome?: (quorate.OperationOutcome|null);
+            rc?: (number|null);
+            expectedRc?: (number|null);
+            exitReason?: (string|null);
+            execMs?: (number|null);
+            queueMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.OperationEvent.$Properties;
+    }
+
+    enum TransitionEnd {
+        TRANSITION_END_UNSPECIFIED = 0,
+        TRANSITION_END_COMPLETE = 1,
+        TRANSITION_END_FAILED = 2,
+        TRANSITION_END_STOPPED = 3
+    }
+
+    interface ITransitionEndedEvent extends quorate.TransitionEndedEvent.$Properties {
+    }
+
+    class TransitionEndedEvent {
+        constructor(properties?: quorate.TransitionEndedEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        transition: number;
+        how: quorate.TransitionEnd;
+        why: string;
+        looks: number;
+        static encode(message: quorate.TransitionEndedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TransitionEndedEvent & quorate.TransitionEndedEvent.$Shape;
+    }
+
+    namespace TransitionEndedEvent {
+        interface $Properties {
+            transition?: (number|null);
+            how?: (quorate.TransitionEnd|null);
+            why?: (string|null);
+            looks?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.TransitionEndedEvent.$Properties;
+    }
+
+    interface IRevisionEvent extends quorate.RevisionEvent.$Properties {
+    }
+
+    class RevisionEvent {
+        constructor(properties?: quorate.RevisionEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        version?: (quorate.RevisionVersion.$Properties|null);
+        author: string;
+        comment: string;
+        time: number;
+        orphaned: boolean;
+        static encode(message: quorate.RevisionEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RevisionEvent & quorate.RevisionEvent.$Shape;
+    }
+
+    namespace RevisionEvent {
+        interface $Properties {
+            version?: (quorate.RevisionVersion.$Properties|null);
+            author?: (string|null);
+            comment?: (string|null);
+            time?: (number|null);
+            orphaned?: (boolean|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RevisionEvent.$Properties;
+    }
+
+    interface IFencingEvent extends quorate.FencingEvent.$Properties {
+    }
+
+    class FencingEvent {
+        constructor(properties?: quorate.FencingEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        record?: (quorate.FencingRecord.$Properties|null);
+        static encode(message: quorate.FencingEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FencingEvent & quorate.FencingEvent.$Shape;
+    }
+
+    namespace FencingEvent {
+        interface $Properties {
+            record?: (quorate.FencingRecord.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.FencingEvent.$Properties;
+    }
+
+    interface ICommandEvent extends quorate.CommandEvent.$Properties {
+    }
+
+    class CommandEvent {
+        constructor(properties?: quorate.CommandEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        author: string;
+        command?: (quorate.CommandSummary.$Properties|null);
+        refused?: (quorate.Refused.$Properties|null);
+        static encode(message: quorate.CommandEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CommandEvent & quorate.CommandEvent.$Shape;
+    }
+
+    namespace CommandEvent {
+        interface $Properties {
+            author?: (string|null);
+            command?: (quorate.CommandSummary.$Properties|null);
+            refused?: (quorate.Refused.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.CommandEvent.$Properties;
+    }
+
+    interface ICommandSummary extends quorate.CommandSummary.$Properties {
+    }
+
+    class CommandSummary {
+        constructor(properties?: quorate.CommandSummary.$Properties);
+        $unknowns?: Uint8Array[];
+        request: string;
+        resource?: (string|null);
+        node?: (string|null);
+        to?: (string|null);
+        from?: (string|null);
+        names: string[];
+        comment: string;
+        static encode(message: quorate.CommandSummary.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CommandSummary & quorate.CommandSummary.$Shape;
+    }
+
+    namespace CommandSummary {
+        interface $Properties {
+            request?: (string|null);
+            resource?: (string|null);
+            node?: (string|null);
+            to?: (string|null);
+            from?: (string|null);
+            names?: (string[]|null);
+            comment?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.CommandSummary.$Properties;
+    }
+
+    interface IStallEvent extends quorate.StallEvent.$Properties {
+    }
+
+    class StallEvent {
+        constructor(properties?: quorate.StallEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        lateMs: number;
+        tokenMs: number;
+        suggestedTokenMs: number;
+        static encode(message: quorate.StallEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StallEvent & quorate.StallEvent.$Shape;
+    }
+
+    namespace StallEvent {
+        interface $Properties {
+            lateMs?: (number|null);
+            tokenMs?: (number|null);
+            suggestedTokenMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.StallEvent.$Properties;
+    }
+
+    enum DiskComponent {
+        DISK_COMPONENT_UNSPECIFIED = 0,
+        DISK_COMPONENT_EPOCH = 1,
+        DISK_COMPONENT_CONFIGURATION = 2,
+        DISK_COMPONENT_JOURNAL = 3,
+        DISK_COMPONENT_STATE = 4
+    }
+
+    enum DiskCondition {
+        DISK_CONDITION_UNSPECIFIED = 0,
+        DISK_CONDITION_DAMAGED = 1,
+        DISK_CONDITION_REFUSES = 2,
+        DISK_CONDITION_WORKS = 3
+    }
+
+    interface IDiskEvent extends quorate.DiskEvent.$Properties {
+    }
+
+    class DiskEvent {
+        constructor(properties?: quorate.DiskEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        what: quorate.DiskComponent;
+        condition: quorate.DiskCondition;
+        detail: string;
+        static encode(message: quorate.DiskEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.DiskEvent & quorate.DiskEvent.$Shape;
+    }
+
+    namespace DiskEvent {
+        interface $Properties {
+            what?: (quorate.DiskComponent|null);
+            condition?: (quorate.DiskCondition|null);
+            detail?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.DiskEvent.$Properties;
+    }
+
+    interface ILinkEvent extends quorate.LinkEvent.$Properties {
+    }
+
+    class LinkEvent {
+        constructor(properties?: quorate.LinkEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        peer: string;
+        link: number;
+        up: boolean;
+        static encode(message: quorate.LinkEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LinkEvent & quorate.LinkEvent.$Shape;
+    }
+
+    namespace LinkEvent {
+        interface $Properties {
+            peer?: (string|null);
+            link?: (number|null);
+            up?: (boolean|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.LinkEvent.$Properties;
+    }
+
+    interface IStoppingEvent extends quorate.StoppingEvent.$Properties {
+    }
+
+    class StoppingEvent {
+        constructor(properties?: quorate.StoppingEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        static encode(message: quorate.StoppingEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StoppingEvent & quorate.StoppingEvent.$Shape;
+    }
+
+    namespace StoppingEvent {
+        interface $Properties {
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.StoppingEvent.$Properties;
+    }
+
+    interface IFaultEvent extends quorate.FaultEvent.$Properties {
+    }
+
+    class FaultEvent {
+        constructor(properties?: quorate.FaultEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        peer: string;
+        message: string;
+        static encode(message: quorate.FaultEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FaultEvent & quorate.FaultEvent.$Shape;
+    }
+
+    namespace FaultEvent {
+        interface $Properties {
+            peer?: (string|null);
+            message?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.FaultEvent.$Properties;
+    }
+
+    interface IAwaitedEvent extends quorate.AwaitedEvent.$Properties {
+    }
+
+    class AwaitedEvent {
+        constructor(properties?: quorate.AwaitedEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        peer: string;
+        forMs: number;
+        static encode(message: quorate.AwaitedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AwaitedEvent & quorate.AwaitedEvent.$Shape;
+    }
+
+    namespace AwaitedEvent {
+        interface $Properties {
+            peer?: (string|null);
+            forMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.AwaitedEvent.$Properties;
+    }
+
+    interface IRepairEvent extends quorate.RepairEvent.$Properties {
+    }
+
+    class RepairEvent {
+        constructor(properties?: quorate.RepairEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        what: string;
+        how: quorate.RepairOutcome;
+        why: string;
+        tookMs: number;
+        static encode(message: quorate.RepairEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RepairEvent & quorate.RepairEvent.$Shape;
+    }
+
+    namespace RepairEvent {
+        interface $Properties {
+            resource?: (string|null);
+            what?: (string|null);
+            how?: (quorate.RepairOutcome|null);
+            why?: (string|null);
+            tookMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RepairEvent.$Properties;
+    }
+
+    enum RepairOutcome {
+        REPAIR_OUTCOME_UNSPECIFIED = 0,
+        REPAIR_OUTCOME_REPAIRED = 1,
+        REPAIR_OUTCOME_FAILED = 2,
+        REPAIR_OUTCOME_LEFT = 3
+    }
+
+    interface IClusterStatus extends quorate.ClusterStatus.$Properties {
+    }
+
+    class ClusterStatus {
+        constructor(properties?: quorate.ClusterStatus.$Properties);
+        $unknowns?: Uint8Array[];
+        nodes: quorate.NodeStatusEntry.$Properties[];
+        fencing: quorate.FencingRecord.$Properties[];
+        wishes: quorate.OneShotRequest.$Properties[];
+        requestIds?: (quorate.RequestIds.$Properties|null);
+        quorum?: (quorate.QuorumStatus.$Properties|null);
+        leases?: (quorate.LeaseStatus.$Properties|null);
+        schedulerError?: (string|null);
+        static encode(message: quorate.ClusterStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClusterStatus & quorate.ClusterStatus.$Shape;
+    }
+
+    namespace ClusterStatus {
+        interface $Properties {
+            nodes?: (quorate.NodeStatusEntry.$Properties[]|null);
+            fencing?: (quorate.FencingRecord.$Properties[]|null);
+            wishes?: (quorate.OneShotRequest.$Properties[]|null);
+            requestIds?: (quorate.RequestIds.$Properties|null);
+            quorum?: (quorate.QuorumStatus.$Properties|null);
+            leases?: (quorate.LeaseStatus.$Properties|null);
+            schedulerError?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          nodes?: quorate.NodeStatusEntry.$Shape[]|null;
+          fencing?: quorate.FencingRecord.$Shape[]|null;
+          wishes?: quorate.OneShotRequest.$Shape[]|null;
+          requestIds?: quorate.RequestIds.$Shape|null;
+          quorum?: quorate.QuorumStatus.$Shape|null;
+          leases?: quorate.LeaseStatus.$Shape|null;
+          schedulerError?: string|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface ISchedulerHealth extends quorate.SchedulerHealth.$Properties {
+    }
+
+    class SchedulerHealth {
+        constructor(properties?: quorate.SchedulerHealth.$Properties);
+        $unknowns?: Uint8Array[];
+        error?: (string|null);
+        static encode(message: quorate.SchedulerHealth.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.SchedulerHealth & quorate.SchedulerHealth.$Shape;
+    }
+
+    namespace SchedulerHealth {
+        interface $Properties {
+            error?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.SchedulerHealth.$Properties;
+    }
+
+    interface ILeaseStatus extends quorate.LeaseStatus.$Properties {
+    }
+
+    class LeaseStatus {
+        constructor(properties?: quorate.LeaseStatus.$Properties);
+        $unknowns?: Uint8Array[];
+        over: boolean;
+        until: number;
+        static encode(message: quorate.LeaseStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LeaseStatus & quorate.LeaseStatus.$Shape;
+    }
+
+    namespace LeaseStatus {
+        interface $Properties {
+            over?: (boolean|null);
+            until?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.LeaseStatus.$Properties;
+    }
+
+    interface IQuorumStatus extends quorate.QuorumStatus.$Properties {
+    }
+
+    class QuorumStatus {
+        constructor(properties?: quorate.QuorumStatus.$Properties);
+        $unknowns?: Uint8Array[];
+        view?: (quorate.ViewId.$Properties|null);
+        quorate: boolean;
+        votes: number;
+        expected: number;
+        need: number;
+        note: string;
+        static encode(message: quorate.QuorumStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QuorumStatus & quorate.QuorumStatus.$Shape;
+    }
+
+    namespace QuorumStatus {
+        interface $Properties {
+            view?: (quorate.ViewId.$Properties|null);
+            quorate?: (boolean|null);
+            votes?: (number|null);
+            expected?: (number|null);
+            need?: (number|null);
+            note?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.QuorumStatus.$Properties;
+    }
+
+    interface INodeStatusEntry extends quorate.NodeStatusEntry.$Properties {
+    }
+
+    class NodeStatusEntry {
+        constructor(properties?: quorate.NodeStatusEntry.$Properties);
+        $unknowns?: Uint8Array[];
+        name: string;
+        value?: (quorate.NodeStatus.$Properties|null);
+        static encode(message: quorate.NodeStatusEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeStatusEntry & quorate.NodeStatusEntry.$Shape;
+    }
+
+    namespace NodeStatusEntry {
+        interface $Properties {
+            name?: (string|null);
+            value?: (quorate.NodeStatus.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.NodeStatusEntry.$Properties;
+    }
+
+    enum NodeState {
+        NODE_STATE_UNSPECIFIED = 0,
+        NODE_STATE_UNSEEN = 1,
+        NODE_STATE_JOINING = 2,
+        NODE_STATE_MEMBER = 3,
+        NODE_STATE_LOST = 4,
+        NODE_STATE_FENCED = 5,
+        NODE_STATE_LEFT = 6
+    }
+
+    interface INodeStatus extends quorate.NodeStatus.$Properties {
+    }
+
+    class NodeStatus {
+        constructor(properties?: quorate.NodeStatus.$Properties);
+        $unknowns?: Uint8Array[];
+        state: quorate.NodeState;
+        incarnation: number;
+        epoch: number;
+        attributes: quorate.StringEntry.$Properties[];
+        operations: quorate.OperationRecordEntry.$Properties[];
+        wasQuorate?: (boolean|null);
+        requestIds?: (quorate.RequestIds.$Properties|null);
+        awaited?: (quorate.RestartGrace.$Properties|null);
+        watchdogMs?: (number|null);
+        static encode(message: quorate.NodeStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeStatus & quorate.NodeStatus.$Shape;
+    }
+
+    namespace NodeStatus {
+        interface $Properties {
+            state?: (quorate.NodeState|null);
+            incarnation?: (number|null);
+            epoch?: (number|null);
+            attributes?: (quorate.StringEntry.$Properties[]|null);
+            operations?: (quorate.OperationRecordEntry.$Properties[]|null);
+            wasQuorate?: (boolean|null);
+            requestIds?: (quorate.RequestIds.$Properties|null);
+            awaited?: (quorate.RestartGrace.$Properties|null);
+            watchdogMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.NodeStatus.$Properties;
+    }
+
+    interface IRestartGrace extends quorate.RestartGrace.$Properties {
+    }
+
+    class RestartGrace {
+        constructor(properties?: quorate.RestartGrace.$Properties);
+        $unknowns?: Uint8Array[];
+        since: number;
+        until: number;
+        static encode(message: quorate.RestartGrace.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RestartGrace & quorate.RestartGrace.$Shape;
+    }
+
+    namespace RestartGrace {
+        interface $Properties {
+            since?: (number|null);
+            until?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RestartGrace.$Properties;
+    }
+
+    interface IOperationRecordEntry extends quorate.OperationRecordEntry.$Properties {
+    }
+
+    class OperationRecordEntry {
+        constructor(properties?: quorate.OperationRecordEntry.$Properties);
+        $unknowns?: Uint8Array[];
+        name: string;
+        value?: (quorate.OperationRecord.$Properties|null);
+        static encode(message: quorate.OperationRecordEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationRecordEntry & quorate.OperationRecordEntry.$Shape;
+    }
+
+    namespace OperationRecordEntry {
+        interface $Properties {
+            name?: (string|null);
+            value?: (quorate.OperationRecord.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.OperationRecordEntry.$Properties;
+    }
+
+    enum OperationOutcome {
+        OPERATION_OUTCOME_UNSPECIFIED = 0,
+        OPERATION_OUTCOME_PENDING = 1,
+        OPERATION_OUTCOME_COMPLETE = 2,
+        OPERATION_OUTCOME_TIMED_OUT = 3,
+        OPERATION_OUTCOME_NOT_RUN = 4
+    }
+
+    interface IOperationRecord extends quorate.OperationRecord.$Properties {
+    }
+
+    class OperationRecord {
+        constructor(properties?: quorate.OperationRecord.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        agent?: (quorate.AgentName.$Properties|null);
+        operation: string;
+        interval: number;
+        callId: number;
+        outcome: quorate.OperationOutcome;
+        rc: number;
+        expectedRc: number;
+        exitReason: string;
+        lastRcChange: number;
+        execMs: number;
+        queueMs: number;
+        digest: string;
+        restartDigest?: (string|null);
+        restartNames?: (quorate.NameList.$Properties|null);
+        migrateSource?: (string|null);
+        migrateTarget?: (string|null);
+        static encode(message: quorate.OperationRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationRecord & quorate.OperationRecord.$Shape;
+    }
+
+    namespace OperationRecord {
+        interface $Properties {
+            resource?: (string|null);
+            agent?: (quorate.AgentName.$Properties|null);
+            operation?: (string|null);
+            interval?: (number|null);
+            callId?: (number|null);
+            outcome?: (quorate.OperationOutcome|null);
+            rc?: (number|null);
+            expectedRc?: (number|null);
+            exitReason?: (string|null);
+            lastRcChange?: (number|null);
+            execMs?: (number|null);
+            queueMs?: (number|null);
+            digest?: (string|null);
+            restartDigest?: (string|null);
+            restartNames?: (quorate.NameList.$Properties|null);
+            migrateSource?: (string|null);
+            migrateTarget?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.OperationRecord.$Properties;
+    }
+
+    enum FencingAction {
+        FENCING_ACTION_UNSPECIFIED = 0,
+        FENCING_ACTION_REBOOT = 1,
+        FENCING_ACTION_OFF = 2,
+        FENCING_ACTION_ON = 3
+    }
+
+    enum FencingState {
+        FENCING_STATE_UNSPECIFIED = 0,
+        FENCING_STATE_PENDING = 1,
+        FENCING_STATE_SUCCEEDED = 2,
+        FENCING_STATE_FAILED = 3
+    }
+
+    interface IFencingRecord extends quorate.FencingRecord.$Properties {
+    }
+
+    class FencingRecord {
+        constructor(properties?: quorate.FencingRecord.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        target: string;
+        action: quorate.FencingAction;
+        origin: string;
+        delegate: string;
+        device: string;
+        state: quorate.FencingState;
+        reason: string;
+        time: number;
+        progress: string;
+        until?: (number|null);
+        seen?: (boolean|null);
+        tookMs?: (number|null);
+        static encode(message: quorate.FencingRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FencingRecord & quorate.FencingRecord.$Shape;
+    }
+
+    namespace FencingRecord {
+        interface $Properties {
+            id?: (string|null);
+            target?: (string|null);
+            action?: (quorate.FencingAction|null);
+            origin?: (string|null);
+            delegate?: (string|null);
+            device?: (string|null);
+            state?: (quorate.FencingState|null);
+            reason?: (string|null);
+            time?: (number|null);
+            progress?: (string|null);
+            until?: (number|null);
+            seen?: (boolean|null);
+            tookMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.FencingRecord.$Properties;
+    }
+
+    interface IOneShotRequest extends quorate.OneShotRequest.$Properties {
+    }
+
+    class OneShotRequest {
+        constructor(properties?: quorate.OneShotRequest.$Properties);
+        $unknowns?: Uint8Array[];
+        move?: (quorate.OneShotMove.$Properties|null);
+        restart?: (quorate.OneShotRestart.$Properties|null);
+        fence?: (quorate.OneShotFence.$Properties|null);
+        kind?: ("move"|"restart"|"fence");
+        static encode(message: quorate.OneShotRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OneShotRequest & quorate.OneShotRequest.$Shape;
+    }
+
+    namespace OneShotRequest {
+        interface $Properties {
+            move?: (quorate.OneShotMove.$Properties|null);
+            restart?: (quorate.OneShotRestart.$Properties|null);
+            fence?: (quorate.OneShotFence.$Properties|null);
+            kind?: ("move"|"restart"|"fence");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          move?: quorate.OneShotMove.$Shape|null;
+          restart?: quorate.OneShotRestart.$Shape|null;
+          fence?: quorate.OneShotFence.$Shape|null;
+          $unknowns?: Uint8Array[];
+        } & (
+          ({ kind?: undefined; move?: null; restart?: null; fence?: null }|{ kind?: "move"; move: quorate.OneShotMove.$Shape; restart?: null; fence?: null }|{ kind?: "restart"; move?: null; restart: quorate.OneShotRestart.$Shape; fence?: null }|{ kind?: "fence"; move?: null; restart?: null; fence: quorate.OneShotFence.$Shape })
+        );
+    }
+
+    interface IOneShotMove extends quorate.OneShotMove.$Properties {
+    }
+
+    class OneShotMove {
+        constructor(properties?: quorate.OneShotMove.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        to?: (string|null);
+        from?: (string|null);
+        static encode(message: quorate.OneShotMove.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OneShotMove & quorate.OneShotMove.$Shape;
+    }
+
+    namespace OneShotMove {
+        interface $Properties {
+            resource?: (string|null);
+            to?: (string|null);
+            from?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.OneShotMove.$Properties;
+    }
+
+    interface IOneShotRestart extends quorate.OneShotRestart.$Properties {
+    }
+
+    class OneShotRestart {
+        constructor(properties?: quorate.OneShotRestart.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        after: quorate.NumberEntry.$Properties[];
+        static encode(message: quorate.OneShotRestart.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OneShotRestart & quorate.OneShotRestart.$Shape;
+    }
+
+    namespace OneShotRestart {
+        interface $Properties {
+            resource?: (string|null);
+            after?: (quorate.NumberEntry.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.OneShotRestart.$Properties;
+    }
+
+    interface IOneShotFence extends quorate.OneShotFence.$Properties {
+    }
+
+    class OneShotFence {
+        constructor(properties?: quorate.OneShotFence.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        action?: (quorate.FencingAction|null);
+        static encode(message: quorate.OneShotFence.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OneShotFence & quorate.OneShotFence.$Shape;
+    }
+
+    namespace OneShotFence {
+        interface $Properties {
+            node?: (string|null);
+            action?: (quorate.FencingAction|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.OneShotFence.$Properties;
+    }
+
+    interface IRequestIds extends quorate.RequestIds.$Properties {
+    }
+
+    class RequestIds {
+        constructor(properties?: quorate.RequestIds.$Properties);
+        $unknowns?: Uint8Array[];
+        items: string[];
+        static encode(message: quorate.RequestIds.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RequestIds & quorate.RequestIds.$Shape;
+    }
+
+    namespace RequestIds {
+        interface $Properties {
+            items?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RequestIds.$Properties;
+    }
+
+    enum AgentClass {
+        AGENT_CLASS_UNSPECIFIED = 0,
+        AGENT_CLASS_OCF = 1,
+        AGENT_CLASS_STONITH = 2,
+        AGENT_CLASS_SYSTEMD = 3,
+        AGENT_CLASS_LSB = 4,
+        AGENT_CLASS_SERVICE = 5
+    }
+
+    interface IAgentName extends quorate.AgentName.$Properties {
+    }
+
+    class AgentName {
+        constructor(properties?: quorate.AgentName.$Properties);
+        $unknowns?: Uint8Array[];
+        class: quorate.AgentClass;
+        provider?: (string|null);
+        type: string;
+        static encode(message: quorate.AgentName.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AgentName & quorate.AgentName.$Shape;
+    }
+
+    namespace AgentName {
+        interface $Properties {
+            "class"?: (quorate.AgentClass|null);
+            provider?: (string|null);
+            type?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.AgentName.$Properties;
+    }
+
+    interface IOperationConfig extends quorate.OperationConfig.$Properties {
+    }
+
+    class OperationConfig {
+        constructor(properties?: quorate.OperationConfig.$Properties);
+        $unknowns?: Uint8Array[];
+        name: string;
+        interval: number;
+        options: quorate.StringEntry.$Properties[];
+        id?: (string|null);
+        paramSets?: (quorate.AttributeSets.$Properties|null);
+        metaSets?: (quorate.AttributeSets.$Properties|null);
+        static encode(message: quorate.OperationConfig.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationConfig & quorate.OperationConfig.$Shape;
+    }
+
+    namespace OperationConfig {
+        interface $Properties {
+            name?: (string|null);
+            interval?: (number|null);
+            options?: (quorate.StringEntry.$Properties[]|null);
+            id?: (string|null);
+            paramSets?: (quorate.AttributeSets.$Properties|null);
+            metaSets?: (quorate.AttributeSets.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          name?: string|null;
+          interval?: number|null;
+          options?: quorate.StringEntry.$Shape[]|null;
+          id?: string|null;
+          paramSets?: quorate.AttributeSets.$Shape|null;
+          metaSets?: quorate.AttributeSets.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IResource extends quorate.Resource.$Properties {
+    }
+
+    class Resource {
+        constructor(properties?: quorate.Resource.$Properties);
+        $unknowns?: Uint8Array[];
+        primitive?: (quorate.Primitive.$Properties|null);
+        group?: (quorate.Group.$Properties|null);
+        clone?: (quorate.Clone.$Properties|null);
+        kind?: ("primitive"|"group"|"clone");
+        static encode(message: quorate.Resource.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Resource & quorate.Resource.$Shape;
+    }
+
+    namespace Resource {
+        interface $Properties {
+            primitive?: (quorate.Primitive.$Properties|null);
+            group?: (quorate.Group.$Properties|null);
+            clone?: (quorate.Clone.$Properties|null);
+            kind?: ("primitive"|"group"|"clone");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          primitive?: quorate.Primitive.$Shape|null;
+          group?: quorate.Group.$Shape|null;
+          clone?: quorate.Clone.$Shape|null;
+          $unknowns?: Uint8Array[];
+        } & (
+          ({ kind?: undefined; primitive?: null; group?: null; clone?: null }|{ kind?: "primitive"; primitive: quorate.Primitive.$Shape; group?: null; clone?: null }|{ kind?: "group"; primitive?: null; group: quorate.Group.$Shape; clone?: null }|{ kind?: "clone"; primitive?: null; group?: null; clone: quorate.Clone.$Shape })
+        );
+    }
+
+    interface IPrimitive extends quorate.Primitive.$Properties {
+    }
+
+    class Primitive {
+        constructor(properties?: quorate.Primitive.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        agent?: (quorate.AgentName.$Properties|null);
+        params: quorate.StringEntry.$Properties[];
+        meta: quorate.StringEntry.$Properties[];
+        operations: quorate.OperationConfig.$Properties[];
+        description?: (string|null);
+        template?: (string|null);
+        paramSets?: (quorate.AttributeSets.$Properties|null);
+        metaSets?: (quorate.AttributeSets.$Properties|null);
+        utilization?: (quorate.StringMap.$Properties|null);
+        utilizationSets?: (quorate.AttributeSets.$Properties|null);
+        static encode(message: quorate.Primitive.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Primitive & quorate.Primitive.$Shape;
+    }
+
+    namespace Primitive {
+        interface $Properties {
+            id?: (string|null);
+            agent?: (quorate.AgentName.$Properties|null);
+            params?: (quorate.StringEntry.$Properties[]|null);
+            meta?: (quorate.StringEntry.$Properties[]|null);
+            operations?: (quorate.OperationConfig.$Properties[]|null);
+            description?: (string|null);
+            template?: (string|null);
+            paramSets?: (quorate.AttributeSets.$Properties|null);
+            metaSets?: (quorate.AttributeSets.$Properties|null);
+            utilization?: (quorate.StringMap.$Properties|null);
+            utilizationSets?: (quorate.AttributeSets.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          id?: string|null;
+          agent?: quorate.AgentName.$Shape|null;
+          params?: quorate.StringEntry.$Shape[]|null;
+          meta?: quorate.StringEntry.$Shape[]|null;
+          operations?: quorate.OperationConfig.$Shape[]|null;
+          description?: string|null;
+          template?: string|null;
+          paramSets?: quorate.AttributeSets.$Shape|null;
+          metaSets?: quorate.AttributeSets.$Shape|null;
+          utilization?: quorate.StringMap.$Shape|null;
+          utilizationSets?: quorate.AttributeSets.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IGroup extends quorate.Group.$Properties {
+    }
+
+    class Group {
+        constructor(properties?: quorate.Group.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        members: quorate.Primitive.$Properties[];
+        meta: quorate.StringEntry.$Properties[];
+        description?: (string|null);
+        params?: (quorate.StringMap.$Properties|null);
+        paramSets?: (quorate.AttributeSets.$Properties|null);
+        metaSets?: (quorate.AttributeSets.$Properties|null);
+        static encode(message: quorate.Group.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Group & quorate.Group.$Shape;
+    }
+
+    namespace Group {
+        interface $Properties {
+            id?: (string|null);
+            members?: (quorate.Primitive.$Properties[]|null);
+            meta?: (quorate.StringEntry.$Properties[]|null);
+            description?: (string|null);
+            params?: (quorate.StringMap.$Properties|null);
+            paramSets?: (quorate.AttributeSets.$Properties|null);
+            metaSets?: (quorate.AttributeSets.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          id?: string|null;
+          members?: quorate.Primitive.$Shape[]|null;
+          meta?: quorate.StringEntry.$Shape[]|null;
+          description?: string|null;
+          params?: quorate.StringMap.$Shape|null;
+          paramSets?: quorate.AttributeSets.$Shape|null;
+          metaSets?: quorate.AttributeSets.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IClone extends quorate.Clone.$Properties {
+    }
+
+    class Clone {
+        constructor(properties?: quorate.Clone.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        child?: (quorate.CloneChild.$Properties|null);
+        meta: quorate.StringEntry.$Properties[];
+        description?: (string|null);
+        params?: (quorate.StringMap.$Properties|null);
+        paramSets?: (quorate.AttributeSets.$Properties|null);
+        metaSets?: (quorate.AttributeSets.$Properties|null);
+        static encode(message: quorate.Clone.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Clone & quorate.Clone.$Shape;
+    }
+
+    namespace Clone {
+        interface $Properties {
+            id?: (string|null);
+            child?: (quorate.CloneChild.$Properties|null);
+            meta?: (quorate.StringEntry.$Properties[]|null);
+            description?: (string|null);
+            params?: (quorate.StringMap.$Properties|null);
+            paramSets?: (quorate.AttributeSets.$Properties|null);
+            metaSets?: (quorate.AttributeSets.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          id?: string|null;
+          child?: quorate.CloneChild.$Shape|null;
+          meta?: quorate.StringEntry.$Shape[]|null;
+          description?: string|null;
+          params?: quorate.StringMap.$Shape|null;
+          paramSets?: quorate.AttributeSets.$Shape|null;
+          metaSets?: quorate.AttributeSets.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface ICloneChild extends quorate.CloneChild.$Properties {
+    }
+
+    class CloneChild {
+        constructor(properties?: quorate.CloneChild.$Properties);
+        $unknowns?: Uint8Array[];
+        primitive?: (quorate.Primitive.$Properties|null);
+        group?: (quorate.Group.$Properties|null);
+        kind?: ("primitive"|"group");
+        static encode(message: quorate.CloneChild.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CloneChild & quorate.CloneChild.$Shape;
+    }
+
+    namespace CloneChild {
+        interface $Properties {
+            primitive?: (quorate.Primitive.$Properties|null);
+            group?: (quorate.Group.$Properties|null);
+            kind?: ("primitive"|"group");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          primitive?: quorate.Primitive.$Shape|null;
+          group?: quorate.Group.$Shape|null;
+          $unknowns?: Uint8Array[];
+        } & (
+          ({ kind?: undefined; primitive?: null; group?: null }|{ kind?: "primitive"; primitive: quorate.Primitive.$Shape; group?: null }|{ kind?: "group"; primitive?: null; group: quorate.Group.$Shape })
+        );
+    }
+
+    interface ITemplate extends quorate.Template.$Properties {
+    }
+
+    class Template {
+        constructor(properties?: quorate.Template.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        agent?: (quorate.AgentName.$Properties|null);
+        params: quorate.StringEntry.$Properties[];
+        meta: quorate.StringEntry.$Properties[];
+        operations: quorate.OperationConfig.$Properties[];
+        description?: (string|null);
+        paramSets?: (quorate.AttributeSets.$Properties|null);
+        metaSets?: (quorate.AttributeSets.$Properties|null);
+        utilization?: (quorate.StringMap.$Properties|null);
+        utilizationSets?: (quorate.AttributeSets.$Properties|null);
+        static encode(message: quorate.Template.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Template & quorate.Template.$Shape;
+    }
+
+    namespace Template {
+        interface $Properties {
+            id?: (string|null);
+            agent?: (quorate.AgentName.$Properties|null);
+            params?: (quorate.StringEntry.$Properties[]|null);
+            meta?: (quorate.StringEntry.$Properties[]|null);
+            operations?: (quorate.OperationConfig.$Properties[]|null);
+            description?: (string|null);
+            paramSets?: (quorate.AttributeSets.$Properties|null);
+            metaSets?: (quorate.AttributeSets.$Properties|null);
+            utilization?: (quorate.StringMap.$Properties|null);
+            utilizationSets?: (quorate.AttributeSets.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          id?: string|null;
+          agent?: quorate.AgentName.$Shape|null;
+          params?: quorate.StringEntry.$Shape[]|null;
+          meta?: quorate.StringEntry.$Shape[]|null;
+          operations?: quorate.OperationConfig.$Shape[]|null;
+          description?: string|null;
+          paramSets?: quorate.AttributeSets.$Shape|null;
+          metaSets?: quorate.AttributeSets.$Shape|null;
+          utilization?: quorate.StringMap.$Shape|null;
+          utilizationSets?: quorate.AttributeSets.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface ITemplates extends quorate.Templates.$Properties {
+    }
+
+    class Templates {
+        constructor(properties?: quorate.Templates.$Properties);
+        $unknowns?: Uint8Array[];
+        items: quorate.Template.$Properties[];
+        static encode(message: quorate.Templates.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Templates & quorate.Templates.$Shape;
+    }
+
+    namespace Templates {
+        interface $Properties {
+            items?: (quorate.Template.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          items?: quorate.Template.$Shape[]|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
     interface IRevision extends quorate.Revision.$Properties {
     }
 
@@ -144,8 +3047,8 @@ export namespace quorate {
         configuration?: (quorate.Configuration.$Properties|null);
         featureLevel?: (number|null);
         parent?: (quorate.RevisionVersion.$Properties|null);
-        layout?: (quorate.Layout.$Properties|null);
-        layoutBefore?: (quorate.Layout.$Properties|null);
+        layout?: (quorate.MembershipConfig.$Properties|null);
+        layoutBefore?: (quorate.MembershipConfig.$Properties|null);
         secrets?: (quorate.Secrets.$Properties|null);
         credentials?: (quorate.Credentials.$Properties|null);
         requestId?: (string|null);
@@ -163,8 +3066,8 @@ export namespace quorate {
             configuration?: (quorate.Configuration.$Properties|null);
             featureLevel?: (number|null);
             parent?: (quorate.RevisionVersion.$Properties|null);
-            layout?: (quorate.Layout.$Properties|null);
-            layoutBefore?: (quorate.Layout.$Properties|null);
+            layout?: (quorate.MembershipConfig.$Properties|null);
+            layoutBefore?: (quorate.MembershipConfig.$Properties|null);
             secrets?: (quorate.Secrets.$Properties|null);
             credentials?: (quorate.Credentials.$Properties|null);
             requestId?: (string|null);
@@ -179,8 +3082,8 @@ export namespace quorate {
           configuration?: quorate.Configuration.$Shape|null;
           featureLevel?: number|null;
           parent?: quorate.RevisionVersion.$Shape|null;
-          layout?: quorate.Layout.$Shape|null;
-          layoutBefore?: quorate.Layout.$Shape|null;
+          layout?: quorate.MembershipConfig.$Shape|null;
+          layoutBefore?: quorate.MembershipConfig.$Shape|null;
           secrets?: quorate.Secrets.$Shape|null;
           credentials?: quorate.Credentials.$Shape|null;
           requestId?: string|null;
@@ -298,7 +3201,7 @@ export namespace quorate {
         constructor(properties?: quorate.SecretsEntry.$Properties);
         $unknowns?: Uint8Array[];
         name: string;
-        value: quorate.TextEntry.$Properties[];
+        value: quorate.StringEntry.$Properties[];
         static encode(message: quorate.SecretsEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.SecretsEntry & quorate.SecretsEntry.$Shape;
     }
@@ -306,34 +3209,280 @@ export namespace quorate {
     namespace SecretsEntry {
         interface $Properties {
             name?: (string|null);
-            value?: (quorate.TextEntry.$Properties[]|null);
+            value?: (quorate.StringEntry.$Properties[]|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.SecretsEntry.$Properties;
     }
 
-    interface ILayout extends quorate.Layout.$Properties {
+    interface IClusterState extends quorate.ClusterState.$Properties {
     }
 
-    class Layout {
-        constructor(properties?: quorate.Layout.$Properties);
+    class ClusterState {
+        constructor(properties?: quorate.ClusterState.$Properties);
         $unknowns?: Uint8Array[];
-        nodes: quorate.LayoutNodeEntry.$Properties[];
+        cluster: string;
+        self: string;
+        version: string;
+        layout?: (quorate.MembershipConfig.$Properties|null);
+        view?: (quorate.View.$Properties|null);
+        dc?: (string|null);
+        quorate: boolean;
+        quorumNote: string;
+        revision?: (quorate.Revision.$Properties|null);
+        status?: (quorate.ClusterStatus.$Properties|null);
+        activity: string;
+        links: quorate.LinkStatus.$Properties[];
+        stalls: quorate.StallReport.$Properties[];
+        faults?: (quorate.FaultReports.$Properties|null);
+        witness?: (quorate.WitnessStatus.$Properties|null);
+        keyRotation?: (quorate.KeyRotation.$Properties|null);
+        machines: quorate.PeerReport.$Properties[];
+        static encode(message: quorate.ClusterState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClusterState & quorate.ClusterState.$Shape;
+    }
+
+    namespace ClusterState {
+        interface $Properties {
+            cluster?: (string|null);
+            self?: (string|null);
+            version?: (string|null);
+            layout?: (quorate.MembershipConfig.$Properties|null);
+            view?: (quorate.View.$Properties|null);
+            dc?: (string|null);
+            quorate?: (boolean|null);
+            quorumNote?: (string|null);
+            revision?: (quorate.Revision.$Properties|null);
+            status?: (quorate.ClusterStatus.$Properties|null);
+            activity?: (string|null);
+            links?: (quorate.LinkStatus.$Properties[]|null);
+            stalls?: (quorate.StallReport.$Properties[]|null);
+            faults?: (quorate.FaultReports.$Properties|null);
+            witness?: (quorate.WitnessStatus.$Properties|null);
+            keyRotation?: (quorate.KeyRotation.$Properties|null);
+            machines?: (quorate.PeerReport.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          cluster?: string|null;
+          self?: string|null;
+          version?: string|null;
+          layout?: quorate.MembershipConfig.$Shape|null;
+          view?: quorate.View.$Shape|null;
+          dc?: string|null;
+          quorate?: boolean|null;
+          quorumNote?: string|null;
+          revision?: quorate.Revision.$Shape|null;
+          status?: quorate.ClusterStatus.$Shape|null;
+          activity?: string|null;
+          links?: quorate.LinkStatus.$Shape[]|null;
+          stalls?: quorate.StallReport.$Shape[]|null;
+          faults?: quorate.FaultReports.$Shape|null;
+          witness?: quorate.WitnessStatus.$Shape|null;
+          keyRotation?: quorate.KeyRotation.$Shape|null;
+          machines?: quorate.PeerReport.$Shape[]|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IFaultReports extends quorate.FaultReports.$Properties {
+    }
+
+    class FaultReports {
+        constructor(properties?: quorate.FaultReports.$Properties);
+        $unknowns?: Uint8Array[];
+        items: quorate.FaultReport.$Properties[];
+        static encode(message: quorate.FaultReports.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FaultReports & quorate.FaultReports.$Shape;
+    }
+
+    namespace FaultReports {
+        interface $Properties {
+            items?: (quorate.FaultReport.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.FaultReports.$Properties;
+    }
+
+    interface IFaultReport extends quorate.FaultReport.$Properties {
+    }
+
+    class FaultReport {
+        constructor(properties?: quorate.FaultReport.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        message: string;
+        static encode(message: quorate.FaultReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FaultReport & quorate.FaultReport.$Shape;
+    }
+
+    namespace FaultReport {
+        interface $Properties {
+            node?: (string|null);
+            message?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.FaultReport.$Properties;
+    }
+
+    interface IPeerReport extends quorate.PeerReport.$Properties {
+    }
+
+    class PeerReport {
+        constructor(properties?: quorate.PeerReport.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        version: string;
+        clockAheadMs: number;
+        static encode(message: quorate.PeerReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.PeerReport & quorate.PeerReport.$Shape;
+    }
+
+    namespace PeerReport {
+        interface $Properties {
+            node?: (string|null);
+            version?: (string|null);
+            clockAheadMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.PeerReport.$Properties;
+    }
+
+    interface IWitnessStatus extends quorate.WitnessStatus.$Properties {
+    }
+
+    class WitnessStatus {
+        constructor(properties?: quorate.WitnessStatus.$Properties);
+        $unknowns?: Uint8Array[];
+        address: string;
+        port: number;
+        algorithm: quorate.WitnessAlgorithm;
+        contact: quorate.WitnessContact;
+        lent: number;
+        most: number;
+        why: string;
+        leaseLeftMs: number;
+        static encode(message: quorate.WitnessStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessStatus & quorate.WitnessStatus.$Shape;
+    }
+
+    namespace WitnessStatus {
+        interface $Properties {
+            address?: (string|null);
+            port?: (number|null);
+            algorithm?: (quorate.WitnessAlgorithm|null);
+            contact?: (quorate.WitnessContact|null);
+            lent?: (number|null);
+            most?: (number|null);
+            why?: (string|null);
+            leaseLeftMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.WitnessStatus.$Properties;
+    }
+
+    enum WitnessContact {
+        WITNESS_CONTACT_UNSPECIFIED = 0,
+        WITNESS_CONTACT_NONE = 1,
+        WITNESS_CONTACT_ANSWERS = 2,
+        WITNESS_CONTACT_SILENT = 3
+    }
+
+    interface ILinkStatus extends quorate.LinkStatus.$Properties {
+    }
+
+    class LinkStatus {
+        constructor(properties?: quorate.LinkStatus.$Properties);
+        $unknowns?: Uint8Array[];
+        peer: string;
+        link: number;
+        address: string;
+        up: boolean;
+        since: number;
+        static encode(message: quorate.LinkStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LinkStatus & quorate.LinkStatus.$Shape;
+    }
+
+    namespace LinkStatus {
+        interface $Properties {
+            peer?: (string|null);
+            link?: (number|null);
+            address?: (string|null);
+            up?: (boolean|null);
+            since?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.LinkStatus.$Properties;
+    }
+
+    interface IKeyRotation extends quorate.KeyRotation.$Properties {
+    }
+
+    class KeyRotation {
+        constructor(properties?: quorate.KeyRotation.$Properties);
+        $unknowns?: Uint8Array[];
+        waitingFor: string[];
+        static encode(message: quorate.KeyRotation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.KeyRotation & quorate.KeyRotation.$Shape;
+    }
+
+    namespace KeyRotation {
+        interface $Properties {
+            waitingFor?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.KeyRotation.$Properties;
+    }
+
+    interface IStallReport extends quorate.StallReport.$Properties {
+    }
+
+    class StallReport {
+        constructor(properties?: quorate.StallReport.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        lateMs: number;
+        time: number;
+        tokenMs: number;
+        suggestedTokenMs: number;
+        static encode(message: quorate.StallReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StallReport & quorate.StallReport.$Shape;
+    }
+
+    namespace StallReport {
+        interface $Properties {
+            node?: (string|null);
+            lateMs?: (number|null);
+            time?: (number|null);
+            tokenMs?: (number|null);
+            suggestedTokenMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.StallReport.$Properties;
+    }
+
+    interface IMembershipConfig extends quorate.MembershipConfig.$Properties {
+    }
+
+    class MembershipConfig {
+        constructor(properties?: quorate.MembershipConfig.$Properties);
+        $unknowns?: Uint8Array[];
+        nodes: quorate.MembershipNodeEntry.$Properties[];
         quorum?: (quorate.QuorumOptions.$Properties|null);
         standing?: (quorate.QuorumStanding.$Properties|null);
-        static encode(message: quorate.Layout.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Layout & quorate.Layout.$Shape;
+        static encode(message: quorate.MembershipConfig.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MembershipConfig & quorate.MembershipConfig.$Shape;
     }
 
-    namespace Layout {
+    namespace MembershipConfig {
         interface $Properties {
-            nodes?: (quorate.LayoutNodeEntry.$Properties[]|null);
+            nodes?: (quorate.MembershipNodeEntry.$Properties[]|null);
             quorum?: (quorate.QuorumOptions.$Properties|null);
             standing?: (quorate.QuorumStanding.$Properties|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
-          nodes?: quorate.LayoutNodeEntry.$Shape[]|null;
+          nodes?: quorate.MembershipNodeEntry.$Shape[]|null;
           quorum?: quorate.QuorumOptions.$Shape|null;
           standing?: quorate.QuorumStanding.$Shape|null;
           $unknowns?: Uint8Array[];
@@ -346,7 +3495,7 @@ export namespace quorate {
     class QuorumStanding {
         constructor(properties?: quorate.QuorumStanding.$Properties);
         $unknowns?: Uint8Array[];
-        voters?: (quorate.NodeNames.$Properties|null);
+        voters?: (quorate.NameList.$Properties|null);
         tieBreaker?: (string|null);
         static encode(message: quorate.QuorumStanding.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QuorumStanding & quorate.QuorumStanding.$Shape;
@@ -354,74 +3503,55 @@ export namespace quorate {
 
     namespace QuorumStanding {
         interface $Properties {
-            voters?: (quorate.NodeNames.$Properties|null);
+            voters?: (quorate.NameList.$Properties|null);
             tieBreaker?: (string|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.QuorumStanding.$Properties;
     }
 
-    interface INodeNames extends quorate.NodeNames.$Properties {
+    interface IMembershipNodeEntry extends quorate.MembershipNodeEntry.$Properties {
     }
 
-    class NodeNames {
-        constructor(properties?: quorate.NodeNames.$Properties);
-        $unknowns?: Uint8Array[];
-        names: string[];
-        static encode(message: quorate.NodeNames.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeNames & quorate.NodeNames.$Shape;
-    }
-
-    namespace NodeNames {
-        interface $Properties {
-            names?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.NodeNames.$Properties;
-    }
-
-    interface ILayoutNodeEntry extends quorate.LayoutNodeEntry.$Properties {
-    }
-
-    class LayoutNodeEntry {
-        constructor(properties?: quorate.LayoutNodeEntry.$Properties);
+    class MembershipNodeEntry {
+        constructor(properties?: quorate.MembershipNodeEntry.$Properties);
         $unknowns?: Uint8Array[];
         name: string;
-        value?: (quorate.LayoutNode.$Properties|null);
-        static encode(message: quorate.LayoutNodeEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LayoutNodeEntry & quorate.LayoutNodeEntry.$Shape;
+        value?: (quorate.MembershipNode.$Properties|null);
+        static encode(message: quorate.MembershipNodeEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MembershipNodeEntry & quorate.MembershipNodeEntry.$Shape;
     }
 
-    namespace LayoutNodeEntry {
+    namespace MembershipNodeEntry {
         interface $Properties {
             name?: (string|null);
-            value?: (quorate.LayoutNode.$Properties|null);
+            value?: (quorate.MembershipNode.$Properties|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.LayoutNodeEntry.$Properties;
+        type $Shape = quorate.MembershipNodeEntry.$Properties;
     }
 
-    interface ILayoutNode extends quorate.LayoutNode.$Properties {
+    interface IMembershipNode extends quorate.MembershipNode.$Properties {
     }
 
-    class LayoutNode {
-        constructor(properties?: quorate.LayoutNode.$Properties);
+    class MembershipNode {
+        constructor(properties?: quorate.MembershipNode.$Properties);
         $unknowns?: Uint8Array[];
         id: number;
         addresses: string[];
         votes: number;
-        static encode(message: quorate.LayoutNode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LayoutNode & quorate.LayoutNode.$Shape;
+        static encode(message: quorate.MembershipNode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MembershipNode & quorate.MembershipNode.$Shape;
     }
 
-    namespace LayoutNode {
+    namespace MembershipNode {
         interface $Properties {
             id?: (number|null);
             addresses?: (string[]|null);
             votes?: (number|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.LayoutNode.$Properties;
+        type $Shape = quorate.MembershipNode.$Properties;
     }
 
     interface IQuorumOptions extends quorate.QuorumOptions.$Properties {
@@ -592,13 +3722,13 @@ export namespace quorate {
     class Configuration {
         constructor(properties?: quorate.Configuration.$Properties);
         $unknowns?: Uint8Array[];
-        properties: quorate.TextEntry.$Properties[];
+        properties: quorate.StringEntry.$Properties[];
         nodes: quorate.NodeConfigEntry.$Properties[];
         resources: quorate.Resource.$Properties[];
         constraints: quorate.Constraint.$Properties[];
         fencingTopology: quorate.FencingLevel.$Properties[];
-        rscDefaults: quorate.TextEntry.$Properties[];
-        opDefaults: quorate.TextEntry.$Properties[];
+        rscDefaults: quorate.StringEntry.$Properties[];
+        opDefaults: quorate.StringEntry.$Properties[];
         propertySets?: (quorate.AttributeSets.$Properties|null);
         rscDefaultSets?: (quorate.AttributeSets.$Properties|null);
         opDefaultSets?: (quorate.AttributeSets.$Properties|null);
@@ -614,13 +3744,13 @@ export namespace quorate {
 
     namespace Configuration {
         interface $Properties {
-            properties?: (quorate.TextEntry.$Properties[]|null);
+            properties?: (quorate.StringEntry.$Properties[]|null);
             nodes?: (quorate.NodeConfigEntry.$Properties[]|null);
             resources?: (quorate.Resource.$Properties[]|null);
             constraints?: (quorate.Constraint.$Properties[]|null);
             fencingTopology?: (quorate.FencingLevel.$Properties[]|null);
-            rscDefaults?: (quorate.TextEntry.$Properties[]|null);
-            opDefaults?: (quorate.TextEntry.$Properties[]|null);
+            rscDefaults?: (quorate.StringEntry.$Properties[]|null);
+            opDefaults?: (quorate.StringEntry.$Properties[]|null);
             propertySets?: (quorate.AttributeSets.$Properties|null);
             rscDefaultSets?: (quorate.AttributeSets.$Properties|null);
             opDefaultSets?: (quorate.AttributeSets.$Properties|null);
@@ -633,13 +3763,13 @@ export namespace quorate {
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
-          properties?: quorate.TextEntry.$Shape[]|null;
+          properties?: quorate.StringEntry.$Shape[]|null;
           nodes?: quorate.NodeConfigEntry.$Shape[]|null;
           resources?: quorate.Resource.$Shape[]|null;
           constraints?: quorate.Constraint.$Shape[]|null;
           fencingTopology?: quorate.FencingLevel.$Shape[]|null;
-          rscDefaults?: quorate.TextEntry.$Shape[]|null;
-          opDefaults?: quorate.TextEntry.$Shape[]|null;
+          rscDefaults?: quorate.StringEntry.$Shape[]|null;
+          opDefaults?: quorate.StringEntry.$Shape[]|null;
           propertySets?: quorate.AttributeSets.$Shape|null;
           rscDefaultSets?: quorate.AttributeSets.$Shape|null;
           opDefaultSets?: quorate.AttributeSets.$Shape|null;
@@ -653,67 +3783,119 @@ export namespace quorate {
         };
     }
 
-    interface ITextTable extends quorate.TextTable.$Properties {
+    interface INodeConfigEntry extends quorate.NodeConfigEntry.$Properties {
     }
 
-    class TextTable {
-        constructor(properties?: quorate.TextTable.$Properties);
+    class NodeConfigEntry {
+        constructor(properties?: quorate.NodeConfigEntry.$Properties);
         $unknowns?: Uint8Array[];
-        items: quorate.TextEntry.$Properties[];
-        static encode(message: quorate.TextTable.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TextTable & quorate.TextTable.$Shape;
+        name: string;
+        value?: (quorate.NodeConfig.$Properties|null);
+        static encode(message: quorate.NodeConfigEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeConfigEntry & quorate.NodeConfigEntry.$Shape;
     }
 
-    namespace TextTable {
+    namespace NodeConfigEntry {
         interface $Properties {
-            items?: (quorate.TextEntry.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.TextTable.$Properties;
-    }
-
-    interface IAttributeSets extends quorate.AttributeSets.$Properties {
-    }
-
-    class AttributeSets {
-        constructor(properties?: quorate.AttributeSets.$Properties);
-        $unknowns?: Uint8Array[];
-        items: quorate.AttributeSet.$Properties[];
-        static encode(message: quorate.AttributeSets.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AttributeSets & quorate.AttributeSets.$Shape;
-    }
-
-    namespace AttributeSets {
-        interface $Properties {
-            items?: (quorate.AttributeSet.$Properties[]|null);
+            name?: (string|null);
+            value?: (quorate.NodeConfig.$Properties|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
-          items?: quorate.AttributeSet.$Shape[]|null;
+          name?: string|null;
+          value?: quorate.NodeConfig.$Shape|null;
           $unknowns?: Uint8Array[];
         };
     }
 
-    interface ITemplates extends quorate.Templates.$Properties {
+    enum NodeType {
+        NODE_TYPE_UNSPECIFIED = 0,
+        NODE_TYPE_MEMBER = 1,
+        NODE_TYPE_REMOTE = 2
     }
 
-    class Templates {
-        constructor(properties?: quorate.Templates.$Properties);
+    interface INodeConfig extends quorate.NodeConfig.$Properties {
+    }
+
+    class NodeConfig {
+        constructor(properties?: quorate.NodeConfig.$Properties);
         $unknowns?: Uint8Array[];
-        items: quorate.Template.$Properties[];
-        static encode(message: quorate.Templates.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Templates & quorate.Templates.$Shape;
+        attributes: quorate.StringEntry.$Properties[];
+        attributeSets?: (quorate.AttributeSets.$Properties|null);
+        utilization?: (quorate.StringMap.$Properties|null);
+        utilizationSets?: (quorate.AttributeSets.$Properties|null);
+        type?: (quorate.NodeType|null);
+        static encode(message: quorate.NodeConfig.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeConfig & quorate.NodeConfig.$Shape;
     }
 
-    namespace Templates {
+    namespace NodeConfig {
         interface $Properties {
-            items?: (quorate.Template.$Properties[]|null);
+            attributes?: (quorate.StringEntry.$Properties[]|null);
+            attributeSets?: (quorate.AttributeSets.$Properties|null);
+            utilization?: (quorate.StringMap.$Properties|null);
+            utilizationSets?: (quorate.AttributeSets.$Properties|null);
+            type?: (quorate.NodeType|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
-          items?: quorate.Template.$Shape[]|null;
+          attributes?: quorate.StringEntry.$Shape[]|null;
+          attributeSets?: quorate.AttributeSets.$Shape|null;
+          utilization?: quorate.StringMap.$Shape|null;
+          utilizationSets?: quorate.AttributeSets.$Shape|null;
+          type?: quorate.NodeType|null;
           $unknowns?: Uint8Array[];
         };
+    }
+
+    interface IFencingLevel extends quorate.FencingLevel.$Properties {
+    }
+
+    class FencingLevel {
+        constructor(properties?: quorate.FencingLevel.$Properties);
+        $unknowns?: Uint8Array[];
+        target: string;
+        index: number;
+        devices: string[];
+        id?: (string|null);
+        targetPattern?: (string|null);
+        targetAttribute?: (quorate.TargetAttribute.$Properties|null);
+        static encode(message: quorate.FencingLevel.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FencingLevel & quorate.FencingLevel.$Shape;
+    }
+
+    namespace FencingLevel {
+        interface $Properties {
+            target?: (string|null);
+            index?: (number|null);
+            devices?: (string[]|null);
+            id?: (string|null);
+            targetPattern?: (string|null);
+            targetAttribute?: (quorate.TargetAttribute.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.FencingLevel.$Properties;
+    }
+
+    interface ITargetAttribute extends quorate.TargetAttribute.$Properties {
+    }
+
+    class TargetAttribute {
+        constructor(properties?: quorate.TargetAttribute.$Properties);
+        $unknowns?: Uint8Array[];
+        name: string;
+        value: string;
+        static encode(message: quorate.TargetAttribute.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TargetAttribute & quorate.TargetAttribute.$Shape;
+    }
+
+    namespace TargetAttribute {
+        interface $Properties {
+            name?: (string|null);
+            value?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.TargetAttribute.$Properties;
     }
 
     interface ITags extends quorate.Tags.$Properties {
@@ -735,23 +3917,25 @@ export namespace quorate {
         type $Shape = quorate.Tags.$Properties;
     }
 
-    interface IAlerts extends quorate.Alerts.$Properties {
+    interface ITag extends quorate.Tag.$Properties {
     }
 
-    class Alerts {
-        constructor(properties?: quorate.Alerts.$Properties);
+    class Tag {
+        constructor(properties?: quorate.Tag.$Properties);
         $unknowns?: Uint8Array[];
-        items: quorate.Alert.$Properties[];
-        static encode(message: quorate.Alerts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Alerts & quorate.Alerts.$Shape;
+        id: string;
+        members: string[];
+        static encode(message: quorate.Tag.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Tag & quorate.Tag.$Shape;
     }
 
-    namespace Alerts {
+    namespace Tag {
         interface $Properties {
-            items?: (quorate.Alert.$Properties[]|null);
+            id?: (string|null);
+            members?: (string[]|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.Alerts.$Properties;
+        type $Shape = quorate.Tag.$Properties;
     }
 
     interface IAclRoles extends quorate.AclRoles.$Properties {
@@ -773,6 +3957,27 @@ export namespace quorate {
         type $Shape = quorate.AclRoles.$Properties;
     }
 
+    interface IAclRole extends quorate.AclRole.$Properties {
+    }
+
+    class AclRole {
+        constructor(properties?: quorate.AclRole.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        permissions: string[];
+        static encode(message: quorate.AclRole.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AclRole & quorate.AclRole.$Shape;
+    }
+
+    namespace AclRole {
+        interface $Properties {
+            id?: (string|null);
+            permissions?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.AclRole.$Properties;
+    }
+
     interface IAclTargets extends quorate.AclTargets.$Properties {
     }
 
@@ -792,23 +3997,131 @@ export namespace quorate {
         type $Shape = quorate.AclTargets.$Properties;
     }
 
-    interface IResourceSets extends quorate.ResourceSets.$Properties {
+    interface IAclTarget extends quorate.AclTarget.$Properties {
     }
 
-    class ResourceSets {
-        constructor(properties?: quorate.ResourceSets.$Properties);
+    class AclTarget {
+        constructor(properties?: quorate.AclTarget.$Properties);
         $unknowns?: Uint8Array[];
-        items: quorate.ResourceSet.$Properties[];
-        static encode(message: quorate.ResourceSets.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ResourceSets & quorate.ResourceSets.$Shape;
+        id: string;
+        roles: string[];
+        static encode(message: quorate.AclTarget.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AclTarget & quorate.AclTarget.$Shape;
     }
 
-    namespace ResourceSets {
+    namespace AclTarget {
         interface $Properties {
-            items?: (quorate.ResourceSet.$Properties[]|null);
+            id?: (string|null);
+            roles?: (string[]|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.ResourceSets.$Properties;
+        type $Shape = quorate.AclTarget.$Properties;
+    }
+
+    interface IAlerts extends quorate.Alerts.$Properties {
+    }
+
+    class Alerts {
+        constructor(properties?: quorate.Alerts.$Properties);
+        $unknowns?: Uint8Array[];
+        items: quorate.Alert.$Properties[];
+        static encode(message: quorate.Alerts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Alerts & quorate.Alerts.$Shape;
+    }
+
+    namespace Alerts {
+        interface $Properties {
+            items?: (quorate.Alert.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.Alerts.$Properties;
+    }
+
+    interface IAlert extends quorate.Alert.$Properties {
+    }
+
+    class Alert {
+        constructor(properties?: quorate.Alert.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        path: string;
+        description?: (string|null);
+        attributes: quorate.StringEntry.$Properties[];
+        meta: quorate.StringEntry.$Properties[];
+        select?: (quorate.AlertSubjects.$Properties|null);
+        selectAttributes?: (quorate.NameList.$Properties|null);
+        recipients: quorate.AlertRecipient.$Properties[];
+        static encode(message: quorate.Alert.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Alert & quorate.Alert.$Shape;
+    }
+
+    namespace Alert {
+        interface $Properties {
+            id?: (string|null);
+            path?: (string|null);
+            description?: (string|null);
+            attributes?: (quorate.StringEntry.$Properties[]|null);
+            meta?: (quorate.StringEntry.$Properties[]|null);
+            select?: (quorate.AlertSubjects.$Properties|null);
+            selectAttributes?: (quorate.NameList.$Properties|null);
+            recipients?: (quorate.AlertRecipient.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.Alert.$Properties;
+    }
+
+    enum AlertSubject {
+        ALERT_SUBJECT_UNSPECIFIED = 0,
+        ALERT_SUBJECT_NODES = 1,
+        ALERT_SUBJECT_FENCING = 2,
+        ALERT_SUBJECT_RESOURCES = 3,
+        ALERT_SUBJECT_ATTRIBUTES = 4
+    }
+
+    interface IAlertSubjects extends quorate.AlertSubjects.$Properties {
+    }
+
+    class AlertSubjects {
+        constructor(properties?: quorate.AlertSubjects.$Properties);
+        $unknowns?: Uint8Array[];
+        items: quorate.AlertSubject[];
+        static encode(message: quorate.AlertSubjects.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AlertSubjects & quorate.AlertSubjects.$Shape;
+    }
+
+    namespace AlertSubjects {
+        interface $Properties {
+            items?: (quorate.AlertSubject[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.AlertSubjects.$Properties;
+    }
+
+    interface IAlertRecipient extends quorate.AlertRecipient.$Properties {
+    }
+
+    class AlertRecipient {
+        constructor(properties?: quorate.AlertRecipient.$Properties);
+        $unknowns?: Uint8Array[];
+        id?: (string|null);
+        value: string;
+        description?: (string|null);
+        attributes: quorate.StringEntry.$Properties[];
+        meta: quorate.StringEntry.$Properties[];
+        static encode(message: quorate.AlertRecipient.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AlertRecipient & quorate.AlertRecipient.$Shape;
+    }
+
+    namespace AlertRecipient {
+        interface $Properties {
+            id?: (string|null);
+            value?: (string|null);
+            description?: (string|null);
+            attributes?: (quorate.StringEntry.$Properties[]|null);
+            meta?: (quorate.StringEntry.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.AlertRecipient.$Properties;
     }
 
     interface IXmlNotes extends quorate.XmlNotes.$Properties {
@@ -935,793 +4248,6 @@ export namespace quorate {
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.XmlChildNote.$Properties;
-    }
-
-    interface IAttributeSet extends quorate.AttributeSet.$Properties {
-    }
-
-    class AttributeSet {
-        constructor(properties?: quorate.AttributeSet.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        score: number;
-        rule?: (quorate.Rule.$Properties|null);
-        values: quorate.TextEntry.$Properties[];
-        static encode(message: quorate.AttributeSet.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AttributeSet & quorate.AttributeSet.$Shape;
-    }
-
-    namespace AttributeSet {
-        interface $Properties {
-            id?: (string|null);
-            score?: (number|null);
-            rule?: (quorate.Rule.$Properties|null);
-            values?: (quorate.TextEntry.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          id?: string|null;
-          score?: number|null;
-          rule?: quorate.Rule.$Shape|null;
-          values?: quorate.TextEntry.$Shape[]|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    enum RuleBoolean {
-        RULE_BOOLEAN_UNSPECIFIED = 0,
-        RULE_BOOLEAN_AND = 1,
-        RULE_BOOLEAN_OR = 2
-    }
-
-    interface IRule extends quorate.Rule.$Properties {
-    }
-
-    class Rule {
-        constructor(properties?: quorate.Rule.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        boolean: quorate.RuleBoolean;
-        score?: (number|null);
-        scoreAttribute?: (string|null);
-        role?: (quorate.Role|null);
-        conditions: quorate.Condition.$Properties[];
-        static encode(message: quorate.Rule.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Rule & quorate.Rule.$Shape;
-    }
-
-    namespace Rule {
-        interface $Properties {
-            id?: (string|null);
-            boolean?: (quorate.RuleBoolean|null);
-            score?: (number|null);
-            scoreAttribute?: (string|null);
-            role?: (quorate.Role|null);
-            conditions?: (quorate.Condition.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          id?: string|null;
-          boolean?: quorate.RuleBoolean|null;
-          score?: number|null;
-          scoreAttribute?: string|null;
-          role?: quorate.Role|null;
-          conditions?: quorate.Condition.$Shape[]|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface ICondition extends quorate.Condition.$Properties {
-    }
-
-    class Condition {
-        constructor(properties?: quorate.Condition.$Properties);
-        $unknowns?: Uint8Array[];
-        rule?: (quorate.Rule.$Properties|null);
-        attribute?: (quorate.AttributeCondition.$Properties|null);
-        date?: (quorate.DateCondition.$Properties|null);
-        resource?: (quorate.ResourceCondition.$Properties|null);
-        operation?: (quorate.OperationCondition.$Properties|null);
-        kind?: ("rule"|"attribute"|"date"|"resource"|"operation");
-        static encode(message: quorate.Condition.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Condition & quorate.Condition.$Shape;
-    }
-
-    namespace Condition {
-        interface $Properties {
-            rule?: (quorate.Rule.$Properties|null);
-            attribute?: (quorate.AttributeCondition.$Properties|null);
-            date?: (quorate.DateCondition.$Properties|null);
-            resource?: (quorate.ResourceCondition.$Properties|null);
-            operation?: (quorate.OperationCondition.$Properties|null);
-            kind?: ("rule"|"attribute"|"date"|"resource"|"operation");
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          rule?: quorate.Rule.$Shape|null;
-          attribute?: quorate.AttributeCondition.$Shape|null;
-          date?: quorate.DateCondition.$Shape|null;
-          resource?: quorate.ResourceCondition.$Shape|null;
-          operation?: quorate.OperationCondition.$Shape|null;
-          $unknowns?: Uint8Array[];
-        } & (
-          ({ kind?: undefined; rule?: null; attribute?: null; date?: null; resource?: null; operation?: null }|{ kind?: "rule"; rule: quorate.Rule.$Shape; attribute?: null; date?: null; resource?: null; operation?: null }|{ kind?: "attribute"; rule?: null; attribute: quorate.AttributeCondition.$Shape; date?: null; resource?: null; operation?: null }|{ kind?: "date"; rule?: null; attribute?: null; date: quorate.DateCondition.$Shape; resource?: null; operation?: null }|{ kind?: "resource"; rule?: null; attribute?: null; date?: null; resource: quorate.ResourceCondition.$Shape; operation?: null }|{ kind?: "operation"; rule?: null; attribute?: null; date?: null; resource?: null; operation: quorate.OperationCondition.$Shape })
-        );
-    }
-
-    enum AttributeComparison {
-        ATTRIBUTE_COMPARISON_UNSPECIFIED = 0,
-        ATTRIBUTE_COMPARISON_LT = 1,
-        ATTRIBUTE_COMPARISON_GT = 2,
-        ATTRIBUTE_COMPARISON_LTE = 3,
-        ATTRIBUTE_COMPARISON_GTE = 4,
-        ATTRIBUTE_COMPARISON_EQ = 5,
-        ATTRIBUTE_COMPARISON_NE = 6,
-        ATTRIBUTE_COMPARISON_DEFINED = 7,
-        ATTRIBUTE_COMPARISON_NOT_DEFINED = 8
-    }
-
-    enum AttributeType {
-        ATTRIBUTE_TYPE_UNSPECIFIED = 0,
-        ATTRIBUTE_TYPE_STRING = 1,
-        ATTRIBUTE_TYPE_INTEGER = 2,
-        ATTRIBUTE_TYPE_NUMBER = 3,
-        ATTRIBUTE_TYPE_VERSION = 4
-    }
-
-    enum ValueSource {
-        VALUE_SOURCE_UNSPECIFIED = 0,
-        VALUE_SOURCE_LITERAL = 1,
-        VALUE_SOURCE_PARAM = 2,
-        VALUE_SOURCE_META = 3
-    }
-
-    interface IAttributeCondition extends quorate.AttributeCondition.$Properties {
-    }
-
-    class AttributeCondition {
-        constructor(properties?: quorate.AttributeCondition.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        attribute: string;
-        operation: quorate.AttributeComparison;
-        type?: (quorate.AttributeType|null);
-        value?: (string|null);
-        valueSource?: (quorate.ValueSource|null);
-        static encode(message: quorate.AttributeCondition.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AttributeCondition & quorate.AttributeCondition.$Shape;
-    }
-
-    namespace AttributeCondition {
-        interface $Properties {
-            id?: (string|null);
-            attribute?: (string|null);
-            operation?: (quorate.AttributeComparison|null);
-            type?: (quorate.AttributeType|null);
-            value?: (string|null);
-            valueSource?: (quorate.ValueSource|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.AttributeCondition.$Properties;
-    }
-
-    enum DateComparison {
-        DATE_COMPARISON_UNSPECIFIED = 0,
-        DATE_COMPARISON_GT = 1,
-        DATE_COMPARISON_LT = 2,
-        DATE_COMPARISON_IN_RANGE = 3,
-        DATE_COMPARISON_DATE_SPEC = 4
-    }
-
-    interface IDateCondition extends quorate.DateCondition.$Properties {
-    }
-
-    class DateCondition {
-        constructor(properties?: quorate.DateCondition.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        operation: quorate.DateComparison;
-        start?: (string|null);
-        end?: (string|null);
-        duration?: (quorate.TextTable.$Properties|null);
-        spec?: (quorate.TextTable.$Properties|null);
-        static encode(message: quorate.DateCondition.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.DateCondition & quorate.DateCondition.$Shape;
-    }
-
-    namespace DateCondition {
-        interface $Properties {
-            id?: (string|null);
-            operation?: (quorate.DateComparison|null);
-            start?: (string|null);
-            end?: (string|null);
-            duration?: (quorate.TextTable.$Properties|null);
-            spec?: (quorate.TextTable.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.DateCondition.$Properties;
-    }
-
-    interface IResourceCondition extends quorate.ResourceCondition.$Properties {
-    }
-
-    class ResourceCondition {
-        constructor(properties?: quorate.ResourceCondition.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        class?: (string|null);
-        provider?: (string|null);
-        type?: (string|null);
-        static encode(message: quorate.ResourceCondition.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ResourceCondition & quorate.ResourceCondition.$Shape;
-    }
-
-    namespace ResourceCondition {
-        interface $Properties {
-            id?: (string|null);
-            "class"?: (string|null);
-            provider?: (string|null);
-            type?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.ResourceCondition.$Properties;
-    }
-
-    interface IOperationCondition extends quorate.OperationCondition.$Properties {
-    }
-
-    class OperationCondition {
-        constructor(properties?: quorate.OperationCondition.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        name: string;
-        interval?: (number|null);
-        static encode(message: quorate.OperationCondition.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationCondition & quorate.OperationCondition.$Shape;
-    }
-
-    namespace OperationCondition {
-        interface $Properties {
-            id?: (string|null);
-            name?: (string|null);
-            interval?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.OperationCondition.$Properties;
-    }
-
-    interface ITemplate extends quorate.Template.$Properties {
-    }
-
-    class Template {
-        constructor(properties?: quorate.Template.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        agent?: (quorate.AgentName.$Properties|null);
-        params: quorate.TextEntry.$Properties[];
-        meta: quorate.TextEntry.$Properties[];
-        operations: quorate.OperationConfig.$Properties[];
-        description?: (string|null);
-        paramSets?: (quorate.AttributeSets.$Properties|null);
-        metaSets?: (quorate.AttributeSets.$Properties|null);
-        utilization?: (quorate.TextTable.$Properties|null);
-        utilizationSets?: (quorate.AttributeSets.$Properties|null);
-        static encode(message: quorate.Template.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Template & quorate.Template.$Shape;
-    }
-
-    namespace Template {
-        interface $Properties {
-            id?: (string|null);
-            agent?: (quorate.AgentName.$Properties|null);
-            params?: (quorate.TextEntry.$Properties[]|null);
-            meta?: (quorate.TextEntry.$Properties[]|null);
-            operations?: (quorate.OperationConfig.$Properties[]|null);
-            description?: (string|null);
-            paramSets?: (quorate.AttributeSets.$Properties|null);
-            metaSets?: (quorate.AttributeSets.$Properties|null);
-            utilization?: (quorate.TextTable.$Properties|null);
-            utilizationSets?: (quorate.AttributeSets.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          id?: string|null;
-          agent?: quorate.AgentName.$Shape|null;
-          params?: quorate.TextEntry.$Shape[]|null;
-          meta?: quorate.TextEntry.$Shape[]|null;
-          operations?: quorate.OperationConfig.$Shape[]|null;
-          description?: string|null;
-          paramSets?: quorate.AttributeSets.$Shape|null;
-          metaSets?: quorate.AttributeSets.$Shape|null;
-          utilization?: quorate.TextTable.$Shape|null;
-          utilizationSets?: quorate.AttributeSets.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface ITag extends quorate.Tag.$Properties {
-    }
-
-    class Tag {
-        constructor(properties?: quorate.Tag.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        members: string[];
-        static encode(message: quorate.Tag.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Tag & quorate.Tag.$Shape;
-    }
-
-    namespace Tag {
-        interface $Properties {
-            id?: (string|null);
-            members?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.Tag.$Properties;
-    }
-
-    interface IAclRole extends quorate.AclRole.$Properties {
-    }
-
-    class AclRole {
-        constructor(properties?: quorate.AclRole.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        permissions: string[];
-        static encode(message: quorate.AclRole.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AclRole & quorate.AclRole.$Shape;
-    }
-
-    namespace AclRole {
-        interface $Properties {
-            id?: (string|null);
-            permissions?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.AclRole.$Properties;
-    }
-
-    interface IAclTarget extends quorate.AclTarget.$Properties {
-    }
-
-    class AclTarget {
-        constructor(properties?: quorate.AclTarget.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        roles: string[];
-        static encode(message: quorate.AclTarget.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AclTarget & quorate.AclTarget.$Shape;
-    }
-
-    namespace AclTarget {
-        interface $Properties {
-            id?: (string|null);
-            roles?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.AclTarget.$Properties;
-    }
-
-    interface IAlert extends quorate.Alert.$Properties {
-    }
-
-    class Alert {
-        constructor(properties?: quorate.Alert.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        path: string;
-        description?: (string|null);
-        attributes: quorate.TextEntry.$Properties[];
-        meta: quorate.TextEntry.$Properties[];
-        select?: (quorate.AlertSubjects.$Properties|null);
-        selectAttributes?: (quorate.ListedNames.$Properties|null);
-        recipients: quorate.AlertRecipient.$Properties[];
-        static encode(message: quorate.Alert.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Alert & quorate.Alert.$Shape;
-    }
-
-    namespace Alert {
-        interface $Properties {
-            id?: (string|null);
-            path?: (string|null);
-            description?: (string|null);
-            attributes?: (quorate.TextEntry.$Properties[]|null);
-            meta?: (quorate.TextEntry.$Properties[]|null);
-            select?: (quorate.AlertSubjects.$Properties|null);
-            selectAttributes?: (quorate.ListedNames.$Properties|null);
-            recipients?: (quorate.AlertRecipient.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.Alert.$Properties;
-    }
-
-    enum AlertSubject {
-        ALERT_SUBJECT_UNSPECIFIED = 0,
-        ALERT_SUBJECT_NODES = 1,
-        ALERT_SUBJECT_FENCING = 2,
-        ALERT_SUBJECT_RESOURCES = 3,
-        ALERT_SUBJECT_ATTRIBUTES = 4
-    }
-
-    interface IAlertSubjects extends quorate.AlertSubjects.$Properties {
-    }
-
-    class AlertSubjects {
-        constructor(properties?: quorate.AlertSubjects.$Properties);
-        $unknowns?: Uint8Array[];
-        items: quorate.AlertSubject[];
-        static encode(message: quorate.AlertSubjects.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AlertSubjects & quorate.AlertSubjects.$Shape;
-    }
-
-    namespace AlertSubjects {
-        interface $Properties {
-            items?: (quorate.AlertSubject[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.AlertSubjects.$Properties;
-    }
-
-    interface IAlertRecipient extends quorate.AlertRecipient.$Properties {
-    }
-
-    class AlertRecipient {
-        constructor(properties?: quorate.AlertRecipient.$Properties);
-        $unknowns?: Uint8Array[];
-        id?: (string|null);
-        value: string;
-        description?: (string|null);
-        attributes: quorate.TextEntry.$Properties[];
-        meta: quorate.TextEntry.$Properties[];
-        static encode(message: quorate.AlertRecipient.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AlertRecipient & quorate.AlertRecipient.$Shape;
-    }
-
-    namespace AlertRecipient {
-        interface $Properties {
-            id?: (string|null);
-            value?: (string|null);
-            description?: (string|null);
-            attributes?: (quorate.TextEntry.$Properties[]|null);
-            meta?: (quorate.TextEntry.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.AlertRecipient.$Properties;
-    }
-
-    interface INodeConfigEntry extends quorate.NodeConfigEntry.$Properties {
-    }
-
-    class NodeConfigEntry {
-        constructor(properties?: quorate.NodeConfigEntry.$Properties);
-        $unknowns?: Uint8Array[];
-        name: string;
-        value?: (quorate.NodeConfig.$Properties|null);
-        static encode(message: quorate.NodeConfigEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeConfigEntry & quorate.NodeConfigEntry.$Shape;
-    }
-
-    namespace NodeConfigEntry {
-        interface $Properties {
-            name?: (string|null);
-            value?: (quorate.NodeConfig.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          name?: string|null;
-          value?: quorate.NodeConfig.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    enum NodeType {
-        NODE_TYPE_UNSPECIFIED = 0,
-        NODE_TYPE_MEMBER = 1,
-        NODE_TYPE_REMOTE = 2
-    }
-
-    interface INodeConfig extends quorate.NodeConfig.$Properties {
-    }
-
-    class NodeConfig {
-        constructor(properties?: quorate.NodeConfig.$Properties);
-        $unknowns?: Uint8Array[];
-        attributes: quorate.TextEntry.$Properties[];
-        attributeSets?: (quorate.AttributeSets.$Properties|null);
-        utilization?: (quorate.TextTable.$Properties|null);
-        utilizationSets?: (quorate.AttributeSets.$Properties|null);
-        type?: (quorate.NodeType|null);
-        static encode(message: quorate.NodeConfig.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeConfig & quorate.NodeConfig.$Shape;
-    }
-
-    namespace NodeConfig {
-        interface $Properties {
-            attributes?: (quorate.TextEntry.$Properties[]|null);
-            attributeSets?: (quorate.AttributeSets.$Properties|null);
-            utilization?: (quorate.TextTable.$Properties|null);
-            utilizationSets?: (quorate.AttributeSets.$Properties|null);
-            type?: (quorate.NodeType|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          attributes?: quorate.TextEntry.$Shape[]|null;
-          attributeSets?: quorate.AttributeSets.$Shape|null;
-          utilization?: quorate.TextTable.$Shape|null;
-          utilizationSets?: quorate.AttributeSets.$Shape|null;
-          type?: quorate.NodeType|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    enum AgentClass {
-        AGENT_CLASS_UNSPECIFIED = 0,
-        AGENT_CLASS_OCF = 1,
-        AGENT_CLASS_STONITH = 2,
-        AGENT_CLASS_SYSTEMD = 3,
-        AGENT_CLASS_LSB = 4,
-        AGENT_CLASS_SERVICE = 5
-    }
-
-    interface IAgentName extends quorate.AgentName.$Properties {
-    }
-
-    class AgentName {
-        constructor(properties?: quorate.AgentName.$Properties);
-        $unknowns?: Uint8Array[];
-        class: quorate.AgentClass;
-        provider?: (string|null);
-        type: string;
-        static encode(message: quorate.AgentName.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AgentName & quorate.AgentName.$Shape;
-    }
-
-    namespace AgentName {
-        interface $Properties {
-            "class"?: (quorate.AgentClass|null);
-            provider?: (string|null);
-            type?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.AgentName.$Properties;
-    }
-
-    interface IOperationConfig extends quorate.OperationConfig.$Properties {
-    }
-
-    class OperationConfig {
-        constructor(properties?: quorate.OperationConfig.$Properties);
-        $unknowns?: Uint8Array[];
-        name: string;
-        interval: number;
-        options: quorate.TextEntry.$Properties[];
-        id?: (string|null);
-        paramSets?: (quorate.AttributeSets.$Properties|null);
-        metaSets?: (quorate.AttributeSets.$Properties|null);
-        static encode(message: quorate.OperationConfig.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationConfig & quorate.OperationConfig.$Shape;
-    }
-
-    namespace OperationConfig {
-        interface $Properties {
-            name?: (string|null);
-            interval?: (number|null);
-            options?: (quorate.TextEntry.$Properties[]|null);
-            id?: (string|null);
-            paramSets?: (quorate.AttributeSets.$Properties|null);
-            metaSets?: (quorate.AttributeSets.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          name?: string|null;
-          interval?: number|null;
-          options?: quorate.TextEntry.$Shape[]|null;
-          id?: string|null;
-          paramSets?: quorate.AttributeSets.$Shape|null;
-          metaSets?: quorate.AttributeSets.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IResource extends quorate.Resource.$Properties {
-    }
-
-    class Resource {
-        constructor(properties?: quorate.Resource.$Properties);
-        $unknowns?: Uint8Array[];
-        primitive?: (quorate.Primitive.$Properties|null);
-        group?: (quorate.Group.$Properties|null);
-        clone?: (quorate.Clone.$Properties|null);
-        kind?: ("primitive"|"group"|"clone");
-        static encode(message: quorate.Resource.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Resource & quorate.Resource.$Shape;
-    }
-
-    namespace Resource {
-        interface $Properties {
-            primitive?: (quorate.Primitive.$Properties|null);
-            group?: (quorate.Group.$Properties|null);
-            clone?: (quorate.Clone.$Properties|null);
-            kind?: ("primitive"|"group"|"clone");
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          primitive?: quorate.Primitive.$Shape|null;
-          group?: quorate.Group.$Shape|null;
-          clone?: quorate.Clone.$Shape|null;
-          $unknowns?: Uint8Array[];
-        } & (
-          ({ kind?: undefined; primitive?: null; group?: null; clone?: null }|{ kind?: "primitive"; primitive: quorate.Primitive.$Shape; group?: null; clone?: null }|{ kind?: "group"; primitive?: null; group: quorate.Group.$Shape; clone?: null }|{ kind?: "clone"; primitive?: null; group?: null; clone: quorate.Clone.$Shape })
-        );
-    }
-
-    interface IPrimitive extends quorate.Primitive.$Properties {
-    }
-
-    class Primitive {
-        constructor(properties?: quorate.Primitive.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        agent?: (quorate.AgentName.$Properties|null);
-        params: quorate.TextEntry.$Properties[];
-        meta: quorate.TextEntry.$Properties[];
-        operations: quorate.OperationConfig.$Properties[];
-        description?: (string|null);
-        template?: (string|null);
-        paramSets?: (quorate.AttributeSets.$Properties|null);
-        metaSets?: (quorate.AttributeSets.$Properties|null);
-        utilization?: (quorate.TextTable.$Properties|null);
-        utilizationSets?: (quorate.AttributeSets.$Properties|null);
-        static encode(message: quorate.Primitive.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Primitive & quorate.Primitive.$Shape;
-    }
-
-    namespace Primitive {
-        interface $Properties {
-            id?: (string|null);
-            agent?: (quorate.AgentName.$Properties|null);
-            params?: (quorate.TextEntry.$Properties[]|null);
-            meta?: (quorate.TextEntry.$Properties[]|null);
-            operations?: (quorate.OperationConfig.$Properties[]|null);
-            description?: (string|null);
-            template?: (string|null);
-            paramSets?: (quorate.AttributeSets.$Properties|null);
-            metaSets?: (quorate.AttributeSets.$Properties|null);
-            utilization?: (quorate.TextTable.$Properties|null);
-            utilizationSets?: (quorate.AttributeSets.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          id?: string|null;
-          agent?: quorate.AgentName.$Shape|null;
-          params?: quorate.TextEntry.$Shape[]|null;
-          meta?: quorate.TextEntry.$Shape[]|null;
-          operations?: quorate.OperationConfig.$Shape[]|null;
-          description?: string|null;
-          template?: string|null;
-          paramSets?: quorate.AttributeSets.$Shape|null;
-          metaSets?: quorate.AttributeSets.$Shape|null;
-          utilization?: quorate.TextTable.$Shape|null;
-          utilizationSets?: quorate.AttributeSets.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IGroup extends quorate.Group.$Properties {
-    }
-
-    class Group {
-        constructor(properties?: quorate.Group.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        members: quorate.Primitive.$Properties[];
-        meta: quorate.TextEntry.$Properties[];
-        description?: (string|null);
-        params?: (quorate.TextTable.$Properties|null);
-        paramSets?: (quorate.AttributeSets.$Properties|null);
-        metaSets?: (quorate.AttributeSets.$Properties|null);
-        static encode(message: quorate.Group.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Group & quorate.Group.$Shape;
-    }
-
-    namespace Group {
-        interface $Properties {
-            id?: (string|null);
-            members?: (quorate.Primitive.$Properties[]|null);
-            meta?: (quorate.TextEntry.$Properties[]|null);
-            description?: (string|null);
-            params?: (quorate.TextTable.$Properties|null);
-            paramSets?: (quorate.AttributeSets.$Properties|null);
-            metaSets?: (quorate.AttributeSets.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          id?: string|null;
-          members?: quorate.Primitive.$Shape[]|null;
-          meta?: quorate.TextEntry.$Shape[]|null;
-          description?: string|null;
-          params?: quorate.TextTable.$Shape|null;
-          paramSets?: quorate.AttributeSets.$Shape|null;
-          metaSets?: quorate.AttributeSets.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IClone extends quorate.Clone.$Properties {
-    }
-
-    class Clone {
-        constructor(properties?: quorate.Clone.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        child?: (quorate.CloneChild.$Properties|null);
-        meta: quorate.TextEntry.$Properties[];
-        description?: (string|null);
-        params?: (quorate.TextTable.$Properties|null);
-        paramSets?: (quorate.AttributeSets.$Properties|null);
-        metaSets?: (quorate.AttributeSets.$Properties|null);
-        static encode(message: quorate.Clone.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Clone & quorate.Clone.$Shape;
-    }
-
-    namespace Clone {
-        interface $Properties {
-            id?: (string|null);
-            child?: (quorate.CloneChild.$Properties|null);
-            meta?: (quorate.TextEntry.$Properties[]|null);
-            description?: (string|null);
-            params?: (quorate.TextTable.$Properties|null);
-            paramSets?: (quorate.AttributeSets.$Properties|null);
-            metaSets?: (quorate.AttributeSets.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          id?: string|null;
-          child?: quorate.CloneChild.$Shape|null;
-          meta?: quorate.TextEntry.$Shape[]|null;
-          description?: string|null;
-          params?: quorate.TextTable.$Shape|null;
-          paramSets?: quorate.AttributeSets.$Shape|null;
-          metaSets?: quorate.AttributeSets.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface ICloneChild extends quorate.CloneChild.$Properties {
-    }
-
-    class CloneChild {
-        constructor(properties?: quorate.CloneChild.$Properties);
-        $unknowns?: Uint8Array[];
-        primitive?: (quorate.Primitive.$Properties|null);
-        group?: (quorate.Group.$Properties|null);
-        kind?: ("primitive"|"group");
-        static encode(message: quorate.CloneChild.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CloneChild & quorate.CloneChild.$Shape;
-    }
-
-    namespace CloneChild {
-        interface $Properties {
-            primitive?: (quorate.Primitive.$Properties|null);
-            group?: (quorate.Group.$Properties|null);
-            kind?: ("primitive"|"group");
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          primitive?: quorate.Primitive.$Shape|null;
-          group?: quorate.Group.$Shape|null;
-          $unknowns?: Uint8Array[];
-        } & (
-          ({ kind?: undefined; primitive?: null; group?: null }|{ kind?: "primitive"; primitive: quorate.Primitive.$Shape; group?: null }|{ kind?: "group"; primitive?: null; group: quorate.Group.$Shape })
-        );
-    }
-
-    enum Role {
-        ROLE_UNSPECIFIED = 0,
-        ROLE_STOPPED = 1,
-        ROLE_STARTED = 2,
-        ROLE_UNPROMOTED = 3,
-        ROLE_PROMOTED = 4
     }
 
     interface IConstraint extends quorate.Constraint.$Properties {
@@ -2162,1974 +4688,416 @@ export namespace quorate {
         type $Shape = quorate.OrderConstraint.$Properties;
     }
 
-    interface IFencingLevel extends quorate.FencingLevel.$Properties {
+    interface IResourceSets extends quorate.ResourceSets.$Properties {
     }
 
-    class FencingLevel {
-        constructor(properties?: quorate.FencingLevel.$Properties);
+    class ResourceSets {
+        constructor(properties?: quorate.ResourceSets.$Properties);
         $unknowns?: Uint8Array[];
-        target: string;
-        index: number;
-        devices: string[];
-        id?: (string|null);
-        targetPattern?: (string|null);
-        targetAttribute?: (quorate.TargetAttribute.$Properties|null);
-        static encode(message: quorate.FencingLevel.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FencingLevel & quorate.FencingLevel.$Shape;
+        items: quorate.ResourceSet.$Properties[];
+        static encode(message: quorate.ResourceSets.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ResourceSets & quorate.ResourceSets.$Shape;
     }
 
-    namespace FencingLevel {
+    namespace ResourceSets {
         interface $Properties {
-            target?: (string|null);
-            index?: (number|null);
-            devices?: (string[]|null);
-            id?: (string|null);
-            targetPattern?: (string|null);
-            targetAttribute?: (quorate.TargetAttribute.$Properties|null);
+            items?: (quorate.ResourceSet.$Properties[]|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.FencingLevel.$Properties;
+        type $Shape = quorate.ResourceSets.$Properties;
     }
 
-    interface ITargetAttribute extends quorate.TargetAttribute.$Properties {
+    interface IAttributeSets extends quorate.AttributeSets.$Properties {
     }
 
-    class TargetAttribute {
-        constructor(properties?: quorate.TargetAttribute.$Properties);
+    class AttributeSets {
+        constructor(properties?: quorate.AttributeSets.$Properties);
         $unknowns?: Uint8Array[];
-        name: string;
-        value: string;
-        static encode(message: quorate.TargetAttribute.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TargetAttribute & quorate.TargetAttribute.$Shape;
+        items: quorate.AttributeSet.$Properties[];
+        static encode(message: quorate.AttributeSets.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AttributeSets & quorate.AttributeSets.$Shape;
     }
 
-    namespace TargetAttribute {
+    namespace AttributeSets {
         interface $Properties {
-            name?: (string|null);
-            value?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.TargetAttribute.$Properties;
-    }
-
-    interface IClusterStatus extends quorate.ClusterStatus.$Properties {
-    }
-
-    class ClusterStatus {
-        constructor(properties?: quorate.ClusterStatus.$Properties);
-        $unknowns?: Uint8Array[];
-        nodes: quorate.NodeStatusEntry.$Properties[];
-        fencing: quorate.FencingRecord.$Properties[];
-        wishes: quorate.Wish.$Properties[];
-        requestIds?: (quorate.RequestIds.$Properties|null);
-        quorum?: (quorate.QuorumWord.$Properties|null);
-        leases?: (quorate.LeaseWord.$Properties|null);
-        schedulerError?: (string|null);
-        static encode(message: quorate.ClusterStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClusterStatus & quorate.ClusterStatus.$Shape;
-    }
-
-    namespace ClusterStatus {
-        interface $Properties {
-            nodes?: (quorate.NodeStatusEntry.$Properties[]|null);
-            fencing?: (quorate.FencingRecord.$Properties[]|null);
-            wishes?: (quorate.Wish.$Properties[]|null);
-            requestIds?: (quorate.RequestIds.$Properties|null);
-            quorum?: (quorate.QuorumWord.$Properties|null);
-            leases?: (quorate.LeaseWord.$Properties|null);
-            schedulerError?: (string|null);
+            items?: (quorate.AttributeSet.$Properties[]|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
-          nodes?: quorate.NodeStatusEntry.$Shape[]|null;
-          fencing?: quorate.FencingRecord.$Shape[]|null;
-          wishes?: quorate.Wish.$Shape[]|null;
-          requestIds?: quorate.RequestIds.$Shape|null;
-          quorum?: quorate.QuorumWord.$Shape|null;
-          leases?: quorate.LeaseWord.$Shape|null;
-          schedulerError?: string|null;
+          items?: quorate.AttributeSet.$Shape[]|null;
           $unknowns?: Uint8Array[];
         };
     }
 
-    interface ISchedulerHealth extends quorate.SchedulerHealth.$Properties {
+    interface IAttributeSet extends quorate.AttributeSet.$Properties {
     }
 
-    class SchedulerHealth {
-        constructor(properties?: quorate.SchedulerHealth.$Properties);
-        $unknowns?: Uint8Array[];
-        error?: (string|null);
-        static encode(message: quorate.SchedulerHealth.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.SchedulerHealth & quorate.SchedulerHealth.$Shape;
-    }
-
-    namespace SchedulerHealth {
-        interface $Properties {
-            error?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.SchedulerHealth.$Properties;
-    }
-
-    interface ILeaseWord extends quorate.LeaseWord.$Properties {
-    }
-
-    class LeaseWord {
-        constructor(properties?: quorate.LeaseWord.$Properties);
-        $unknowns?: Uint8Array[];
-        over: boolean;
-        until: number;
-        static encode(message: quorate.LeaseWord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LeaseWord & quorate.LeaseWord.$Shape;
-    }
-
-    namespace LeaseWord {
-        interface $Properties {
-            over?: (boolean|null);
-            until?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.LeaseWord.$Properties;
-    }
-
-    interface IQuorumWord extends quorate.QuorumWord.$Properties {
-    }
-
-    class QuorumWord {
-        constructor(properties?: quorate.QuorumWord.$Properties);
-        $unknowns?: Uint8Array[];
-        view?: (quorate.ViewId.$Properties|null);
-        quorate: boolean;
-        votes: number;
-        expected: number;
-        need: number;
-        note: string;
-        static encode(message: quorate.QuorumWord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QuorumWord & quorate.QuorumWord.$Shape;
-    }
-
-    namespace QuorumWord {
-        interface $Properties {
-            view?: (quorate.ViewId.$Properties|null);
-            quorate?: (boolean|null);
-            votes?: (number|null);
-            expected?: (number|null);
-            need?: (number|null);
-            note?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.QuorumWord.$Properties;
-    }
-
-    interface INodeStatusEntry extends quorate.NodeStatusEntry.$Properties {
-    }
-
-    class NodeStatusEntry {
-        constructor(properties?: quorate.NodeStatusEntry.$Properties);
-        $unknowns?: Uint8Array[];
-        name: string;
-        value?: (quorate.NodeStatus.$Properties|null);
-        static encode(message: quorate.NodeStatusEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeStatusEntry & quorate.NodeStatusEntry.$Shape;
-    }
-
-    namespace NodeStatusEntry {
-        interface $Properties {
-            name?: (string|null);
-            value?: (quorate.NodeStatus.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.NodeStatusEntry.$Properties;
-    }
-
-    enum NodeState {
-        NODE_STATE_UNSPECIFIED = 0,
-        NODE_STATE_UNSEEN = 1,
-        NODE_STATE_JOINING = 2,
-        NODE_STATE_MEMBER = 3,
-        NODE_STATE_LOST = 4,
-        NODE_STATE_FENCED = 5,
-        NODE_STATE_LEFT = 6
-    }
-
-    interface INodeStatus extends quorate.NodeStatus.$Properties {
-    }
-
-    class NodeStatus {
-        constructor(properties?: quorate.NodeStatus.$Properties);
-        $unknowns?: Uint8Array[];
-        state: quorate.NodeState;
-        incarnation: number;
-        epoch: number;
-        attributes: quorate.TextEntry.$Properties[];
-        operations: quorate.OperationRecordEntry.$Properties[];
-        wasQuorate?: (boolean|null);
-        requestIds?: (quorate.RequestIds.$Properties|null);
-        awaited?: (quorate.Awaited.$Properties|null);
-        watchdogMs?: (number|null);
-        static encode(message: quorate.NodeStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeStatus & quorate.NodeStatus.$Shape;
-    }
-
-    namespace NodeStatus {
-        interface $Properties {
-            state?: (quorate.NodeState|null);
-            incarnation?: (number|null);
-            epoch?: (number|null);
-            attributes?: (quorate.TextEntry.$Properties[]|null);
-            operations?: (quorate.OperationRecordEntry.$Properties[]|null);
-            wasQuorate?: (boolean|null);
-            requestIds?: (quorate.RequestIds.$Properties|null);
-            awaited?: (quorate.Awaited.$Properties|null);
-            watchdogMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.NodeStatus.$Properties;
-    }
-
-    interface IAwaited extends quorate.Awaited.$Properties {
-    }
-
-    class Awaited {
-        constructor(properties?: quorate.Awaited.$Properties);
-        $unknowns?: Uint8Array[];
-        since: number;
-        until: number;
-        static encode(message: quorate.Awaited.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Awaited & quorate.Awaited.$Shape;
-    }
-
-    namespace Awaited {
-        interface $Properties {
-            since?: (number|null);
-            until?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.Awaited.$Properties;
-    }
-
-    interface IOperationRecordEntry extends quorate.OperationRecordEntry.$Properties {
-    }
-
-    class OperationRecordEntry {
-        constructor(properties?: quorate.OperationRecordEntry.$Properties);
-        $unknowns?: Uint8Array[];
-        name: string;
-        value?: (quorate.OperationRecord.$Properties|null);
-        static encode(message: quorate.OperationRecordEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationRecordEntry & quorate.OperationRecordEntry.$Shape;
-    }
-
-    namespace OperationRecordEntry {
-        interface $Properties {
-            name?: (string|null);
-            value?: (quorate.OperationRecord.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.OperationRecordEntry.$Properties;
-    }
-
-    enum OperationOutcome {
-        OPERATION_OUTCOME_UNSPECIFIED = 0,
-        OPERATION_OUTCOME_PENDING = 1,
-        OPERATION_OUTCOME_COMPLETE = 2,
-        OPERATION_OUTCOME_TIMED_OUT = 3,
-        OPERATION_OUTCOME_NOT_RUN = 4
-    }
-
-    interface IOperationRecord extends quorate.OperationRecord.$Properties {
-    }
-
-    class OperationRecord {
-        constructor(properties?: quorate.OperationRecord.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        agent?: (quorate.AgentName.$Properties|null);
-        operation: string;
-        interval: number;
-        callId: number;
-        outcome: quorate.OperationOutcome;
-        rc: number;
-        expectedRc: number;
-        exitReason: string;
-        lastRcChange: number;
-        execMs: number;
-        queueMs: number;
-        digest: string;
-        restartDigest?: (string|null);
-        restartNames?: (quorate.ListedNames.$Properties|null);
-        migrateSource?: (string|null);
-        migrateTarget?: (string|null);
-        static encode(message: quorate.OperationRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationRecord & quorate.OperationRecord.$Shape;
-    }
-
-    namespace OperationRecord {
-        interface $Properties {
-            resource?: (string|null);
-            agent?: (quorate.AgentName.$Properties|null);
-            operation?: (string|null);
-            interval?: (number|null);
-            callId?: (number|null);
-            outcome?: (quorate.OperationOutcome|null);
-            rc?: (number|null);
-            expectedRc?: (number|null);
-            exitReason?: (string|null);
-            lastRcChange?: (number|null);
-            execMs?: (number|null);
-            queueMs?: (number|null);
-            digest?: (string|null);
-            restartDigest?: (string|null);
-            restartNames?: (quorate.ListedNames.$Properties|null);
-            migrateSource?: (string|null);
-            migrateTarget?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.OperationRecord.$Properties;
-    }
-
-    interface IListedNames extends quorate.ListedNames.$Properties {
-    }
-
-    class ListedNames {
-        constructor(properties?: quorate.ListedNames.$Properties);
-        $unknowns?: Uint8Array[];
-        names: string[];
-        static encode(message: quorate.ListedNames.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ListedNames & quorate.ListedNames.$Shape;
-    }
-
-    namespace ListedNames {
-        interface $Properties {
-            names?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.ListedNames.$Properties;
-    }
-
-    enum FencingAction {
-        FENCING_ACTION_UNSPECIFIED = 0,
-        FENCING_ACTION_REBOOT = 1,
-        FENCING_ACTION_OFF = 2,
-        FENCING_ACTION_ON = 3
-    }
-
-    enum FencingState {
-        FENCING_STATE_UNSPECIFIED = 0,
-        FENCING_STATE_PENDING = 1,
-        FENCING_STATE_SUCCEEDED = 2,
-        FENCING_STATE_FAILED = 3
-    }
-
-    interface IFencingRecord extends quorate.FencingRecord.$Properties {
-    }
-
-    class FencingRecord {
-        constructor(properties?: quorate.FencingRecord.$Properties);
+    class AttributeSet {
+        constructor(properties?: quorate.AttributeSet.$Properties);
         $unknowns?: Uint8Array[];
         id: string;
-        target: string;
-        action: quorate.FencingAction;
-        origin: string;
-        delegate: string;
-        device: string;
-        state: quorate.FencingState;
-        reason: string;
-        time: number;
-        progress: string;
-        until?: (number|null);
-        seen?: (boolean|null);
-        tookMs?: (number|null);
-        static encode(message: quorate.FencingRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FencingRecord & quorate.FencingRecord.$Shape;
-    }
-
-    namespace FencingRecord {
-        interface $Properties {
-            id?: (string|null);
-            target?: (string|null);
-            action?: (quorate.FencingAction|null);
-            origin?: (string|null);
-            delegate?: (string|null);
-            device?: (string|null);
-            state?: (quorate.FencingState|null);
-            reason?: (string|null);
-            time?: (number|null);
-            progress?: (string|null);
-            until?: (number|null);
-            seen?: (boolean|null);
-            tookMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.FencingRecord.$Properties;
-    }
-
-    interface IWish extends quorate.Wish.$Properties {
-    }
-
-    class Wish {
-        constructor(properties?: quorate.Wish.$Properties);
-        $unknowns?: Uint8Array[];
-        move?: (quorate.MoveWish.$Properties|null);
-        restart?: (quorate.RestartWish.$Properties|null);
-        fence?: (quorate.FenceWish.$Properties|null);
-        kind?: ("move"|"restart"|"fence");
-        static encode(message: quorate.Wish.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Wish & quorate.Wish.$Shape;
-    }
-
-    namespace Wish {
-        interface $Properties {
-            move?: (quorate.MoveWish.$Properties|null);
-            restart?: (quorate.RestartWish.$Properties|null);
-            fence?: (quorate.FenceWish.$Properties|null);
-            kind?: ("move"|"restart"|"fence");
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          move?: quorate.MoveWish.$Shape|null;
-          restart?: quorate.RestartWish.$Shape|null;
-          fence?: quorate.FenceWish.$Shape|null;
-          $unknowns?: Uint8Array[];
-        } & (
-          ({ kind?: undefined; move?: null; restart?: null; fence?: null }|{ kind?: "move"; move: quorate.MoveWish.$Shape; restart?: null; fence?: null }|{ kind?: "restart"; move?: null; restart: quorate.RestartWish.$Shape; fence?: null }|{ kind?: "fence"; move?: null; restart?: null; fence: quorate.FenceWish.$Shape })
-        );
-    }
-
-    interface IMoveWish extends quorate.MoveWish.$Properties {
-    }
-
-    class MoveWish {
-        constructor(properties?: quorate.MoveWish.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        to?: (string|null);
-        from?: (string|null);
-        static encode(message: quorate.MoveWish.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MoveWish & quorate.MoveWish.$Shape;
-    }
-
-    namespace MoveWish {
-        interface $Properties {
-            resource?: (string|null);
-            to?: (string|null);
-            from?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.MoveWish.$Properties;
-    }
-
-    interface IRestartWish extends quorate.RestartWish.$Properties {
-    }
-
-    class RestartWish {
-        constructor(properties?: quorate.RestartWish.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        after: quorate.NumberEntry.$Properties[];
-        static encode(message: quorate.RestartWish.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RestartWish & quorate.RestartWish.$Shape;
-    }
-
-    namespace RestartWish {
-        interface $Properties {
-            resource?: (string|null);
-            after?: (quorate.NumberEntry.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.RestartWish.$Properties;
-    }
-
-    interface IFenceWish extends quorate.FenceWish.$Properties {
-    }
-
-    class FenceWish {
-        constructor(properties?: quorate.FenceWish.$Properties);
-        $unknowns?: Uint8Array[];
-        node: string;
-        action?: (quorate.FencingAction|null);
-        static encode(message: quorate.FenceWish.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FenceWish & quorate.FenceWish.$Shape;
-    }
-
-    namespace FenceWish {
-        interface $Properties {
-            node?: (string|null);
-            action?: (quorate.FencingAction|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.FenceWish.$Properties;
-    }
-
-    interface IClusterState extends quorate.ClusterState.$Properties {
-    }
-
-    class ClusterState {
-        constructor(properties?: quorate.ClusterState.$Properties);
-        $unknowns?: Uint8Array[];
-        cluster: string;
-        self: string;
-        version: string;
-        layout?: (quorate.Layout.$Properties|null);
-        view?: (quorate.View.$Properties|null);
-        dc?: (string|null);
-        quorate: boolean;
-        quorumNote: string;
-        revision?: (quorate.Revision.$Properties|null);
-        status?: (quorate.ClusterStatus.$Properties|null);
-        activity: string;
-        links: quorate.LinkStatus.$Properties[];
-        stalls: quorate.StallReport.$Properties[];
-        faults?: (quorate.FaultReports.$Properties|null);
-        witness?: (quorate.WitnessStatus.$Properties|null);
-        keyRotation?: (quorate.KeyRotation.$Properties|null);
-        machines: quorate.MachineReport.$Properties[];
-        static encode(message: quorate.ClusterState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClusterState & quorate.ClusterState.$Shape;
-    }
-
-    namespace ClusterState {
-        interface $Properties {
-            cluster?: (string|null);
-            self?: (string|null);
-            version?: (string|null);
-            layout?: (quorate.Layout.$Properties|null);
-            view?: (quorate.View.$Properties|null);
-            dc?: (string|null);
-            quorate?: (boolean|null);
-            quorumNote?: (string|null);
-            revision?: (quorate.Revision.$Properties|null);
-            status?: (quorate.ClusterStatus.$Properties|null);
-            activity?: (string|null);
-            links?: (quorate.LinkStatus.$Properties[]|null);
-            stalls?: (quorate.StallReport.$Properties[]|null);
-            faults?: (quorate.FaultReports.$Properties|null);
-            witness?: (quorate.WitnessStatus.$Properties|null);
-            keyRotation?: (quorate.KeyRotation.$Properties|null);
-            machines?: (quorate.MachineReport.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          cluster?: string|null;
-          self?: string|null;
-          version?: string|null;
-          layout?: quorate.Layout.$Shape|null;
-          view?: quorate.View.$Shape|null;
-          dc?: string|null;
-          quorate?: boolean|null;
-          quorumNote?: string|null;
-          revision?: quorate.Revision.$Shape|null;
-          status?: quorate.ClusterStatus.$Shape|null;
-          activity?: string|null;
-          links?: quorate.LinkStatus.$Shape[]|null;
-          stalls?: quorate.StallReport.$Shape[]|null;
-          faults?: quorate.FaultReports.$Shape|null;
-          witness?: quorate.WitnessStatus.$Shape|null;
-          keyRotation?: quorate.KeyRotation.$Shape|null;
-          machines?: quorate.MachineReport.$Shape[]|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IFaultReports extends quorate.FaultReports.$Properties {
-    }
-
-    class FaultReports {
-        constructor(properties?: quorate.FaultReports.$Properties);
-        $unknowns?: Uint8Array[];
-        items: quorate.FaultReport.$Properties[];
-        static encode(message: quorate.FaultReports.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FaultReports & quorate.FaultReports.$Shape;
-    }
-
-    namespace FaultReports {
-        interface $Properties {
-            items?: (quorate.FaultReport.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.FaultReports.$Properties;
-    }
-
-    interface IFaultReport extends quorate.FaultReport.$Properties {
-    }
-
-    class FaultReport {
-        constructor(properties?: quorate.FaultReport.$Properties);
-        $unknowns?: Uint8Array[];
-        node: string;
-        message: string;
-        static encode(message: quorate.FaultReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FaultReport & quorate.FaultReport.$Shape;
-    }
-
-    namespace FaultReport {
-        interface $Properties {
-            node?: (string|null);
-            message?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.FaultReport.$Properties;
-    }
-
-    interface IMachineReport extends quorate.MachineReport.$Properties {
-    }
-
-    class MachineReport {
-        constructor(properties?: quorate.MachineReport.$Properties);
-        $unknowns?: Uint8Array[];
-        node: string;
-        version: string;
-        clockAheadMs: number;
-        static encode(message: quorate.MachineReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MachineReport & quorate.MachineReport.$Shape;
-    }
-
-    namespace MachineReport {
-        interface $Properties {
-            node?: (string|null);
-            version?: (string|null);
-            clockAheadMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.MachineReport.$Properties;
-    }
-
-    interface IWitnessStatus extends quorate.WitnessStatus.$Properties {
-    }
-
-    class WitnessStatus {
-        constructor(properties?: quorate.WitnessStatus.$Properties);
-        $unknowns?: Uint8Array[];
-        address: string;
-        port: number;
-        algorithm: quorate.WitnessAlgorithm;
-        contact: quorate.WitnessContact;
-        lent: number;
-        most: number;
-        why: string;
-        leaseLeftMs: number;
-        static encode(message: quorate.WitnessStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessStatus & quorate.WitnessStatus.$Shape;
-    }
-
-    namespace WitnessStatus {
-        interface $Properties {
-            address?: (string|null);
-            port?: (number|null);
-            algorithm?: (quorate.WitnessAlgorithm|null);
-            contact?: (quorate.WitnessContact|null);
-            lent?: (number|null);
-            most?: (number|null);
-            why?: (string|null);
-            leaseLeftMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.WitnessStatus.$Properties;
-    }
-
-    enum WitnessContact {
-        WITNESS_CONTACT_UNSPECIFIED = 0,
-        WITNESS_CONTACT_NONE = 1,
-        WITNESS_CONTACT_ANSWERS = 2,
-        WITNESS_CONTACT_SILENT = 3
-    }
-
-    interface ILinkStatus extends quorate.LinkStatus.$Properties {
-    }
-
-    class LinkStatus {
-        constructor(properties?: quorate.LinkStatus.$Properties);
-        $unknowns?: Uint8Array[];
-        peer: string;
-        link: number;
-        address: string;
-        up: boolean;
-        since: number;
-        static encode(message: quorate.LinkStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LinkStatus & quorate.LinkStatus.$Shape;
-    }
-
-    namespace LinkStatus {
-        interface $Properties {
-            peer?: (string|null);
-            link?: (number|null);
-            address?: (string|null);
-            up?: (boolean|null);
-            since?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.LinkStatus.$Properties;
-    }
-
-    interface IOperationSpec extends quorate.OperationSpec.$Properties {
-    }
-
-    class OperationSpec {
-        constructor(properties?: quorate.OperationSpec.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        agent?: (quorate.AgentName.$Properties|null);
-        operation: string;
-        interval: number;
-        timeoutMs: number;
-        params: quorate.TextEntry.$Properties[];
-        static encode(message: quorate.OperationSpec.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationSpec & quorate.OperationSpec.$Shape;
-    }
-
-    namespace OperationSpec {
-        interface $Properties {
-            resource?: (string|null);
-            agent?: (quorate.AgentName.$Properties|null);
-            operation?: (string|null);
-            interval?: (number|null);
-            timeoutMs?: (number|null);
-            params?: (quorate.TextEntry.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.OperationSpec.$Properties;
-    }
-
-    interface IFenceAgentSpec extends quorate.FenceAgentSpec.$Properties {
-    }
-
-    class FenceAgentSpec {
-        constructor(properties?: quorate.FenceAgentSpec.$Properties);
-        $unknowns?: Uint8Array[];
-        device: string;
-        agent: string;
-        action: string;
-        timeoutMs: number;
-        params: quorate.TextEntry.$Properties[];
-        static encode(message: quorate.FenceAgentSpec.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FenceAgentSpec & quorate.FenceAgentSpec.$Shape;
-    }
-
-    namespace FenceAgentSpec {
-        interface $Properties {
-            device?: (string|null);
-            agent?: (string|null);
-            action?: (string|null);
-            timeoutMs?: (number|null);
-            params?: (quorate.TextEntry.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.FenceAgentSpec.$Properties;
-    }
-
-    enum EndKind {
-        END_KIND_UNSPECIFIED = 0,
-        END_KIND_EXITED = 1,
-        END_KIND_TIMED_OUT = 2,
-        END_KIND_NOT_RUN = 3
-    }
-
-    interface IFenceAgentResult extends quorate.FenceAgentResult.$Properties {
-    }
-
-    class FenceAgentResult {
-        constructor(properties?: quorate.FenceAgentResult.$Properties);
-        $unknowns?: Uint8Array[];
-        kind: quorate.EndKind;
-        rc: number;
-        output: string;
-        exitReason: string;
-        execMs: number;
-        static encode(message: quorate.FenceAgentResult.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FenceAgentResult & quorate.FenceAgentResult.$Shape;
-    }
-
-    namespace FenceAgentResult {
-        interface $Properties {
-            kind?: (quorate.EndKind|null);
-            rc?: (number|null);
-            output?: (string|null);
-            exitReason?: (string|null);
-            execMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.FenceAgentResult.$Properties;
-    }
-
-    interface IRequest extends quorate.Request.$Properties {
-    }
-
-    class Request {
-        constructor(properties?: quorate.Request.$Properties);
-        $unknowns?: Uint8Array[];
-        getState?: (quorate.GetState.$Properties|null);
-        getHistory?: (quorate.GetHistory.$Properties|null);
-        replaceConfiguration?: (quorate.ReplaceConfiguration.$Properties|null);
-        edit?: (quorate.EditRequest.$Properties|null);
-        move?: (quorate.MoveRequest.$Properties|null);
-        restart?: (quorate.RestartRequest.$Properties|null);
-        cleanup?: (quorate.CleanupRequest.$Properties|null);
-        refresh?: (quorate.CleanupRequest.$Properties|null);
-        fence?: (quorate.ShootRequest.$Properties|null);
-        confirmOff?: (quorate.FenceRequest.$Properties|null);
-        setStatusAttributes?: (quorate.AttributesRequest.$Properties|null);
-        changeLayout?: (quorate.ChangeLayout.$Properties|null);
-        cancelWaitForAll?: (quorate.CancelWaitForAll.$Properties|null);
-        confirmConfiguration?: (quorate.ConfirmConfiguration.$Properties|null);
-        getJournal?: (quorate.GetJournal.$Properties|null);
-        askDevice?: (quorate.AskDevice.$Properties|null);
-        changeSecret?: (quorate.ChangeSecret.$Properties|null);
-        runByHand?: (quorate.RunByHand.$Properties|null);
-        fail?: (quorate.FailRequest.$Properties|null);
-        tidyFencing?: (quorate.TidyFencing.$Properties|null);
-        changeCredentials?: (quorate.ChangeCredentials.$Properties|null);
-        getJoinTokens?: (quorate.GetJoinTokens.$Properties|null);
-        attempt?: (quorate.Attempt.$Properties|null);
-        kind?: ("getState"|"getHistory"|"replaceConfiguration"|"edit"|"move"|"restart"|"cleanup"|"refresh"|"fence"|"confirmOff"|"setStatusAttributes"|"changeLayout"|"cancelWaitForAll"|"confirmConfiguration"|"getJournal"|"askDevice"|"changeSecret"|"runByHand"|"fail"|"tidyFencing"|"changeCredentials"|"getJoinTokens");
-        static encode(message: quorate.Request.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Request & quorate.Request.$Shape;
-    }
-
-    namespace Request {
-        interface $Properties {
-            getState?: (quorate.GetState.$Properties|null);
-            getHistory?: (quorate.GetHistory.$Properties|null);
-            replaceConfiguration?: (quorate.ReplaceConfiguration.$Properties|null);
-            edit?: (quorate.EditRequest.$Properties|null);
-            move?: (quorate.MoveRequest.$Properties|null);
-            restart?: (quorate.RestartRequest.$Properties|null);
-            cleanup?: (quorate.CleanupRequest.$Properties|null);
-            refresh?: (quorate.CleanupRequest.$Properties|null);
-            fence?: (quorate.ShootRequest.$Properties|null);
-            confirmOff?: (quorate.FenceRequest.$Properties|null);
-            setStatusAttributes?: (quorate.AttributesRequest.$Properties|null);
-            changeLayout?: (quorate.ChangeLayout.$Properties|null);
-            cancelWaitForAll?: (quorate.CancelWaitForAll.$Properties|null);
-            confirmConfiguration?: (quorate.ConfirmConfiguration.$Properties|null);
-            getJournal?: (quorate.GetJournal.$Properties|null);
-            askDevice?: (quorate.AskDevice.$Properties|null);
-            changeSecret?: (quorate.ChangeSecret.$Properties|null);
-            runByHand?: (quorate.RunByHand.$Properties|null);
-            fail?: (quorate.FailRequest.$Properties|null);
-            tidyFencing?: (quorate.TidyFencing.$Properties|null);
-            changeCredentials?: (quorate.ChangeCredentials.$Properties|null);
-            getJoinTokens?: (quorate.GetJoinTokens.$Properties|null);
-            attempt?: (quorate.Attempt.$Properties|null);
-            kind?: ("getState"|"getHistory"|"replaceConfiguration"|"edit"|"move"|"restart"|"cleanup"|"refresh"|"fence"|"confirmOff"|"setStatusAttributes"|"changeLayout"|"cancelWaitForAll"|"confirmConfiguration"|"getJournal"|"askDevice"|"changeSecret"|"runByHand"|"fail"|"tidyFencing"|"changeCredentials"|"getJoinTokens");
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          getState?: quorate.GetState.$Shape|null;
-          getHistory?: quorate.GetHistory.$Shape|null;
-          replaceConfiguration?: quorate.ReplaceConfiguration.$Shape|null;
-          edit?: quorate.EditRequest.$Shape|null;
-          move?: quorate.MoveRequest.$Shape|null;
-          restart?: quorate.RestartRequest.$Shape|null;
-          cleanup?: quorate.CleanupRequest.$Shape|null;
-          refresh?: quorate.CleanupRequest.$Shape|null;
-          fence?: quorate.ShootRequest.$Shape|null;
-          confirmOff?: quorate.FenceRequest.$Shape|null;
-          setStatusAttributes?: quorate.AttributesRequest.$Shape|null;
-          changeLayout?: quorate.ChangeLayout.$Shape|null;
-          cancelWaitForAll?: quorate.CancelWaitForAll.$Shape|null;
-          confirmConfiguration?: quorate.ConfirmConfiguration.$Shape|null;
-          getJournal?: quorate.GetJournal.$Shape|null;
-          askDevice?: quorate.AskDevice.$Shape|null;
-          changeSecret?: quorate.ChangeSecret.$Shape|null;
-          runByHand?: quorate.RunByHand.$Shape|null;
-          fail?: quorate.FailRequest.$Shape|null;
-          tidyFencing?: quorate.TidyFencing.$Shape|null;
-          changeCredentials?: quorate.ChangeCredentials.$Shape|null;
-          getJoinTokens?: quorate.GetJoinTokens.$Shape|null;
-          attempt?: quorate.Attempt.$Shape|null;
-          $unknowns?: Uint8Array[];
-        } & (
-          ({ kind?: undefined; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "getState"; getState: quorate.GetState.$Shape; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "getHistory"; getState?: null; getHistory: quorate.GetHistory.$Shape; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "replaceConfiguration"; getState?: null; getHistory?: null; replaceConfiguration: quorate.ReplaceConfiguration.$Shape; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "edit"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit: quorate.EditRequest.$Shape; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "move"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move: quorate.MoveRequest.$Shape; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "restart"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart: quorate.RestartRequest.$Shape; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "cleanup"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup: quorate.CleanupRequest.$Shape; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "refresh"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh: quorate.CleanupRequest.$Shape; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "fence"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence: quorate.ShootRequest.$Shape; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "confirmOff"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff: quorate.FenceRequest.$Shape; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "setStatusAttributes"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes: quorate.AttributesRequest.$Shape; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "changeLayout"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout: quorate.ChangeLayout.$Shape; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "cancelWaitForAll"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll: quorate.CancelWaitForAll.$Shape; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "confirmConfiguration"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration: quorate.ConfirmConfiguration.$Shape; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "getJournal"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal: quorate.GetJournal.$Shape; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "askDevice"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice: quorate.AskDevice.$Shape; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "changeSecret"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret: quorate.ChangeSecret.$Shape; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "runByHand"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand: quorate.RunByHand.$Shape; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "fail"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail: quorate.FailRequest.$Shape; tidyFencing?: null; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "tidyFencing"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing: quorate.TidyFencing.$Shape; changeCredentials?: null; getJoinTokens?: null }|{ kind?: "changeCredentials"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials: quorate.ChangeCredentials.$Shape; getJoinTokens?: null }|{ kind?: "getJoinTokens"; getState?: null; getHistory?: null; replaceConfiguration?: null; edit?: null; move?: null; restart?: null; cleanup?: null; refresh?: null; fence?: null; confirmOff?: null; setStatusAttributes?: null; changeLayout?: null; cancelWaitForAll?: null; confirmConfiguration?: null; getJournal?: null; askDevice?: null; changeSecret?: null; runByHand?: null; fail?: null; tidyFencing?: null; changeCredentials?: null; getJoinTokens: quorate.GetJoinTokens.$Shape })
-        );
-    }
-
-    interface IAttempt extends quorate.Attempt.$Properties {
-    }
-
-    class Attempt {
-        constructor(properties?: quorate.Attempt.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        retrySince?: (quorate.RevisionVersion.$Properties|null);
-        static encode(message: quorate.Attempt.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Attempt & quorate.Attempt.$Shape;
-    }
-
-    namespace Attempt {
-        interface $Properties {
-            id?: (string|null);
-            retrySince?: (quorate.RevisionVersion.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.Attempt.$Properties;
-    }
-
-    interface IRequestIds extends quorate.RequestIds.$Properties {
-    }
-
-    class RequestIds {
-        constructor(properties?: quorate.RequestIds.$Properties);
-        $unknowns?: Uint8Array[];
-        items: string[];
-        static encode(message: quorate.RequestIds.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RequestIds & quorate.RequestIds.$Shape;
-    }
-
-    namespace RequestIds {
-        interface $Properties {
-            items?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.RequestIds.$Properties;
-    }
-
-    interface IConfirmConfiguration extends quorate.ConfirmConfiguration.$Properties {
-    }
-
-    class ConfirmConfiguration {
-        constructor(properties?: quorate.ConfirmConfiguration.$Properties);
-        $unknowns?: Uint8Array[];
-        version?: (quorate.RevisionVersion.$Properties|null);
-        epoch: number;
-        static encode(message: quorate.ConfirmConfiguration.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ConfirmConfiguration & quorate.ConfirmConfiguration.$Shape;
-    }
-
-    namespace ConfirmConfiguration {
-        interface $Properties {
-            version?: (quorate.RevisionVersion.$Properties|null);
-            epoch?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.ConfirmConfiguration.$Properties;
-    }
-
-    interface IChangeCredentials extends quorate.ChangeCredentials.$Properties {
-    }
-
-    class ChangeCredentials {
-        constructor(properties?: quorate.ChangeCredentials.$Properties);
-        $unknowns?: Uint8Array[];
-        change?: (quorate.CredentialChange.$Properties|null);
-        comment: string;
-        static encode(message: quorate.ChangeCredentials.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ChangeCredentials & quorate.ChangeCredentials.$Shape;
-    }
-
-    namespace ChangeCredentials {
-        interface $Properties {
-            change?: (quorate.CredentialChange.$Properties|null);
-            comment?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          change?: quorate.CredentialChange.$Shape|null;
-          comment?: string|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface ICredentialChange extends quorate.CredentialChange.$Properties {
-    }
-
-    class CredentialChange {
-        constructor(properties?: quorate.CredentialChange.$Properties);
-        $unknowns?: Uint8Array[];
-        createToken?: (quorate.CreateToken.$Properties|null);
-        revokeToken?: (quorate.RevokeToken.$Properties|null);
-        redeemToken?: (quorate.RedeemToken.$Properties|null);
-        rotateKey?: (quorate.RotateKey.$Properties|null);
-        kind?: ("createToken"|"revokeToken"|"redeemToken"|"rotateKey");
-        static encode(message: quorate.CredentialChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CredentialChange & quorate.CredentialChange.$Shape;
-    }
-
-    namespace CredentialChange {
-        interface $Properties {
-            createToken?: (quorate.CreateToken.$Properties|null);
-            revokeToken?: (quorate.RevokeToken.$Properties|null);
-            redeemToken?: (quorate.RedeemToken.$Properties|null);
-            rotateKey?: (quorate.RotateKey.$Properties|null);
-            kind?: ("createToken"|"revokeToken"|"redeemToken"|"rotateKey");
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          createToken?: quorate.CreateToken.$Shape|null;
-          revokeToken?: quorate.RevokeToken.$Shape|null;
-          redeemToken?: quorate.RedeemToken.$Shape|null;
-          rotateKey?: quorate.RotateKey.$Shape|null;
-          $unknowns?: Uint8Array[];
-        } & (
-          ({ kind?: undefined; createToken?: null; revokeToken?: null; redeemToken?: null; rotateKey?: null }|{ kind?: "createToken"; createToken: quorate.CreateToken.$Shape; revokeToken?: null; redeemToken?: null; rotateKey?: null }|{ kind?: "revokeToken"; createToken?: null; revokeToken: quorate.RevokeToken.$Shape; redeemToken?: null; rotateKey?: null }|{ kind?: "redeemToken"; createToken?: null; revokeToken?: null; redeemToken: quorate.RedeemToken.$Shape; rotateKey?: null }|{ kind?: "rotateKey"; createToken?: null; revokeToken?: null; redeemToken?: null; rotateKey: quorate.RotateKey.$Shape })
-        );
-    }
-
-    interface ICreateToken extends quorate.CreateToken.$Properties {
-    }
-
-    class CreateToken {
-        constructor(properties?: quorate.CreateToken.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        secret: string;
-        ttlMs: number;
-        maxUses: number;
-        static encode(message: quorate.CreateToken.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CreateToken & quorate.CreateToken.$Shape;
-    }
-
-    namespace CreateToken {
-        interface $Properties {
-            id?: (string|null);
-            secret?: (string|null);
-            ttlMs?: (number|null);
-            maxUses?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.CreateToken.$Properties;
-    }
-
-    interface IRevokeToken extends quorate.RevokeToken.$Properties {
-    }
-
-    class RevokeToken {
-        constructor(properties?: quorate.RevokeToken.$Properties);
-        $unknowns?: Uint8Array[];
-        id?: (string|null);
-        static encode(message: quorate.RevokeToken.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RevokeToken & quorate.RevokeToken.$Shape;
-    }
-
-    namespace RevokeToken {
-        interface $Properties {
-            id?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.RevokeToken.$Properties;
-    }
-
-    interface IRedeemToken extends quorate.RedeemToken.$Properties {
-    }
-
-    class RedeemToken {
-        constructor(properties?: quorate.RedeemToken.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        node: string;
-        addresses: string[];
-        static encode(message: quorate.RedeemToken.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RedeemToken & quorate.RedeemToken.$Shape;
-    }
-
-    namespace RedeemToken {
-        interface $Properties {
-            id?: (string|null);
-            node?: (string|null);
-            addresses?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.RedeemToken.$Properties;
-    }
-
-    interface IRotateKey extends quorate.RotateKey.$Properties {
-    }
-
-    class RotateKey {
-        constructor(properties?: quorate.RotateKey.$Properties);
-        $unknowns?: Uint8Array[];
-        excludeOffline: boolean;
-        static encode(message: quorate.RotateKey.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RotateKey & quorate.RotateKey.$Shape;
-    }
-
-    namespace RotateKey {
-        interface $Properties {
-            excludeOffline?: (boolean|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.RotateKey.$Properties;
-    }
-
-    interface IGetJoinTokens extends quorate.GetJoinTokens.$Properties {
-    }
-
-    class GetJoinTokens {
-        constructor(properties?: quorate.GetJoinTokens.$Properties);
-        $unknowns?: Uint8Array[];
-        static encode(message: quorate.GetJoinTokens.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.GetJoinTokens & quorate.GetJoinTokens.$Shape;
-    }
-
-    namespace GetJoinTokens {
-        interface $Properties {
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.GetJoinTokens.$Properties;
-    }
-
-    interface IJoinTokens extends quorate.JoinTokens.$Properties {
-    }
-
-    class JoinTokens {
-        constructor(properties?: quorate.JoinTokens.$Properties);
-        $unknowns?: Uint8Array[];
-        tokens: quorate.JoinTokenRecord.$Properties[];
-        static encode(message: quorate.JoinTokens.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JoinTokens & quorate.JoinTokens.$Shape;
-    }
-
-    namespace JoinTokens {
-        interface $Properties {
-            tokens?: (quorate.JoinTokenRecord.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.JoinTokens.$Properties;
-    }
-
-    interface IKeyRotation extends quorate.KeyRotation.$Properties {
-    }
-
-    class KeyRotation {
-        constructor(properties?: quorate.KeyRotation.$Properties);
-        $unknowns?: Uint8Array[];
-        waitingFor: string[];
-        static encode(message: quorate.KeyRotation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.KeyRotation & quorate.KeyRotation.$Shape;
-    }
-
-    namespace KeyRotation {
-        interface $Properties {
-            waitingFor?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.KeyRotation.$Properties;
-    }
-
-    interface IRunByHand extends quorate.RunByHand.$Properties {
-    }
-
-    class RunByHand {
-        constructor(properties?: quorate.RunByHand.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        operation: string;
-        timeoutMs?: (number|null);
-        level?: (string|null);
-        static encode(message: quorate.RunByHand.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RunByHand & quorate.RunByHand.$Shape;
-    }
-
-    namespace RunByHand {
-        interface $Properties {
-            resource?: (string|null);
-            operation?: (string|null);
-            timeoutMs?: (number|null);
-            level?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.RunByHand.$Properties;
-    }
-
-    interface IFailRequest extends quorate.FailRequest.$Properties {
-    }
-
-    class FailRequest {
-        constructor(properties?: quorate.FailRequest.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        node: string;
-        static encode(message: quorate.FailRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FailRequest & quorate.FailRequest.$Shape;
-    }
-
-    namespace FailRequest {
-        interface $Properties {
-            resource?: (string|null);
-            node?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.FailRequest.$Properties;
-    }
-
-    interface ITidyFencing extends quorate.TidyFencing.$Properties {
-    }
-
-    class TidyFencing {
-        constructor(properties?: quorate.TidyFencing.$Properties);
-        $unknowns?: Uint8Array[];
-        node?: (string|null);
-        static encode(message: quorate.TidyFencing.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TidyFencing & quorate.TidyFencing.$Shape;
-    }
-
-    namespace TidyFencing {
-        interface $Properties {
-            node?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.TidyFencing.$Properties;
-    }
-
-    interface IGetState extends quorate.GetState.$Properties {
-    }
-
-    class GetState {
-        constructor(properties?: quorate.GetState.$Properties);
-        $unknowns?: Uint8Array[];
-        static encode(message: quorate.GetState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.GetState & quorate.GetState.$Shape;
-    }
-
-    namespace GetState {
-        interface $Properties {
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.GetState.$Properties;
-    }
-
-    interface IGetHistory extends quorate.GetHistory.$Properties {
-    }
-
-    class GetHistory {
-        constructor(properties?: quorate.GetHistory.$Properties);
-        $unknowns?: Uint8Array[];
-        static encode(message: quorate.GetHistory.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.GetHistory & quorate.GetHistory.$Shape;
-    }
-
-    namespace GetHistory {
-        interface $Properties {
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.GetHistory.$Properties;
-    }
-
-    interface IChangeLayout extends quorate.ChangeLayout.$Properties {
-    }
-
-    class ChangeLayout {
-        constructor(properties?: quorate.ChangeLayout.$Properties);
-        $unknowns?: Uint8Array[];
-        edits: quorate.LayoutEdit.$Properties[];
-        force: boolean;
-        comment: string;
-        static encode(message: quorate.ChangeLayout.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ChangeLayout & quorate.ChangeLayout.$Shape;
-    }
-
-    namespace ChangeLayout {
-        interface $Properties {
-            edits?: (quorate.LayoutEdit.$Properties[]|null);
-            force?: (boolean|null);
-            comment?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          edits?: quorate.LayoutEdit.$Shape[]|null;
-          force?: boolean|null;
-          comment?: string|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface ICancelWaitForAll extends quorate.CancelWaitForAll.$Properties {
-    }
-
-    class CancelWaitForAll {
-        constructor(properties?: quorate.CancelWaitForAll.$Properties);
-        $unknowns?: Uint8Array[];
-        static encode(message: quorate.CancelWaitForAll.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CancelWaitForAll & quorate.CancelWaitForAll.$Shape;
-    }
-
-    namespace CancelWaitForAll {
-        interface $Properties {
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.CancelWaitForAll.$Properties;
-    }
-
-    interface IReplaceConfiguration extends quorate.ReplaceConfiguration.$Properties {
-    }
-
-    class ReplaceConfiguration {
-        constructor(properties?: quorate.ReplaceConfiguration.$Properties);
-        $unknowns?: Uint8Array[];
-        configuration?: (quorate.Configuration.$Properties|null);
-        base?: (quorate.RevisionVersion.$Properties|null);
-        comment: string;
-        static encode(message: quorate.ReplaceConfiguration.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ReplaceConfiguration & quorate.ReplaceConfiguration.$Shape;
-    }
-
-    namespace ReplaceConfiguration {
-        interface $Properties {
-            configuration?: (quorate.Configuration.$Properties|null);
-            base?: (quorate.RevisionVersion.$Properties|null);
-            comment?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          configuration?: quorate.Configuration.$Shape|null;
-          base?: quorate.RevisionVersion.$Shape|null;
-          comment?: string|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IChangeSecret extends quorate.ChangeSecret.$Properties {
-    }
-
-    class ChangeSecret {
-        constructor(properties?: quorate.ChangeSecret.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        name: string;
-        change: quorate.SecretChange;
-        value?: (string|null);
-        comment: string;
-        static encode(message: quorate.ChangeSecret.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ChangeSecret & quorate.ChangeSecret.$Shape;
-    }
-
-    namespace ChangeSecret {
-        interface $Properties {
-            resource?: (string|null);
-            name?: (string|null);
-            change?: (quorate.SecretChange|null);
-            value?: (string|null);
-            comment?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.ChangeSecret.$Properties;
-    }
-
-    enum SecretChange {
-        SECRET_CHANGE_UNSPECIFIED = 0,
-        SECRET_CHANGE_SET = 1,
-        SECRET_CHANGE_STASH = 2,
-        SECRET_CHANGE_UNSTASH = 3,
-        SECRET_CHANGE_DELETE = 4
-    }
-
-    interface IEditRequest extends quorate.EditRequest.$Properties {
-    }
-
-    class EditRequest {
-        constructor(properties?: quorate.EditRequest.$Properties);
-        $unknowns?: Uint8Array[];
-        edit?: (quorate.Edit.$Properties|null);
-        comment: string;
-        static encode(message: quorate.EditRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.EditRequest & quorate.EditRequest.$Shape;
-    }
-
-    namespace EditRequest {
-        interface $Properties {
-            edit?: (quorate.Edit.$Properties|null);
-            comment?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          edit?: quorate.Edit.$Shape|null;
-          comment?: string|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IMoveRequest extends quorate.MoveRequest.$Properties {
-    }
-
-    class MoveRequest {
-        constructor(properties?: quorate.MoveRequest.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        to?: (string|null);
-        from?: (string|null);
-        static encode(message: quorate.MoveRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MoveRequest & quorate.MoveRequest.$Shape;
-    }
-
-    namespace MoveRequest {
-        interface $Properties {
-            resource?: (string|null);
-            to?: (string|null);
-            from?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.MoveRequest.$Properties;
-    }
-
-    interface IRestartRequest extends quorate.RestartRequest.$Properties {
-    }
-
-    class RestartRequest {
-        constructor(properties?: quorate.RestartRequest.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        static encode(message: quorate.RestartRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RestartRequest & quorate.RestartRequest.$Shape;
-    }
-
-    namespace RestartRequest {
-        interface $Properties {
-            resource?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.RestartRequest.$Properties;
-    }
-
-    interface ICleanupRequest extends quorate.CleanupRequest.$Properties {
-    }
-
-    class CleanupRequest {
-        constructor(properties?: quorate.CleanupRequest.$Properties);
-        $unknowns?: Uint8Array[];
-        resource?: (string|null);
-        node?: (string|null);
-        operation?: (string|null);
-        static encode(message: quorate.CleanupRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CleanupRequest & quorate.CleanupRequest.$Shape;
-    }
-
-    namespace CleanupRequest {
-        interface $Properties {
-            resource?: (string|null);
-            node?: (string|null);
-            operation?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.CleanupRequest.$Properties;
-    }
-
-    interface IFenceRequest extends quorate.FenceRequest.$Properties {
-    }
-
-    class FenceRequest {
-        constructor(properties?: quorate.FenceRequest.$Properties);
-        $unknowns?: Uint8Array[];
-        node: string;
-        static encode(message: quorate.FenceRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FenceRequest & quorate.FenceRequest.$Shape;
-    }
-
-    namespace FenceRequest {
-        interface $Properties {
-            node?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.FenceRequest.$Properties;
-    }
-
-    interface IShootRequest extends quorate.ShootRequest.$Properties {
-    }
-
-    class ShootRequest {
-        constructor(properties?: quorate.ShootRequest.$Properties);
-        $unknowns?: Uint8Array[];
-        node: string;
-        action?: (quorate.FencingAction|null);
-        tag?: (string|null);
-        static encode(message: quorate.ShootRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ShootRequest & quorate.ShootRequest.$Shape;
-    }
-
-    namespace ShootRequest {
-        interface $Properties {
-            node?: (string|null);
-            action?: (quorate.FencingAction|null);
-            tag?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.ShootRequest.$Properties;
-    }
-
-    interface IAskDevice extends quorate.AskDevice.$Properties {
-    }
-
-    class AskDevice {
-        constructor(properties?: quorate.AskDevice.$Properties);
-        $unknowns?: Uint8Array[];
-        device: string;
-        question: quorate.DeviceQuestion;
-        node?: (string|null);
-        static encode(message: quorate.AskDevice.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AskDevice & quorate.AskDevice.$Shape;
-    }
-
-    namespace AskDevice {
-        interface $Properties {
-            device?: (string|null);
-            question?: (quorate.DeviceQuestion|null);
-            node?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.AskDevice.$Properties;
-    }
-
-    enum DeviceQuestion {
-        DEVICE_QUESTION_UNSPECIFIED = 0,
-        DEVICE_QUESTION_MONITOR = 1,
-        DEVICE_QUESTION_LIST = 2,
-        DEVICE_QUESTION_STATUS = 3
-    }
-
-    interface IAttributesRequest extends quorate.AttributesRequest.$Properties {
-    }
-
-    class AttributesRequest {
-        constructor(properties?: quorate.AttributesRequest.$Properties);
-        $unknowns?: Uint8Array[];
-        node: string;
-        set: quorate.TextEntry.$Properties[];
-        remove: string[];
-        delayMs?: (number|null);
-        static encode(message: quorate.AttributesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AttributesRequest & quorate.AttributesRequest.$Shape;
-    }
-
-    namespace AttributesRequest {
-        interface $Properties {
-            node?: (string|null);
-            set?: (quorate.TextEntry.$Properties[]|null);
-            remove?: (string[]|null);
-            delayMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.AttributesRequest.$Properties;
-    }
-
-    interface IEdit extends quorate.Edit.$Properties {
-    }
-
-    class Edit {
-        constructor(properties?: quorate.Edit.$Properties);
-        $unknowns?: Uint8Array[];
-        property?: (quorate.PropertyEdit.$Properties|null);
-        nodeAttribute?: (quorate.AttributesRequest.$Properties|null);
-        resourceMeta?: (quorate.ResourceEdit.$Properties|null);
-        resourceParams?: (quorate.ResourceEdit.$Properties|null);
-        pin?: (quorate.PinEdit.$Properties|null);
-        clearPins?: (quorate.ClearPinsEdit.$Properties|null);
-        resourceUtilization?: (quorate.ResourceEdit.$Properties|null);
-        nodeUtilization?: (quorate.AttributesRequest.$Properties|null);
-        kind?: ("property"|"nodeAttribute"|"resourceMeta"|"resourceParams"|"pin"|"clearPins"|"resourceUtilization"|"nodeUtilization");
-        static encode(message: quorate.Edit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Edit & quorate.Edit.$Shape;
-    }
-
-    namespace Edit {
-        interface $Properties {
-            property?: (quorate.PropertyEdit.$Properties|null);
-            nodeAttribute?: (quorate.AttributesRequest.$Properties|null);
-            resourceMeta?: (quorate.ResourceEdit.$Properties|null);
-            resourceParams?: (quorate.ResourceEdit.$Properties|null);
-            pin?: (quorate.PinEdit.$Properties|null);
-            clearPins?: (quorate.ClearPinsEdit.$Properties|null);
-            resourceUtilization?: (quorate.ResourceEdit.$Properties|null);
-            nodeUtilization?: (quorate.AttributesRequest.$Properties|null);
-            kind?: ("property"|"nodeAttribute"|"resourceMeta"|"resourceParams"|"pin"|"clearPins"|"resourceUtilization"|"nodeUtilization");
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          property?: quorate.PropertyEdit.$Shape|null;
-          nodeAttribute?: quorate.AttributesRequest.$Shape|null;
-          resourceMeta?: quorate.ResourceEdit.$Shape|null;
-          resourceParams?: quorate.ResourceEdit.$Shape|null;
-          pin?: quorate.PinEdit.$Shape|null;
-          clearPins?: quorate.ClearPinsEdit.$Shape|null;
-          resourceUtilization?: quorate.ResourceEdit.$Shape|null;
-          nodeUtilization?: quorate.AttributesRequest.$Shape|null;
-          $unknowns?: Uint8Array[];
-        } & (
-          ({ kind?: undefined; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "property"; property: quorate.PropertyEdit.$Shape; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "nodeAttribute"; property?: null; nodeAttribute: quorate.AttributesRequest.$Shape; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "resourceMeta"; property?: null; nodeAttribute?: null; resourceMeta: quorate.ResourceEdit.$Shape; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "resourceParams"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams: quorate.ResourceEdit.$Shape; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "pin"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin: quorate.PinEdit.$Shape; clearPins?: null; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "clearPins"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins: quorate.ClearPinsEdit.$Shape; resourceUtilization?: null; nodeUtilization?: null }|{ kind?: "resourceUtilization"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization: quorate.ResourceEdit.$Shape; nodeUtilization?: null }|{ kind?: "nodeUtilization"; property?: null; nodeAttribute?: null; resourceMeta?: null; resourceParams?: null; pin?: null; clearPins?: null; resourceUtilization?: null; nodeUtilization: quorate.AttributesRequest.$Shape })
-        );
-    }
-
-    interface ILayoutEdit extends quorate.LayoutEdit.$Properties {
-    }
-
-    class LayoutEdit {
-        constructor(properties?: quorate.LayoutEdit.$Properties);
-        $unknowns?: Uint8Array[];
-        addNode?: (quorate.AddNode.$Properties|null);
-        removeNode?: (quorate.RemoveNode.$Properties|null);
-        nodeAddresses?: (quorate.NodeAddresses.$Properties|null);
-        nodeVotes?: (quorate.NodeVotes.$Properties|null);
-        quorum?: (quorate.PropertyEdit.$Properties|null);
-        kind?: ("addNode"|"removeNode"|"nodeAddresses"|"nodeVotes"|"quorum");
-        static encode(message: quorate.LayoutEdit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LayoutEdit & quorate.LayoutEdit.$Shape;
-    }
-
-    namespace LayoutEdit {
-        interface $Properties {
-            addNode?: (quorate.AddNode.$Properties|null);
-            removeNode?: (quorate.RemoveNode.$Properties|null);
-            nodeAddresses?: (quorate.NodeAddresses.$Properties|null);
-            nodeVotes?: (quorate.NodeVotes.$Properties|null);
-            quorum?: (quorate.PropertyEdit.$Properties|null);
-            kind?: ("addNode"|"removeNode"|"nodeAddresses"|"nodeVotes"|"quorum");
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          addNode?: quorate.AddNode.$Shape|null;
-          removeNode?: quorate.RemoveNode.$Shape|null;
-          nodeAddresses?: quorate.NodeAddresses.$Shape|null;
-          nodeVotes?: quorate.NodeVotes.$Shape|null;
-          quorum?: quorate.PropertyEdit.$Shape|null;
-          $unknowns?: Uint8Array[];
-        } & (
-          ({ kind?: undefined; addNode?: null; removeNode?: null; nodeAddresses?: null; nodeVotes?: null; quorum?: null }|{ kind?: "addNode"; addNode: quorate.AddNode.$Shape; removeNode?: null; nodeAddresses?: null; nodeVotes?: null; quorum?: null }|{ kind?: "removeNode"; addNode?: null; removeNode: quorate.RemoveNode.$Shape; nodeAddresses?: null; nodeVotes?: null; quorum?: null }|{ kind?: "nodeAddresses"; addNode?: null; removeNode?: null; nodeAddresses: quorate.NodeAddresses.$Shape; nodeVotes?: null; quorum?: null }|{ kind?: "nodeVotes"; addNode?: null; removeNode?: null; nodeAddresses?: null; nodeVotes: quorate.NodeVotes.$Shape; quorum?: null }|{ kind?: "quorum"; addNode?: null; removeNode?: null; nodeAddresses?: null; nodeVotes?: null; quorum: quorate.PropertyEdit.$Shape })
-        );
-    }
-
-    interface IAddNode extends quorate.AddNode.$Properties {
-    }
-
-    class AddNode {
-        constructor(properties?: quorate.AddNode.$Properties);
-        $unknowns?: Uint8Array[];
-        node: string;
-        id?: (number|null);
-        addresses: string[];
-        votes?: (number|null);
-        static encode(message: quorate.AddNode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AddNode & quorate.AddNode.$Shape;
-    }
-
-    namespace AddNode {
-        interface $Properties {
-            node?: (string|null);
-            id?: (number|null);
-            addresses?: (string[]|null);
-            votes?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.AddNode.$Properties;
-    }
-
-    interface IRemoveNode extends quorate.RemoveNode.$Properties {
-    }
-
-    class RemoveNode {
-        constructor(properties?: quorate.RemoveNode.$Properties);
-        $unknowns?: Uint8Array[];
-        node: string;
-        static encode(message: quorate.RemoveNode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RemoveNode & quorate.RemoveNode.$Shape;
-    }
-
-    namespace RemoveNode {
-        interface $Properties {
-            node?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.RemoveNode.$Properties;
-    }
-
-    interface INodeAddresses extends quorate.NodeAddresses.$Properties {
-    }
-
-    class NodeAddresses {
-        constructor(properties?: quorate.NodeAddresses.$Properties);
-        $unknowns?: Uint8Array[];
-        node: string;
-        addresses: string[];
-        static encode(message: quorate.NodeAddresses.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeAddresses & quorate.NodeAddresses.$Shape;
-    }
-
-    namespace NodeAddresses {
-        interface $Properties {
-            node?: (string|null);
-            addresses?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.NodeAddresses.$Properties;
-    }
-
-    interface INodeVotes extends quorate.NodeVotes.$Properties {
-    }
-
-    class NodeVotes {
-        constructor(properties?: quorate.NodeVotes.$Properties);
-        $unknowns?: Uint8Array[];
-        node: string;
-        votes: number;
-        static encode(message: quorate.NodeVotes.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeVotes & quorate.NodeVotes.$Shape;
-    }
-
-    namespace NodeVotes {
-        interface $Properties {
-            node?: (string|null);
-            votes?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.NodeVotes.$Properties;
-    }
-
-    interface IPropertyEdit extends quorate.PropertyEdit.$Properties {
-    }
-
-    class PropertyEdit {
-        constructor(properties?: quorate.PropertyEdit.$Properties);
-        $unknowns?: Uint8Array[];
-        set: quorate.TextEntry.$Properties[];
-        remove: string[];
-        agentsSet?: (string|null);
-        static encode(message: quorate.PropertyEdit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.PropertyEdit & quorate.PropertyEdit.$Shape;
-    }
-
-    namespace PropertyEdit {
-        interface $Properties {
-            set?: (quorate.TextEntry.$Properties[]|null);
-            remove?: (string[]|null);
-            agentsSet?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.PropertyEdit.$Properties;
-    }
-
-    interface IResourceEdit extends quorate.ResourceEdit.$Properties {
-    }
-
-    class ResourceEdit {
-        constructor(properties?: quorate.ResourceEdit.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        set: quorate.TextEntry.$Properties[];
-        remove: string[];
-        static encode(message: quorate.ResourceEdit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ResourceEdit & quorate.ResourceEdit.$Shape;
-    }
-
-    namespace ResourceEdit {
-        interface $Properties {
-            resource?: (string|null);
-            set?: (quorate.TextEntry.$Properties[]|null);
-            remove?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.ResourceEdit.$Properties;
-    }
-
-    interface IPinEdit extends quorate.PinEdit.$Properties {
-    }
-
-    class PinEdit {
-        constructor(properties?: quorate.PinEdit.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        node: string;
         score: number;
-        until?: (string|null);
-        role?: (quorate.Role|null);
-        static encode(message: quorate.PinEdit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.PinEdit & quorate.PinEdit.$Shape;
+        rule?: (quorate.Rule.$Properties|null);
+        values: quorate.StringEntry.$Properties[];
+        static encode(message: quorate.AttributeSet.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AttributeSet & quorate.AttributeSet.$Shape;
     }
 
-    namespace PinEdit {
+    namespace AttributeSet {
         interface $Properties {
-            resource?: (string|null);
-            node?: (string|null);
+            id?: (string|null);
             score?: (number|null);
-            until?: (string|null);
-            role?: (quorate.Role|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.PinEdit.$Properties;
-    }
-
-    interface IClearPinsEdit extends quorate.ClearPinsEdit.$Properties {
-    }
-
-    class ClearPinsEdit {
-        constructor(properties?: quorate.ClearPinsEdit.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        node?: (string|null);
-        endedBy?: (number|null);
-        static encode(message: quorate.ClearPinsEdit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClearPinsEdit & quorate.ClearPinsEdit.$Shape;
-    }
-
-    namespace ClearPinsEdit {
-        interface $Properties {
-            resource?: (string|null);
-            node?: (string|null);
-            endedBy?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.ClearPinsEdit.$Properties;
-    }
-
-    interface IResponse extends quorate.Response.$Properties {
-    }
-
-    class Response {
-        constructor(properties?: quorate.Response.$Properties);
-        $unknowns?: Uint8Array[];
-        done?: (quorate.Done.$Properties|null);
-        state?: (quorate.StateResponse.$Properties|null);
-        history?: (quorate.HistoryResponse.$Properties|null);
-        refused?: (quorate.Refused.$Properties|null);
-        journal?: (quorate.JournalResponse.$Properties|null);
-        ran?: (quorate.RanByHand.$Properties|null);
-        joinTokens?: (quorate.JoinTokens.$Properties|null);
-        kind?: ("done"|"state"|"history"|"refused"|"journal"|"ran"|"joinTokens");
-        static encode(message: quorate.Response.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Response & quorate.Response.$Shape;
-    }
-
-    namespace Response {
-        interface $Properties {
-            done?: (quorate.Done.$Properties|null);
-            state?: (quorate.StateResponse.$Properties|null);
-            history?: (quorate.HistoryResponse.$Properties|null);
-            refused?: (quorate.Refused.$Properties|null);
-            journal?: (quorate.JournalResponse.$Properties|null);
-            ran?: (quorate.RanByHand.$Properties|null);
-            joinTokens?: (quorate.JoinTokens.$Properties|null);
-            kind?: ("done"|"state"|"history"|"refused"|"journal"|"ran"|"joinTokens");
+            rule?: (quorate.Rule.$Properties|null);
+            values?: (quorate.StringEntry.$Properties[]|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
-          done?: quorate.Done.$Shape|null;
-          state?: quorate.StateResponse.$Shape|null;
-          history?: quorate.HistoryResponse.$Shape|null;
-          refused?: quorate.Refused.$Shape|null;
-          journal?: quorate.JournalResponse.$Shape|null;
-          ran?: quorate.RanByHand.$Shape|null;
-          joinTokens?: quorate.JoinTokens.$Shape|null;
+          id?: string|null;
+          score?: number|null;
+          rule?: quorate.Rule.$Shape|null;
+          values?: quorate.StringEntry.$Shape[]|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    enum RuleBoolean {
+        RULE_BOOLEAN_UNSPECIFIED = 0,
+        RULE_BOOLEAN_AND = 1,
+        RULE_BOOLEAN_OR = 2
+    }
+
+    interface IRule extends quorate.Rule.$Properties {
+    }
+
+    class Rule {
+        constructor(properties?: quorate.Rule.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        boolean: quorate.RuleBoolean;
+        score?: (number|null);
+        scoreAttribute?: (string|null);
+        role?: (quorate.Role|null);
+        conditions: quorate.Condition.$Properties[];
+        static encode(message: quorate.Rule.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Rule & quorate.Rule.$Shape;
+    }
+
+    namespace Rule {
+        interface $Properties {
+            id?: (string|null);
+            boolean?: (quorate.RuleBoolean|null);
+            score?: (number|null);
+            scoreAttribute?: (string|null);
+            role?: (quorate.Role|null);
+            conditions?: (quorate.Condition.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          id?: string|null;
+          boolean?: quorate.RuleBoolean|null;
+          score?: number|null;
+          scoreAttribute?: string|null;
+          role?: quorate.Role|null;
+          conditions?: quorate.Condition.$Shape[]|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface ICondition extends quorate.Condition.$Properties {
+    }
+
+    class Condition {
+        constructor(properties?: quorate.Condition.$Properties);
+        $unknowns?: Uint8Array[];
+        rule?: (quorate.Rule.$Properties|null);
+        attribute?: (quorate.AttributeCondition.$Properties|null);
+        date?: (quorate.DateCondition.$Properties|null);
+        resource?: (quorate.ResourceCondition.$Properties|null);
+        operation?: (quorate.OperationCondition.$Properties|null);
+        kind?: ("rule"|"attribute"|"date"|"resource"|"operation");
+        static encode(message: quorate.Condition.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Condition & quorate.Condition.$Shape;
+    }
+
+    namespace Condition {
+        interface $Properties {
+            rule?: (quorate.Rule.$Properties|null);
+            attribute?: (quorate.AttributeCondition.$Properties|null);
+            date?: (quorate.DateCondition.$Properties|null);
+            resource?: (quorate.ResourceCondition.$Properties|null);
+            operation?: (quorate.OperationCondition.$Properties|null);
+            kind?: ("rule"|"attribute"|"date"|"resource"|"operation");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          rule?: quorate.Rule.$Shape|null;
+          attribute?: quorate.AttributeCondition.$Shape|null;
+          date?: quorate.DateCondition.$Shape|null;
+          resource?: quorate.ResourceCondition.$Shape|null;
+          operation?: quorate.OperationCondition.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; done?: null; state?: null; history?: null; refused?: null; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "done"; done: quorate.Done.$Shape; state?: null; history?: null; refused?: null; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "state"; done?: null; state: quorate.StateResponse.$Shape; history?: null; refused?: null; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "history"; done?: null; state?: null; history: quorate.HistoryResponse.$Shape; refused?: null; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "refused"; done?: null; state?: null; history?: null; refused: quorate.Refused.$Shape; journal?: null; ran?: null; joinTokens?: null }|{ kind?: "journal"; done?: null; state?: null; history?: null; refused?: null; journal: quorate.JournalResponse.$Shape; ran?: null; joinTokens?: null }|{ kind?: "ran"; done?: null; state?: null; history?: null; refused?: null; journal?: null; ran: quorate.RanByHand.$Shape; joinTokens?: null }|{ kind?: "joinTokens"; done?: null; state?: null; history?: null; refused?: null; journal?: null; ran?: null; joinTokens: quorate.JoinTokens.$Shape })
+          ({ kind?: undefined; rule?: null; attribute?: null; date?: null; resource?: null; operation?: null }|{ kind?: "rule"; rule: quorate.Rule.$Shape; attribute?: null; date?: null; resource?: null; operation?: null }|{ kind?: "attribute"; rule?: null; attribute: quorate.AttributeCondition.$Shape; date?: null; resource?: null; operation?: null }|{ kind?: "date"; rule?: null; attribute?: null; date: quorate.DateCondition.$Shape; resource?: null; operation?: null }|{ kind?: "resource"; rule?: null; attribute?: null; date?: null; resource: quorate.ResourceCondition.$Shape; operation?: null }|{ kind?: "operation"; rule?: null; attribute?: null; date?: null; resource?: null; operation: quorate.OperationCondition.$Shape })
         );
     }
 
-    interface IRanByHand extends quorate.RanByHand.$Properties {
+    enum AttributeComparison {
+        ATTRIBUTE_COMPARISON_UNSPECIFIED = 0,
+        ATTRIBUTE_COMPARISON_LT = 1,
+        ATTRIBUTE_COMPARISON_GT = 2,
+        ATTRIBUTE_COMPARISON_LTE = 3,
+        ATTRIBUTE_COMPARISON_GTE = 4,
+        ATTRIBUTE_COMPARISON_EQ = 5,
+        ATTRIBUTE_COMPARISON_NE = 6,
+        ATTRIBUTE_COMPARISON_DEFINED = 7,
+        ATTRIBUTE_COMPARISON_NOT_DEFINED = 8
     }
 
-    class RanByHand {
-        constructor(properties?: quorate.RanByHand.$Properties);
+    enum AttributeType {
+        ATTRIBUTE_TYPE_UNSPECIFIED = 0,
+        ATTRIBUTE_TYPE_STRING = 1,
+        ATTRIBUTE_TYPE_INTEGER = 2,
+        ATTRIBUTE_TYPE_NUMBER = 3,
+        ATTRIBUTE_TYPE_VERSION = 4
+    }
+
+    enum ValueSource {
+        VALUE_SOURCE_UNSPECIFIED = 0,
+        VALUE_SOURCE_LITERAL = 1,
+        VALUE_SOURCE_PARAM = 2,
+        VALUE_SOURCE_META = 3
+    }
+
+    interface IAttributeCondition extends quorate.AttributeCondition.$Properties {
+    }
+
+    class AttributeCondition {
+        constructor(properties?: quorate.AttributeCondition.$Properties);
         $unknowns?: Uint8Array[];
-        timedOut: boolean;
-        rc: number;
-        reason: string;
-        static encode(message: quorate.RanByHand.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RanByHand & quorate.RanByHand.$Shape;
+        id: string;
+        attribute: string;
+        operation: quorate.AttributeComparison;
+        type?: (quorate.AttributeType|null);
+        value?: (string|null);
+        valueSource?: (quorate.ValueSource|null);
+        static encode(message: quorate.AttributeCondition.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AttributeCondition & quorate.AttributeCondition.$Shape;
     }
 
-    namespace RanByHand {
+    namespace AttributeCondition {
         interface $Properties {
-            timedOut?: (boolean|null);
-            rc?: (number|null);
-            reason?: (string|null);
+            id?: (string|null);
+            attribute?: (string|null);
+            operation?: (quorate.AttributeComparison|null);
+            type?: (quorate.AttributeType|null);
+            value?: (string|null);
+            valueSource?: (quorate.ValueSource|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.RanByHand.$Properties;
+        type $Shape = quorate.AttributeCondition.$Properties;
     }
 
-    interface IDone extends quorate.Done.$Properties {
+    enum DateComparison {
+        DATE_COMPARISON_UNSPECIFIED = 0,
+        DATE_COMPARISON_GT = 1,
+        DATE_COMPARISON_LT = 2,
+        DATE_COMPARISON_IN_RANGE = 3,
+        DATE_COMPARISON_DATE_SPEC = 4
     }
 
-    class Done {
-        constructor(properties?: quorate.Done.$Properties);
+    interface IDateCondition extends quorate.DateCondition.$Properties {
+    }
+
+    class DateCondition {
+        constructor(properties?: quorate.DateCondition.$Properties);
         $unknowns?: Uint8Array[];
-        message: string;
-        static encode(message: quorate.Done.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Done & quorate.Done.$Shape;
+        id: string;
+        operation: quorate.DateComparison;
+        start?: (string|null);
+        end?: (string|null);
+        duration?: (quorate.StringMap.$Properties|null);
+        spec?: (quorate.StringMap.$Properties|null);
+        static encode(message: quorate.DateCondition.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.DateCondition & quorate.DateCondition.$Shape;
     }
 
-    namespace Done {
+    namespace DateCondition {
         interface $Properties {
-            message?: (string|null);
+            id?: (string|null);
+            operation?: (quorate.DateComparison|null);
+            start?: (string|null);
+            end?: (string|null);
+            duration?: (quorate.StringMap.$Properties|null);
+            spec?: (quorate.StringMap.$Properties|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.Done.$Properties;
+        type $Shape = quorate.DateCondition.$Properties;
     }
 
-    interface IStateResponse extends quorate.StateResponse.$Properties {
+    interface IResourceCondition extends quorate.ResourceCondition.$Properties {
     }
 
-    class StateResponse {
-        constructor(properties?: quorate.StateResponse.$Properties);
+    class ResourceCondition {
+        constructor(properties?: quorate.ResourceCondition.$Properties);
         $unknowns?: Uint8Array[];
-        state?: (quorate.ClusterState.$Properties|null);
-        static encode(message: quorate.StateResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StateResponse & quorate.StateResponse.$Shape;
+        id: string;
+        class?: (string|null);
+        provider?: (string|null);
+        type?: (string|null);
+        static encode(message: quorate.ResourceCondition.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ResourceCondition & quorate.ResourceCondition.$Shape;
     }
 
-    namespace StateResponse {
+    namespace ResourceCondition {
         interface $Properties {
-            state?: (quorate.ClusterState.$Properties|null);
+            id?: (string|null);
+            "class"?: (string|null);
+            provider?: (string|null);
+            type?: (string|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = {
-          state?: quorate.ClusterState.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
+        type $Shape = quorate.ResourceCondition.$Properties;
     }
 
-    interface IHistoryResponse extends quorate.HistoryResponse.$Properties {
+    interface IOperationCondition extends quorate.OperationCondition.$Properties {
     }
 
-    class HistoryResponse {
-        constructor(properties?: quorate.HistoryResponse.$Properties);
+    class OperationCondition {
+        constructor(properties?: quorate.OperationCondition.$Properties);
         $unknowns?: Uint8Array[];
-        revisions: quorate.Revision.$Properties[];
-        static encode(message: quorate.HistoryResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.HistoryResponse & quorate.HistoryResponse.$Shape;
+        id: string;
+        name: string;
+        interval?: (number|null);
+        static encode(message: quorate.OperationCondition.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationCondition & quorate.OperationCondition.$Shape;
     }
 
-    namespace HistoryResponse {
+    namespace OperationCondition {
         interface $Properties {
-            revisions?: (quorate.Revision.$Properties[]|null);
+            id?: (string|null);
+            name?: (string|null);
+            interval?: (number|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = {
-          revisions?: quorate.Revision.$Shape[]|null;
-          $unknowns?: Uint8Array[];
-        };
+        type $Shape = quorate.OperationCondition.$Properties;
     }
 
-    enum RefusalCode {
-        REFUSAL_CODE_UNSPECIFIED = 0,
-        REFUSAL_CODE_NO_SUCH_OBJECT = 1,
-        REFUSAL_CODE_NO_QUORUM = 2,
-        REFUSAL_CODE_UNSAFE = 3,
-        REFUSAL_CODE_ALREADY_SO = 4,
-        REFUSAL_CODE_CONFLICT = 5,
-        REFUSAL_CODE_INVALID = 6,
-        REFUSAL_CODE_NOT_CONNECTED = 7,
-        REFUSAL_CODE_OUTCOME_UNKNOWN = 8,
-        REFUSAL_CODE_FAILED = 9,
-        REFUSAL_CODE_NOT_PERMITTED = 10,
-        REFUSAL_CODE_TRY_AGAIN = 11
+    interface IHeartbeat extends quorate.Heartbeat.$Properties {
     }
 
-    interface IRefused extends quorate.Refused.$Properties {
-    }
-
-    class Refused {
-        constructor(properties?: quorate.Refused.$Properties);
+    class Heartbeat {
+        constructor(properties?: quorate.Heartbeat.$Properties);
         $unknowns?: Uint8Array[];
-        code: quorate.RefusalCode;
-        message: string;
-        static encode(message: quorate.Refused.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Refused & quorate.Refused.$Shape;
+        incarnation: number;
+        heard: quorate.Member.$Properties[];
+        view?: (quorate.ViewId.$Properties|null);
+        acting: boolean;
+        fit: boolean;
+        epoch: number;
+        revision?: (quorate.RevisionVersion.$Properties|null);
+        overdue: quorate.Overdue.$Properties[];
+        silent: quorate.Member.$Properties[];
+        number: number;
+        deafOn: quorate.DownLinks.$Properties[];
+        stall?: (quorate.Stall.$Properties|null);
+        watch?: (quorate.HeartbeatAcks.$Properties|null);
+        machine?: (quorate.PeerInfo.$Properties|null);
+        faults?: (quorate.NodeFaults.$Properties|null);
+        static encode(message: quorate.Heartbeat.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Heartbeat & quorate.Heartbeat.$Shape;
     }
 
-    namespace Refused {
+    namespace Heartbeat {
         interface $Properties {
-            code?: (quorate.RefusalCode|null);
-            message?: (string|null);
+            incarnation?: (number|null);
+            heard?: (quorate.Member.$Properties[]|null);
+            view?: (quorate.ViewId.$Properties|null);
+            acting?: (boolean|null);
+            fit?: (boolean|null);
+            epoch?: (number|null);
+            revision?: (quorate.RevisionVersion.$Properties|null);
+            overdue?: (quorate.Overdue.$Properties[]|null);
+            silent?: (quorate.Member.$Properties[]|null);
+            number?: (number|null);
+            deafOn?: (quorate.DownLinks.$Properties[]|null);
+            stall?: (quorate.Stall.$Properties|null);
+            watch?: (quorate.HeartbeatAcks.$Properties|null);
+            machine?: (quorate.PeerInfo.$Properties|null);
+            faults?: (quorate.NodeFaults.$Properties|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.Refused.$Properties;
+        type $Shape = quorate.Heartbeat.$Properties;
+    }
+
+    interface IPeerInfo extends quorate.PeerInfo.$Properties {
+    }
+
+    class PeerInfo {
+        constructor(properties?: quorate.PeerInfo.$Properties);
+        $unknowns?: Uint8Array[];
+        version: string;
+        clock: number;
+        featureLevel?: (number|null);
+        requiredLevel?: (number|null);
+        static encode(message: quorate.PeerInfo.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.PeerInfo & quorate.PeerInfo.$Shape;
+    }
+
+    namespace PeerInfo {
+        interface $Properties {
+            version?: (string|null);
+            clock?: (number|null);
+            featureLevel?: (number|null);
+            requiredLevel?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.PeerInfo.$Properties;
+    }
+
+    interface IHeartbeatAcks extends quorate.HeartbeatAcks.$Properties {
+    }
+
+    class HeartbeatAcks {
+        constructor(properties?: quorate.HeartbeatAcks.$Properties);
+        $unknowns?: Uint8Array[];
+        fed: boolean;
+        quorate: boolean;
+        numbers: number[];
+        quorateMs?: (number|null);
+        static encode(message: quorate.HeartbeatAcks.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.HeartbeatAcks & quorate.HeartbeatAcks.$Shape;
+    }
+
+    namespace HeartbeatAcks {
+        interface $Properties {
+            fed?: (boolean|null);
+            quorate?: (boolean|null);
+            numbers?: (number[]|null);
+            quorateMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.HeartbeatAcks.$Properties;
+    }
+
+    interface IDownLinks extends quorate.DownLinks.$Properties {
+    }
+
+    class DownLinks {
+        constructor(properties?: quorate.DownLinks.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        links: number[];
+        static encode(message: quorate.DownLinks.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.DownLinks & quorate.DownLinks.$Shape;
+    }
+
+    namespace DownLinks {
+        interface $Properties {
+            node?: (string|null);
+            links?: (number[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.DownLinks.$Properties;
     }
 
     interface IStall extends quorate.Stall.$Properties {
@@ -4151,1083 +5119,6 @@ export namespace quorate {
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.Stall.$Properties;
-    }
-
-    interface IStallReport extends quorate.StallReport.$Properties {
-    }
-
-    class StallReport {
-        constructor(properties?: quorate.StallReport.$Properties);
-        $unknowns?: Uint8Array[];
-        node: string;
-        lateMs: number;
-        time: number;
-        tokenMs: number;
-        suggestedTokenMs: number;
-        static encode(message: quorate.StallReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StallReport & quorate.StallReport.$Shape;
-    }
-
-    namespace StallReport {
-        interface $Properties {
-            node?: (string|null);
-            lateMs?: (number|null);
-            time?: (number|null);
-            tokenMs?: (number|null);
-            suggestedTokenMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.StallReport.$Properties;
-    }
-
-    interface IGetJournal extends quorate.GetJournal.$Properties {
-    }
-
-    class GetJournal {
-        constructor(properties?: quorate.GetJournal.$Properties);
-        $unknowns?: Uint8Array[];
-        since?: (number|null);
-        limit?: (number|null);
-        static encode(message: quorate.GetJournal.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.GetJournal & quorate.GetJournal.$Shape;
-    }
-
-    namespace GetJournal {
-        interface $Properties {
-            since?: (number|null);
-            limit?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.GetJournal.$Properties;
-    }
-
-    interface IJournalResponse extends quorate.JournalResponse.$Properties {
-    }
-
-    class JournalResponse {
-        constructor(properties?: quorate.JournalResponse.$Properties);
-        $unknowns?: Uint8Array[];
-        entries: quorate.JournalEntry.$Properties[];
-        static encode(message: quorate.JournalResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalResponse & quorate.JournalResponse.$Shape;
-    }
-
-    namespace JournalResponse {
-        interface $Properties {
-            entries?: (quorate.JournalEntry.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          entries?: quorate.JournalEntry.$Shape[]|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IEntryId extends quorate.EntryId.$Properties {
-    }
-
-    class EntryId {
-        constructor(properties?: quorate.EntryId.$Properties);
-        $unknowns?: Uint8Array[];
-        view?: (quorate.ViewId.$Properties|null);
-        number: number;
-        static encode(message: quorate.EntryId.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.EntryId & quorate.EntryId.$Shape;
-    }
-
-    namespace EntryId {
-        interface $Properties {
-            view?: (quorate.ViewId.$Properties|null);
-            number?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.EntryId.$Properties;
-    }
-
-    interface IJournalEntry extends quorate.JournalEntry.$Properties {
-    }
-
-    class JournalEntry {
-        constructor(properties?: quorate.JournalEntry.$Properties);
-        $unknowns?: Uint8Array[];
-        id?: (quorate.EntryId.$Properties|null);
-        time: number;
-        node: string;
-        cause?: (quorate.EntryId.$Properties|null);
-        event?: (quorate.JournalEvent.$Properties|null);
-        static encode(message: quorate.JournalEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalEntry & quorate.JournalEntry.$Shape;
-    }
-
-    namespace JournalEntry {
-        interface $Properties {
-            id?: (quorate.EntryId.$Properties|null);
-            time?: (number|null);
-            node?: (string|null);
-            cause?: (quorate.EntryId.$Properties|null);
-            event?: (quorate.JournalEvent.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          id?: quorate.EntryId.$Shape|null;
-          time?: number|null;
-          node?: string|null;
-          cause?: quorate.EntryId.$Shape|null;
-          event?: quorate.JournalEvent.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IJournalNote extends quorate.JournalNote.$Properties {
-    }
-
-    class JournalNote {
-        constructor(properties?: quorate.JournalNote.$Properties);
-        $unknowns?: Uint8Array[];
-        time: number;
-        node: string;
-        event?: (quorate.JournalEvent.$Properties|null);
-        static encode(message: quorate.JournalNote.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalNote & quorate.JournalNote.$Shape;
-    }
-
-    namespace JournalNote {
-        interface $Properties {
-            time?: (number|null);
-            node?: (string|null);
-            event?: (quorate.JournalEvent.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          time?: number|null;
-          node?: string|null;
-          event?: quorate.JournalEvent.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IJournalSpan extends quorate.JournalSpan.$Properties {
-    }
-
-    class JournalSpan {
-        constructor(properties?: quorate.JournalSpan.$Properties);
-        $unknowns?: Uint8Array[];
-        view?: (quorate.ViewId.$Properties|null);
-        first: number;
-        last: number;
-        static encode(message: quorate.JournalSpan.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalSpan & quorate.JournalSpan.$Shape;
-    }
-
-    namespace JournalSpan {
-        interface $Properties {
-            view?: (quorate.ViewId.$Properties|null);
-            first?: (number|null);
-            last?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.JournalSpan.$Properties;
-    }
-
-    interface IJournalEvent extends quorate.JournalEvent.$Properties {
-    }
-
-    class JournalEvent {
-        constructor(properties?: quorate.JournalEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        view?: (quorate.ViewEvent.$Properties|null);
-        quorum?: (quorate.QuorumEvent.$Properties|null);
-        decided?: (quorate.DecidedEvent.$Properties|null);
-        ordered?: (quorate.OrderedEvent.$Properties|null);
-        operation?: (quorate.OperationEvent.$Properties|null);
-        transitionEnded?: (quorate.TransitionEndedEvent.$Properties|null);
-        revision?: (quorate.RevisionEvent.$Properties|null);
-        fencing?: (quorate.FencingEvent.$Properties|null);
-        command?: (quorate.CommandEvent.$Properties|null);
-        stall?: (quorate.StallEvent.$Properties|null);
-        disk?: (quorate.DiskEvent.$Properties|null);
-        link?: (quorate.LinkEvent.$Properties|null);
-        stopping?: (quorate.StoppingEvent.$Properties|null);
-        awaited?: (quorate.AwaitedEvent.$Properties|null);
-        repair?: (quorate.RepairEvent.$Properties|null);
-        scheduler?: (quorate.SchedulerHealth.$Properties|null);
-        fault?: (quorate.FaultEvent.$Properties|null);
-        kind?: ("view"|"quorum"|"decided"|"ordered"|"operation"|"transitionEnded"|"revision"|"fencing"|"command"|"stall"|"disk"|"link"|"stopping"|"awaited"|"repair"|"scheduler"|"fault");
-        static encode(message: quorate.JournalEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalEvent & quorate.JournalEvent.$Shape;
-    }
-
-    namespace JournalEvent {
-        interface $Properties {
-            view?: (quorate.ViewEvent.$Properties|null);
-            quorum?: (quorate.QuorumEvent.$Properties|null);
-            decided?: (quorate.DecidedEvent.$Properties|null);
-            ordered?: (quorate.OrderedEvent.$Properties|null);
-            operation?: (quorate.OperationEvent.$Properties|null);
-            transitionEnded?: (quorate.TransitionEndedEvent.$Properties|null);
-            revision?: (quorate.RevisionEvent.$Properties|null);
-            fencing?: (quorate.FencingEvent.$Properties|null);
-            command?: (quorate.CommandEvent.$Properties|null);
-            stall?: (quorate.StallEvent.$Properties|null);
-            disk?: (quorate.DiskEvent.$Properties|null);
-            link?: (quorate.LinkEvent.$Properties|null);
-            stopping?: (quorate.StoppingEvent.$Properties|null);
-            awaited?: (quorate.AwaitedEvent.$Properties|null);
-            repair?: (quorate.RepairEvent.$Properties|null);
-            scheduler?: (quorate.SchedulerHealth.$Properties|null);
-            fault?: (quorate.FaultEvent.$Properties|null);
-            kind?: ("view"|"quorum"|"decided"|"ordered"|"operation"|"transitionEnded"|"revision"|"fencing"|"command"|"stall"|"disk"|"link"|"stopping"|"awaited"|"repair"|"scheduler"|"fault");
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          view?: quorate.ViewEvent.$Shape|null;
-          quorum?: quorate.QuorumEvent.$Shape|null;
-          decided?: quorate.DecidedEvent.$Shape|null;
-          ordered?: quorate.OrderedEvent.$Shape|null;
-          operation?: quorate.OperationEvent.$Shape|null;
-          transitionEnded?: quorate.TransitionEndedEvent.$Shape|null;
-          revision?: quorate.RevisionEvent.$Shape|null;
-          fencing?: quorate.FencingEvent.$Shape|null;
-          command?: quorate.CommandEvent.$Shape|null;
-          stall?: quorate.StallEvent.$Shape|null;
-          disk?: quorate.DiskEvent.$Shape|null;
-          link?: quorate.LinkEvent.$Shape|null;
-          stopping?: quorate.StoppingEvent.$Shape|null;
-          awaited?: quorate.AwaitedEvent.$Shape|null;
-          repair?: quorate.RepairEvent.$Shape|null;
-          scheduler?: quorate.SchedulerHealth.$Shape|null;
-          fault?: quorate.FaultEvent.$Shape|null;
-          $unknowns?: Uint8Array[];
-        } & (
-          ({ kind?: undefined; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "view"; view: quorate.ViewEvent.$Shape; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "quorum"; view?: null; quorum: quorate.QuorumEvent.$Shape; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "decided"; view?: null; quorum?: null; decided: quorate.DecidedEvent.$Shape; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "ordered"; view?: null; quorum?: null; decided?: null; ordered: quorate.OrderedEvent.$Shape; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "operation"; view?: null; quorum?: null; decided?: null; ordered?: null; operation: quorate.OperationEvent.$Shape; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "transitionEnded"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded: quorate.TransitionEndedEvent.$Shape; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "revision"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision: quorate.RevisionEvent.$Shape; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "fencing"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing: quorate.FencingEvent.$Shape; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "command"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command: quorate.CommandEvent.$Shape; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "stall"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall: quorate.StallEvent.$Shape; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "disk"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk: quorate.DiskEvent.$Shape; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "link"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link: quorate.LinkEvent.$Shape; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "stopping"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping: quorate.StoppingEvent.$Shape; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "awaited"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited: quorate.AwaitedEvent.$Shape; repair?: null; scheduler?: null; fault?: null }|{ kind?: "repair"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair: quorate.RepairEvent.$Shape; scheduler?: null; fault?: null }|{ kind?: "scheduler"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler: quorate.SchedulerHealth.$Shape; fault?: null }|{ kind?: "fault"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault: quorate.FaultEvent.$Shape })
-        );
-    }
-
-    interface IViewEvent extends quorate.ViewEvent.$Properties {
-    }
-
-    class ViewEvent {
-        constructor(properties?: quorate.ViewEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        members: string[];
-        joined: string[];
-        lost: string[];
-        left: string[];
-        static encode(message: quorate.ViewEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ViewEvent & quorate.ViewEvent.$Shape;
-    }
-
-    namespace ViewEvent {
-        interface $Properties {
-            members?: (string[]|null);
-            joined?: (string[]|null);
-            lost?: (string[]|null);
-            left?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.ViewEvent.$Properties;
-    }
-
-    interface IQuorumEvent extends quorate.QuorumEvent.$Properties {
-    }
-
-    class QuorumEvent {
-        constructor(properties?: quorate.QuorumEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        quorate: boolean;
-        note: string;
-        static encode(message: quorate.QuorumEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QuorumEvent & quorate.QuorumEvent.$Shape;
-    }
-
-    namespace QuorumEvent {
-        interface $Properties {
-            quorate?: (boolean|null);
-            note?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.QuorumEvent.$Properties;
-    }
-
-    interface IDecidedEvent extends quorate.DecidedEvent.$Properties {
-    }
-
-    class DecidedEvent {
-        constructor(properties?: quorate.DecidedEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        transition: number;
-        why: string;
-        summary: quorate.SummaryLine.$Properties[];
-        more: number;
-        static encode(message: quorate.DecidedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.DecidedEvent & quorate.DecidedEvent.$Shape;
-    }
-
-    namespace DecidedEvent {
-        interface $Properties {
-            transition?: (number|null);
-            why?: (string|null);
-            summary?: (quorate.SummaryLine.$Properties[]|null);
-            more?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          transition?: number|null;
-          why?: string|null;
-          summary?: quorate.SummaryLine.$Shape[]|null;
-          more?: number|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    enum Change {
-        CHANGE_UNSPECIFIED = 0,
-        CHANGE_FENCE = 1,
-        CHANGE_START = 2,
-        CHANGE_STOP = 3,
-        CHANGE_MOVE = 4,
-        CHANGE_RESTART = 5,
-        CHANGE_RECOVER = 6,
-        CHANGE_PROMOTE = 7,
-        CHANGE_DEMOTE = 8,
-        CHANGE_LEAVE = 9,
-        CHANGE_MIGRATE = 10,
-        CHANGE_RELOAD = 11,
-        CHANGE_UNFENCE = 12
-    }
-
-    interface ISummaryLine extends quorate.SummaryLine.$Properties {
-    }
-
-    class SummaryLine {
-        constructor(properties?: quorate.SummaryLine.$Properties);
-        $unknowns?: Uint8Array[];
-        change: quorate.Change;
-        subject: string;
-        from?: (string|null);
-        to?: (string|null);
-        because: quorate.Reason.$Properties[];
-        static encode(message: quorate.SummaryLine.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.SummaryLine & quorate.SummaryLine.$Shape;
-    }
-
-    namespace SummaryLine {
-        interface $Properties {
-            change?: (quorate.Change|null);
-            subject?: (string|null);
-            from?: (string|null);
-            to?: (string|null);
-            because?: (quorate.Reason.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          change?: quorate.Change|null;
-          subject?: string|null;
-          from?: string|null;
-          to?: string|null;
-          because?: quorate.Reason.$Shape[]|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IReason extends quorate.Reason.$Properties {
-    }
-
-    class Reason {
-        constructor(properties?: quorate.Reason.$Properties);
-        $unknowns?: Uint8Array[];
-        highestScore?: (quorate.ReasonFacts.$Properties|null);
-        nodeUnavailable?: (quorate.ReasonFacts.$Properties|null);
-        constraint?: (quorate.ReasonFacts.$Properties|null);
-        stickiness?: (quorate.ReasonFacts.$Properties|null);
-        failures?: (quorate.ReasonFacts.$Properties|null);
-        noNode?: (quorate.ReasonFacts.$Properties|null);
-        operationFailed?: (quorate.ReasonFacts.$Properties|null);
-        unclean?: (quorate.ReasonFacts.$Properties|null);
-        option?: (quorate.ReasonFacts.$Properties|null);
-        requested?: (quorate.ReasonFacts.$Properties|null);
-        follows?: (quorate.ReasonFacts.$Properties|null);
-        followed?: (quorate.ReasonFacts.$Properties|null);
-        handsOff?: (quorate.ReasonFacts.$Properties|null);
-        orphan?: (quorate.ReasonFacts.$Properties|null);
-        enoughCopies?: (quorate.ReasonFacts.$Properties|null);
-        nodeFull?: (quorate.ReasonFacts.$Properties|null);
-        copyStays?: (quorate.ReasonFacts.$Properties|null);
-        order?: (quorate.ReasonFacts.$Properties|null);
-        severalActive?: (quorate.ReasonFacts.$Properties|null);
-        parametersChanged?: (quorate.ReasonFacts.$Properties|null);
-        interrupted?: (quorate.ReasonFacts.$Properties|null);
-        waitsForFencing?: (quorate.ReasonFacts.$Properties|null);
-        waitsForNode?: (quorate.ReasonFacts.$Properties|null);
-        noQuorum?: (quorate.ReasonFacts.$Properties|null);
-        noFenceDevice?: (quorate.ReasonFacts.$Properties|null);
-        unknown?: (quorate.ReasonFacts.$Properties|null);
-        unwatched?: (quorate.ReasonFacts.$Properties|null);
-        notWanted?: (quorate.ReasonFacts.$Properties|null);
-        alike?: (quorate.ReasonFacts.$Properties|null);
-        onlyNode?: (quorate.ReasonFacts.$Properties|null);
-        ticket?: (quorate.ReasonFacts.$Properties|null);
-        nodeHealth?: (quorate.ReasonFacts.$Properties|null);
-        shutdownLock?: (quorate.ReasonFacts.$Properties|null);
-        notExclusive?: (quorate.ReasonFacts.$Properties|null);
-        remoteNode?: (quorate.ReasonFacts.$Properties|null);
-        noCapacity?: (quorate.ReasonFacts.$Properties|null);
-        promotionScore?: (quorate.ReasonFacts.$Properties|null);
-        promoted?: (quorate.ReasonFacts.$Properties|null);
-        wouldReturn?: (quorate.ReasonFacts.$Properties|null);
-        waitsForLease?: (quorate.ReasonFacts.$Properties|null);
-        kind?: ("highestScore"|"nodeUnavailable"|"constraint"|"stickiness"|"failures"|"noNode"|"operationFailed"|"unclean"|"option"|"requested"|"follows"|"followed"|"handsOff"|"orphan"|"enoughCopies"|"nodeFull"|"copyStays"|"order"|"severalActive"|"parametersChanged"|"interrupted"|"waitsForFencing"|"waitsForNode"|"noQuorum"|"noFenceDevice"|"unknown"|"unwatched"|"notWanted"|"alike"|"onlyNode"|"ticket"|"nodeHealth"|"shutdownLock"|"notExclusive"|"remoteNode"|"noCapacity"|"promotionScore"|"promoted"|"wouldReturn"|"waitsForLease");
-        static encode(message: quorate.Reason.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Reason & quorate.Reason.$Shape;
-    }
-
-    namespace Reason {
-        interface $Properties {
-            highestScore?: (quorate.ReasonFacts.$Properties|null);
-            nodeUnavailable?: (quorate.ReasonFacts.$Properties|null);
-            constraint?: (quorate.ReasonFacts.$Properties|null);
-            stickiness?: (quorate.ReasonFacts.$Properties|null);
-            failures?: (quorate.ReasonFacts.$Properties|null);
-            noNode?: (quorate.ReasonFacts.$Properties|null);
-            operationFailed?: (quorate.ReasonFacts.$Properties|null);
-            unclean?: (quorate.ReasonFacts.$Properties|null);
-            option?: (quorate.ReasonFacts.$Properties|null);
-            requested?: (quorate.ReasonFacts.$Properties|null);
-            follows?: (quorate.ReasonFacts.$Properties|null);
-            followed?: (quorate.ReasonFacts.$Properties|null);
-            handsOff?: (quorate.ReasonFacts.$Properties|null);
-            orphan?: (quorate.ReasonFacts.$Properties|null);
-            enoughCopies?: (quorate.ReasonFacts.$Properties|null);
-            nodeFull?: (quorate.ReasonFacts.$Properties|null);
-            copyStays?: (quorate.ReasonFacts.$Properties|null);
-            order?: (quorate.ReasonFacts.$Properties|null);
-            severalActive?: (quorate.ReasonFacts.$Properties|null);
-            parametersChanged?: (quorate.ReasonFacts.$Properties|null);
-            interrupted?: (quorate.ReasonFacts.$Properties|null);
-            waitsForFencing?: (quorate.ReasonFacts.$Properties|null);
-            waitsForNode?: (quorate.ReasonFacts.$Properties|null);
-            noQuorum?: (quorate.ReasonFacts.$Properties|null);
-            noFenceDevice?: (quorate.ReasonFacts.$Properties|null);
-            unknown?: (quorate.ReasonFacts.$Properties|null);
-            unwatched?: (quorate.ReasonFacts.$Properties|null);
-            notWanted?: (quorate.ReasonFacts.$Properties|null);
-            alike?: (quorate.ReasonFacts.$Properties|null);
-            onlyNode?: (quorate.ReasonFacts.$Properties|null);
-            ticket?: (quorate.ReasonFacts.$Properties|null);
-            nodeHealth?: (quorate.ReasonFacts.$Properties|null);
-            shutdownLock?: (quorate.ReasonFacts.$Properties|null);
-            notExclusive?: (quorate.ReasonFacts.$Properties|null);
-            remoteNode?: (quorate.ReasonFacts.$Properties|null);
-            noCapacity?: (quorate.ReasonFacts.$Properties|null);
-            promotionScore?: (quorate.ReasonFacts.$Properties|null);
-            promoted?: (quorate.ReasonFacts.$Properties|null);
-            wouldReturn?: (quorate.ReasonFacts.$Properties|null);
-            waitsForLease?: (quorate.ReasonFacts.$Properties|null);
-            kind?: ("highestScore"|"nodeUnavailable"|"constraint"|"stickiness"|"failures"|"noNode"|"operationFailed"|"unclean"|"option"|"requested"|"follows"|"followed"|"handsOff"|"orphan"|"enoughCopies"|"nodeFull"|"copyStays"|"order"|"severalActive"|"parametersChanged"|"interrupted"|"waitsForFencing"|"waitsForNode"|"noQuorum"|"noFenceDevice"|"unknown"|"unwatched"|"notWanted"|"alike"|"onlyNode"|"ticket"|"nodeHealth"|"shutdownLock"|"notExclusive"|"remoteNode"|"noCapacity"|"promotionScore"|"promoted"|"wouldReturn"|"waitsForLease");
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          highestScore?: quorate.ReasonFacts.$Shape|null;
-          nodeUnavailable?: quorate.ReasonFacts.$Shape|null;
-          constraint?: quorate.ReasonFacts.$Shape|null;
-          stickiness?: quorate.ReasonFacts.$Shape|null;
-          failures?: quorate.ReasonFacts.$Shape|null;
-          noNode?: quorate.ReasonFacts.$Shape|null;
-          operationFailed?: quorate.ReasonFacts.$Shape|null;
-          unclean?: quorate.ReasonFacts.$Shape|null;
-          option?: quorate.ReasonFacts.$Shape|null;
-          requested?: quorate.ReasonFacts.$Shape|null;
-          follows?: quorate.ReasonFacts.$Shape|null;
-          followed?: quorate.ReasonFacts.$Shape|null;
-          handsOff?: quorate.ReasonFacts.$Shape|null;
-          orphan?: quorate.ReasonFacts.$Shape|null;
-          enoughCopies?: quorate.ReasonFacts.$Shape|null;
-          nodeFull?: quorate.ReasonFacts.$Shape|null;
-          copyStays?: quorate.ReasonFacts.$Shape|null;
-          order?: quorate.ReasonFacts.$Shape|null;
-          severalActive?: quorate.ReasonFacts.$Shape|null;
-          parametersChanged?: quorate.ReasonFacts.$Shape|null;
-          interrupted?: quorate.ReasonFacts.$Shape|null;
-          waitsForFencing?: quorate.ReasonFacts.$Shape|null;
-          waitsForNode?: quorate.ReasonFacts.$Shape|null;
-          noQuorum?: quorate.ReasonFacts.$Shape|null;
-          noFenceDevice?: quorate.ReasonFacts.$Shape|null;
-          unknown?: quorate.ReasonFacts.$Shape|null;
-          unwatched?: quorate.ReasonFacts.$Shape|null;
-          notWanted?: quorate.ReasonFacts.$Shape|null;
-          alike?: quorate.ReasonFacts.$Shape|null;
-          onlyNode?: quorate.ReasonFacts.$Shape|null;
-          ticket?: quorate.ReasonFacts.$Shape|null;
-          nodeHealth?: quorate.ReasonFacts.$Shape|null;
-          shutdownLock?: quorate.ReasonFacts.$Shape|null;
-          notExclusive?: quorate.ReasonFacts.$Shape|null;
-          remoteNode?: quorate.ReasonFacts.$Shape|null;
-          noCapacity?: quorate.ReasonFacts.$Shape|null;
-          promotionScore?: quorate.ReasonFacts.$Shape|null;
-          promoted?: quorate.ReasonFacts.$Shape|null;
-          wouldReturn?: quorate.ReasonFacts.$Shape|null;
-          waitsForLease?: quorate.ReasonFacts.$Shape|null;
-          $unknowns?: Uint8Array[];
-        } & (
-          ({ kind?: undefined; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "highestScore"; highestScore: quorate.ReasonFacts.$Shape; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "nodeUnavailable"; highestScore?: null; nodeUnavailable: quorate.ReasonFacts.$Shape; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "constraint"; highestScore?: null; nodeUnavailable?: null; constraint: quorate.ReasonFacts.$Shape; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "stickiness"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness: quorate.ReasonFacts.$Shape; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "failures"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures: quorate.ReasonFacts.$Shape; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "noNode"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode: quorate.ReasonFacts.$Shape; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "operationFailed"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed: quorate.ReasonFacts.$Shape; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "unclean"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean: quorate.ReasonFacts.$Shape; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "option"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option: quorate.ReasonFacts.$Shape; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "requested"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested: quorate.ReasonFacts.$Shape; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "follows"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows: quorate.ReasonFacts.$Shape; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "followed"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed: quorate.ReasonFacts.$Shape; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "handsOff"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff: quorate.ReasonFacts.$Shape; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "orphan"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan: quorate.ReasonFacts.$Shape; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "enoughCopies"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies: quorate.ReasonFacts.$Shape; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "nodeFull"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull: quorate.ReasonFacts.$Shape; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "copyStays"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays: quorate.ReasonFacts.$Shape; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "order"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order: quorate.ReasonFacts.$Shape; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "severalActive"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive: quorate.ReasonFacts.$Shape; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "parametersChanged"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged: quorate.ReasonFacts.$Shape; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "interrupted"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted: quorate.ReasonFacts.$Shape; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "waitsForFencing"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing: quorate.ReasonFacts.$Shape; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "waitsForNode"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode: quorate.ReasonFacts.$Shape; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "noQuorum"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum: quorate.ReasonFacts.$Shape; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "noFenceDevice"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice: quorate.ReasonFacts.$Shape; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "unknown"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown: quorate.ReasonFacts.$Shape; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "unwatched"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched: quorate.ReasonFacts.$Shape; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "notWanted"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted: quorate.ReasonFacts.$Shape; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "alike"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike: quorate.ReasonFacts.$Shape; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "onlyNode"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode: quorate.ReasonFacts.$Shape; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "ticket"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket: quorate.ReasonFacts.$Shape; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "nodeHealth"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth: quorate.ReasonFacts.$Shape; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "shutdownLock"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock: quorate.ReasonFacts.$Shape; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "notExclusive"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive: quorate.ReasonFacts.$Shape; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "remoteNode"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode: quorate.ReasonFacts.$Shape; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "noCapacity"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity: quorate.ReasonFacts.$Shape; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "promotionScore"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore: quorate.ReasonFacts.$Shape; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "promoted"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted: quorate.ReasonFacts.$Shape; wouldReturn?: null; waitsForLease?: null }|{ kind?: "wouldReturn"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn: quorate.ReasonFacts.$Shape; waitsForLease?: null }|{ kind?: "waitsForLease"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease: quorate.ReasonFacts.$Shape })
-        );
-    }
-
-    interface IReasonFacts extends quorate.ReasonFacts.$Properties {
-    }
-
-    class ReasonFacts {
-        constructor(properties?: quorate.ReasonFacts.$Properties);
-        $unknowns?: Uint8Array[];
-        node: string;
-        resource: string;
-        id: string;
-        why: string;
-        what: string;
-        operation: string;
-        word: string;
-        option: string;
-        value: string;
-        policy: string;
-        score: number;
-        count: number;
-        threshold: number;
-        max: number;
-        nodes: string[];
-        ticket: string;
-        static encode(message: quorate.ReasonFacts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ReasonFacts & quorate.ReasonFacts.$Shape;
-    }
-
-    namespace ReasonFacts {
-        interface $Properties {
-            node?: (string|null);
-            resource?: (string|null);
-            id?: (string|null);
-            why?: (string|null);
-            what?: (string|null);
-            operation?: (string|null);
-            word?: (string|null);
-            option?: (string|null);
-            value?: (string|null);
-            policy?: (string|null);
-            score?: (number|null);
-            count?: (number|null);
-            threshold?: (number|null);
-            max?: (number|null);
-            nodes?: (string[]|null);
-            ticket?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.ReasonFacts.$Properties;
-    }
-
-    interface IOrderedEvent extends quorate.OrderedEvent.$Properties {
-    }
-
-    class OrderedEvent {
-        constructor(properties?: quorate.OrderedEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        actions: quorate.OrderedAction.$Properties[];
-        static encode(message: quorate.OrderedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OrderedEvent & quorate.OrderedEvent.$Shape;
-    }
-
-    namespace OrderedEvent {
-        interface $Properties {
-            actions?: (quorate.OrderedAction.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.OrderedEvent.$Properties;
-    }
-
-    interface IOrderedAction extends quorate.OrderedAction.$Properties {
-    }
-
-    class OrderedAction {
-        constructor(properties?: quorate.OrderedAction.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        operation: string;
-        interval: number;
-        node: string;
-        static encode(message: quorate.OrderedAction.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OrderedAction & quorate.OrderedAction.$Shape;
-    }
-
-    namespace OrderedAction {
-        interface $Properties {
-            resource?: (string|null);
-            operation?: (string|null);
-            interval?: (number|null);
-            node?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.OrderedAction.$Properties;
-    }
-
-    interface IOperationEvent extends quorate.OperationEvent.$Properties {
-    }
-
-    class OperationEvent {
-        constructor(properties?: quorate.OperationEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        operation: string;
-        interval: number;
-        node: string;
-        outcome: quorate.OperationOutcome;
-        rc: number;
-        expectedRc: number;
-        exitReason: string;
-        execMs: number;
-        queueMs: number;
-        static encode(message: quorate.OperationEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationEvent & quorate.OperationEvent.$Shape;
-    }
-
-    namespace OperationEvent {
-        interface $Properties {
-            resource?: (string|null);
-            operation?: (string|null);
-            interval?: (number|null);
-            node?: (string|null);
-            outcome?: (quorate.OperationOutcome|null);
-            rc?: (number|null);
-            expectedRc?: (number|null);
-            exitReason?: (string|null);
-            execMs?: (number|null);
-            queueMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.OperationEvent.$Properties;
-    }
-
-    enum TransitionEnd {
-        TRANSITION_END_UNSPECIFIED = 0,
-        TRANSITION_END_COMPLETE = 1,
-        TRANSITION_END_FAILED = 2,
-        TRANSITION_END_STOPPED = 3
-    }
-
-    interface ITransitionEndedEvent extends quorate.TransitionEndedEvent.$Properties {
-    }
-
-    class TransitionEndedEvent {
-        constructor(properties?: quorate.TransitionEndedEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        transition: number;
-        how: quorate.TransitionEnd;
-        why: string;
-        looks: number;
-        static encode(message: quorate.TransitionEndedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TransitionEndedEvent & quorate.TransitionEndedEvent.$Shape;
-    }
-
-    namespace TransitionEndedEvent {
-        interface $Properties {
-            transition?: (number|null);
-            how?: (quorate.TransitionEnd|null);
-            why?: (string|null);
-            looks?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.TransitionEndedEvent.$Properties;
-    }
-
-    interface IRevisionEvent extends quorate.RevisionEvent.$Properties {
-    }
-
-    class RevisionEvent {
-        constructor(properties?: quorate.RevisionEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        version?: (quorate.RevisionVersion.$Properties|null);
-        author: string;
-        comment: string;
-        time: number;
-        orphaned: boolean;
-        static encode(message: quorate.RevisionEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RevisionEvent & quorate.RevisionEvent.$Shape;
-    }
-
-    namespace RevisionEvent {
-        interface $Properties {
-            version?: (quorate.RevisionVersion.$Properties|null);
-            author?: (string|null);
-            comment?: (string|null);
-            time?: (number|null);
-            orphaned?: (boolean|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.RevisionEvent.$Properties;
-    }
-
-    interface IFencingEvent extends quorate.FencingEvent.$Properties {
-    }
-
-    class FencingEvent {
-        constructor(properties?: quorate.FencingEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        record?: (quorate.FencingRecord.$Properties|null);
-        static encode(message: quorate.FencingEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FencingEvent & quorate.FencingEvent.$Shape;
-    }
-
-    namespace FencingEvent {
-        interface $Properties {
-            record?: (quorate.FencingRecord.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.FencingEvent.$Properties;
-    }
-
-    interface ICommandEvent extends quorate.CommandEvent.$Properties {
-    }
-
-    class CommandEvent {
-        constructor(properties?: quorate.CommandEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        author: string;
-        command?: (quorate.AskedCommand.$Properties|null);
-        refused?: (quorate.Refused.$Properties|null);
-        static encode(message: quorate.CommandEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CommandEvent & quorate.CommandEvent.$Shape;
-    }
-
-    namespace CommandEvent {
-        interface $Properties {
-            author?: (string|null);
-            command?: (quorate.AskedCommand.$Properties|null);
-            refused?: (quorate.Refused.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.CommandEvent.$Properties;
-    }
-
-    interface IAskedCommand extends quorate.AskedCommand.$Properties {
-    }
-
-    class AskedCommand {
-        constructor(properties?: quorate.AskedCommand.$Properties);
-        $unknowns?: Uint8Array[];
-        request: string;
-        resource?: (string|null);
-        node?: (string|null);
-        to?: (string|null);
-        from?: (string|null);
-        names: string[];
-        comment: string;
-        static encode(message: quorate.AskedCommand.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AskedCommand & quorate.AskedCommand.$Shape;
-    }
-
-    namespace AskedCommand {
-        interface $Properties {
-            request?: (string|null);
-            resource?: (string|null);
-            node?: (string|null);
-            to?: (string|null);
-            from?: (string|null);
-            names?: (string[]|null);
-            comment?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.AskedCommand.$Properties;
-    }
-
-    interface IStallEvent extends quorate.StallEvent.$Properties {
-    }
-
-    class StallEvent {
-        constructor(properties?: quorate.StallEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        lateMs: number;
-        tokenMs: number;
-        suggestedTokenMs: number;
-        static encode(message: quorate.StallEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StallEvent & quorate.StallEvent.$Shape;
-    }
-
-    namespace StallEvent {
-        interface $Properties {
-            lateMs?: (number|null);
-            tokenMs?: (number|null);
-            suggestedTokenMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.StallEvent.$Properties;
-    }
-
-    enum DiskPart {
-        DISK_PART_UNSPECIFIED = 0,
-        DISK_PART_EPOCH = 1,
-        DISK_PART_CONFIGURATION = 2,
-        DISK_PART_JOURNAL = 3,
-        DISK_PART_STATE = 4
-    }
-
-    enum DiskCondition {
-        DISK_CONDITION_UNSPECIFIED = 0,
-        DISK_CONDITION_DAMAGED = 1,
-        DISK_CONDITION_REFUSES = 2,
-        DISK_CONDITION_WORKS = 3
-    }
-
-    interface IDiskEvent extends quorate.DiskEvent.$Properties {
-    }
-
-    class DiskEvent {
-        constructor(properties?: quorate.DiskEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        what: quorate.DiskPart;
-        condition: quorate.DiskCondition;
-        detail: string;
-        static encode(message: quorate.DiskEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.DiskEvent & quorate.DiskEvent.$Shape;
-    }
-
-    namespace DiskEvent {
-        interface $Properties {
-            what?: (quorate.DiskPart|null);
-            condition?: (quorate.DiskCondition|null);
-            detail?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.DiskEvent.$Properties;
-    }
-
-    interface ILinkEvent extends quorate.LinkEvent.$Properties {
-    }
-
-    class LinkEvent {
-        constructor(properties?: quorate.LinkEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        peer: string;
-        link: number;
-        up: boolean;
-        static encode(message: quorate.LinkEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LinkEvent & quorate.LinkEvent.$Shape;
-    }
-
-    namespace LinkEvent {
-        interface $Properties {
-            peer?: (string|null);
-            link?: (number|null);
-            up?: (boolean|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.LinkEvent.$Properties;
-    }
-
-    interface IStoppingEvent extends quorate.StoppingEvent.$Properties {
-    }
-
-    class StoppingEvent {
-        constructor(properties?: quorate.StoppingEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        static encode(message: quorate.StoppingEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StoppingEvent & quorate.StoppingEvent.$Shape;
-    }
-
-    namespace StoppingEvent {
-        interface $Properties {
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.StoppingEvent.$Properties;
-    }
-
-    interface IFaultEvent extends quorate.FaultEvent.$Properties {
-    }
-
-    class FaultEvent {
-        constructor(properties?: quorate.FaultEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        peer: string;
-        message: string;
-        static encode(message: quorate.FaultEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FaultEvent & quorate.FaultEvent.$Shape;
-    }
-
-    namespace FaultEvent {
-        interface $Properties {
-            peer?: (string|null);
-            message?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.FaultEvent.$Properties;
-    }
-
-    interface IAwaitedEvent extends quorate.AwaitedEvent.$Properties {
-    }
-
-    class AwaitedEvent {
-        constructor(properties?: quorate.AwaitedEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        peer: string;
-        forMs: number;
-        static encode(message: quorate.AwaitedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AwaitedEvent & quorate.AwaitedEvent.$Shape;
-    }
-
-    namespace AwaitedEvent {
-        interface $Properties {
-            peer?: (string|null);
-            forMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.AwaitedEvent.$Properties;
-    }
-
-    interface IRepairEvent extends quorate.RepairEvent.$Properties {
-    }
-
-    class RepairEvent {
-        constructor(properties?: quorate.RepairEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        what: string;
-        how: quorate.RepairOutcome;
-        why: string;
-        tookMs: number;
-        static encode(message: quorate.RepairEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RepairEvent & quorate.RepairEvent.$Shape;
-    }
-
-    namespace RepairEvent {
-        interface $Properties {
-            resource?: (string|null);
-            what?: (string|null);
-            how?: (quorate.RepairOutcome|null);
-            why?: (string|null);
-            tookMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.RepairEvent.$Properties;
-    }
-
-    enum RepairOutcome {
-        REPAIR_OUTCOME_UNSPECIFIED = 0,
-        REPAIR_OUTCOME_REPAIRED = 1,
-        REPAIR_OUTCOME_FAILED = 2,
-        REPAIR_OUTCOME_LEFT = 3
-    }
-
-    interface IHeartbeat extends quorate.Heartbeat.$Properties {
-    }
-
-    class Heartbeat {
-        constructor(properties?: quorate.Heartbeat.$Properties);
-        $unknowns?: Uint8Array[];
-        incarnation: number;
-        heard: quorate.Member.$Properties[];
-        view?: (quorate.ViewId.$Properties|null);
-        acting: boolean;
-        fit: boolean;
-        epoch: number;
-        revision?: (quorate.RevisionVersion.$Properties|null);
-        overdue: quorate.Overdue.$Properties[];
-        silent: quorate.Member.$Properties[];
-        number: number;
-        deafOn: quorate.DeafLinks.$Properties[];
-        stall?: (quorate.Stall.$Properties|null);
-        watch?: (quorate.Watch.$Properties|null);
-        machine?: (quorate.MachineWord.$Properties|null);
-        faults?: (quorate.NodeFaults.$Properties|null);
-        static encode(message: quorate.Heartbeat.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Heartbeat & quorate.Heartbeat.$Shape;
-    }
-
-    namespace Heartbeat {
-        interface $Properties {
-            incarnation?: (number|null);
-            heard?: (quorate.Member.$Properties[]|null);
-            view?: (quorate.ViewId.$Properties|null);
-            acting?: (boolean|null);
-            fit?: (boolean|null);
-            epoch?: (number|null);
-            revision?: (quorate.RevisionVersion.$Properties|null);
-            overdue?: (quorate.Overdue.$Properties[]|null);
-            silent?: (quorate.Member.$Properties[]|null);
-            number?: (number|null);
-            deafOn?: (quorate.DeafLinks.$Properties[]|null);
-            stall?: (quorate.Stall.$Properties|null);
-            watch?: (quorate.Watch.$Properties|null);
-            machine?: (quorate.MachineWord.$Properties|null);
-            faults?: (quorate.NodeFaults.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.Heartbeat.$Properties;
-    }
-
-    interface IMachineWord extends quorate.MachineWord.$Properties {
-    }
-
-    class MachineWord {
-        constructor(properties?: quorate.MachineWord.$Properties);
-        $unknowns?: Uint8Array[];
-        version: string;
-        clock: number;
-        featureLevel?: (number|null);
-        requiredLevel?: (number|null);
-        static encode(message: quorate.MachineWord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MachineWord & quorate.MachineWord.$Shape;
-    }
-
-    namespace MachineWord {
-        interface $Properties {
-            version?: (string|null);
-            clock?: (number|null);
-            featureLevel?: (number|null);
-            requiredLevel?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.MachineWord.$Properties;
-    }
-
-    interface IWatch extends quorate.Watch.$Properties {
-    }
-
-    class Watch {
-        constructor(properties?: quorate.Watch.$Properties);
-        $unknowns?: Uint8Array[];
-        fed: boolean;
-        quorate: boolean;
-        numbers: number[];
-        quorateMs?: (number|null);
-        static encode(message: quorate.Watch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Watch & quorate.Watch.$Shape;
-    }
-
-    namespace Watch {
-        interface $Properties {
-            fed?: (boolean|null);
-            quorate?: (boolean|null);
-            numbers?: (number[]|null);
-            quorateMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.Watch.$Properties;
-    }
-
-    interface IDeafLinks extends quorate.DeafLinks.$Properties {
-    }
-
-    class DeafLinks {
-        constructor(properties?: quorate.DeafLinks.$Properties);
-        $unknowns?: Uint8Array[];
-        node: string;
-        links: number[];
-        static encode(message: quorate.DeafLinks.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.DeafLinks & quorate.DeafLinks.$Shape;
-    }
-
-    namespace DeafLinks {
-        interface $Properties {
-            node?: (string|null);
-            links?: (number[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.DeafLinks.$Properties;
     }
 
     interface IOverdue extends quorate.Overdue.$Properties {
@@ -5276,7 +5167,7 @@ export namespace quorate {
     class NodeFault {
         constructor(properties?: quorate.NodeFault.$Properties);
         $unknowns?: Uint8Array[];
-        kind: quorate.NodeFault.Kind;
+        kind: quorate.FaultKind;
         subject: string;
         static encode(message: quorate.NodeFault.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeFault & quorate.NodeFault.$Shape;
@@ -5284,21 +5175,21 @@ export namespace quorate {
 
     namespace NodeFault {
         interface $Properties {
-            kind?: (quorate.NodeFault.Kind|null);
+            kind?: (quorate.FaultKind|null);
             subject?: (string|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.NodeFault.$Properties;
+    }
 
-        enum Kind {
-            KIND_UNSPECIFIED = 0,
-            CONNECTION = 1,
-            UNRESPONSIVE = 2,
-            DISK = 3,
-            EXECUTOR = 4,
-            LEASE = 5,
-            STORAGE = 6
-        }
+    enum FaultKind {
+        FAULT_KIND_UNSPECIFIED = 0,
+        FAULT_KIND_CONNECTION = 1,
+        FAULT_KIND_UNRESPONSIVE = 2,
+        FAULT_KIND_DISK = 3,
+        FAULT_KIND_EXECUTOR = 4,
+        FAULT_KIND_LEASE = 5,
+        FAULT_KIND_STORAGE = 6
     }
 
     interface IClientFrame extends quorate.ClientFrame.$Properties {
@@ -5310,7 +5201,7 @@ export namespace quorate {
         hello?: (quorate.ClientHello.$Properties|null);
         request?: (quorate.ClientRequest.$Properties|null);
         watch?: (quorate.ClientWatch.$Properties|null);
-        invite?: (quorate.ClientInvite.$Properties|null);
+        invite?: (quorate.ClientGenerateToken.$Properties|null);
         kind?: ("hello"|"request"|"watch"|"invite");
         static encode(message: quorate.ClientFrame.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClientFrame & quorate.ClientFrame.$Shape;
@@ -5321,7 +5212,7 @@ export namespace quorate {
             hello?: (quorate.ClientHello.$Properties|null);
             request?: (quorate.ClientRequest.$Properties|null);
             watch?: (quorate.ClientWatch.$Properties|null);
-            invite?: (quorate.ClientInvite.$Properties|null);
+            invite?: (quorate.ClientGenerateToken.$Properties|null);
             kind?: ("hello"|"request"|"watch"|"invite");
             $unknowns?: Uint8Array[];
         }
@@ -5329,10 +5220,10 @@ export namespace quorate {
           hello?: quorate.ClientHello.$Shape|null;
           request?: quorate.ClientRequest.$Shape|null;
           watch?: quorate.ClientWatch.$Shape|null;
-          invite?: quorate.ClientInvite.$Shape|null;
+          invite?: quorate.ClientGenerateToken.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; hello?: null; request?: null; watch?: null; invite?: null }|{ kind?: "hello"; hello: quorate.ClientHello.$Shape; request?: null; watch?: null; invite?: null }|{ kind?: "request"; hello?: null; request: quorate.ClientRequest.$Shape; watch?: null; invite?: null }|{ kind?: "watch"; hello?: null; request?: null; watch: quorate.ClientWatch.$Shape; invite?: null }|{ kind?: "invite"; hello?: null; request?: null; watch?: null; invite: quorate.ClientInvite.$Shape })
+          ({ kind?: undefined; hello?: null; request?: null; watch?: null; invite?: null }|{ kind?: "hello"; hello: quorate.ClientHello.$Shape; request?: null; watch?: null; invite?: null }|{ kind?: "request"; hello?: null; request: quorate.ClientRequest.$Shape; watch?: null; invite?: null }|{ kind?: "watch"; hello?: null; request?: null; watch: quorate.ClientWatch.$Shape; invite?: null }|{ kind?: "invite"; hello?: null; request?: null; watch?: null; invite: quorate.ClientGenerateToken.$Shape })
         );
     }
 
@@ -5405,23 +5296,23 @@ export namespace quorate {
         type $Shape = quorate.ClientWatch.$Properties;
     }
 
-    interface IClientInvite extends quorate.ClientInvite.$Properties {
+    interface IClientGenerateToken extends quorate.ClientGenerateToken.$Properties {
     }
 
-    class ClientInvite {
-        constructor(properties?: quorate.ClientInvite.$Properties);
+    class ClientGenerateToken {
+        constructor(properties?: quorate.ClientGenerateToken.$Properties);
         $unknowns?: Uint8Array[];
         id: number;
-        static encode(message: quorate.ClientInvite.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClientInvite & quorate.ClientInvite.$Shape;
+        static encode(message: quorate.ClientGenerateToken.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClientGenerateToken & quorate.ClientGenerateToken.$Shape;
     }
 
-    namespace ClientInvite {
+    namespace ClientGenerateToken {
         interface $Properties {
             id?: (number|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.ClientInvite.$Properties;
+        type $Shape = quorate.ClientGenerateToken.$Properties;
     }
 
     interface IServerFrame extends quorate.ServerFrame.$Properties {
@@ -5556,7 +5447,7 @@ export namespace quorate {
     class JoinFrame {
         constructor(properties?: quorate.JoinFrame.$Properties);
         $unknowns?: Uint8Array[];
-        question?: (quorate.JoinQuestion.$Properties|null);
+        question?: (quorate.JoinRequest.$Properties|null);
         welcome?: (quorate.JoinWelcome.$Properties|null);
         refused?: (quorate.JoinRefused.$Properties|null);
         kind?: ("question"|"welcome"|"refused");
@@ -5566,37 +5457,37 @@ export namespace quorate {
 
     namespace JoinFrame {
         interface $Properties {
-            question?: (quorate.JoinQuestion.$Properties|null);
+            question?: (quorate.JoinRequest.$Properties|null);
             welcome?: (quorate.JoinWelcome.$Properties|null);
             refused?: (quorate.JoinRefused.$Properties|null);
             kind?: ("question"|"welcome"|"refused");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
-          question?: quorate.JoinQuestion.$Shape|null;
+          question?: quorate.JoinRequest.$Shape|null;
           welcome?: quorate.JoinWelcome.$Shape|null;
           refused?: quorate.JoinRefused.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; question?: null; welcome?: null; refused?: null }|{ kind?: "question"; question: quorate.JoinQuestion.$Shape; welcome?: null; refused?: null }|{ kind?: "welcome"; question?: null; welcome: quorate.JoinWelcome.$Shape; refused?: null }|{ kind?: "refused"; question?: null; welcome?: null; refused: quorate.JoinRefused.$Shape })
+          ({ kind?: undefined; question?: null; welcome?: null; refused?: null }|{ kind?: "question"; question: quorate.JoinRequest.$Shape; welcome?: null; refused?: null }|{ kind?: "welcome"; question?: null; welcome: quorate.JoinWelcome.$Shape; refused?: null }|{ kind?: "refused"; question?: null; welcome?: null; refused: quorate.JoinRefused.$Shape })
         );
     }
 
-    interface IJoinQuestion extends quorate.JoinQuestion.$Properties {
+    interface IJoinRequest extends quorate.JoinRequest.$Properties {
     }
 
-    class JoinQuestion {
-        constructor(properties?: quorate.JoinQuestion.$Properties);
+    class JoinRequest {
+        constructor(properties?: quorate.JoinRequest.$Properties);
         $unknowns?: Uint8Array[];
         major: number;
         minor: number;
         node: string;
         addresses: string[];
-        static encode(message: quorate.JoinQuestion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JoinQuestion & quorate.JoinQuestion.$Shape;
+        static encode(message: quorate.JoinRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JoinRequest & quorate.JoinRequest.$Shape;
     }
 
-    namespace JoinQuestion {
+    namespace JoinRequest {
         interface $Properties {
             major?: (number|null);
             minor?: (number|null);
@@ -5604,7 +5495,7 @@ export namespace quorate {
             addresses?: (string[]|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.JoinQuestion.$Properties;
+        type $Shape = quorate.JoinRequest.$Properties;
     }
 
     interface IJoinWelcome extends quorate.JoinWelcome.$Properties {
@@ -5618,7 +5509,7 @@ export namespace quorate {
         tokenMs: number;
         port: number;
         linkMode: quorate.LinkMode;
-        layout?: (quorate.Layout.$Properties|null);
+        layout?: (quorate.MembershipConfig.$Properties|null);
         knownKeyIds: string[];
         static encode(message: quorate.JoinWelcome.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JoinWelcome & quorate.JoinWelcome.$Shape;
@@ -5631,7 +5522,7 @@ export namespace quorate {
             tokenMs?: (number|null);
             port?: (number|null);
             linkMode?: (quorate.LinkMode|null);
-            layout?: (quorate.Layout.$Properties|null);
+            layout?: (quorate.MembershipConfig.$Properties|null);
             knownKeyIds?: (string[]|null);
             $unknowns?: Uint8Array[];
         }
@@ -5641,7 +5532,7 @@ export namespace quorate {
           tokenMs?: number|null;
           port?: number|null;
           linkMode?: quorate.LinkMode|null;
-          layout?: quorate.Layout.$Shape|null;
+          layout?: quorate.MembershipConfig.$Shape|null;
           knownKeyIds?: string[]|null;
           $unknowns?: Uint8Array[];
         };
@@ -5672,6 +5563,96 @@ export namespace quorate {
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.JoinRefused.$Properties;
+    }
+
+    interface IOperationSpec extends quorate.OperationSpec.$Properties {
+    }
+
+    class OperationSpec {
+        constructor(properties?: quorate.OperationSpec.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        agent?: (quorate.AgentName.$Properties|null);
+        operation: string;
+        interval: number;
+        timeoutMs: number;
+        params: quorate.StringEntry.$Properties[];
+        static encode(message: quorate.OperationSpec.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationSpec & quorate.OperationSpec.$Shape;
+    }
+
+    namespace OperationSpec {
+        interface $Properties {
+            resource?: (string|null);
+            agent?: (quorate.AgentName.$Properties|null);
+            operation?: (string|null);
+            interval?: (number|null);
+            timeoutMs?: (number|null);
+            params?: (quorate.StringEntry.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.OperationSpec.$Properties;
+    }
+
+    interface IFenceAgentSpec extends quorate.FenceAgentSpec.$Properties {
+    }
+
+    class FenceAgentSpec {
+        constructor(properties?: quorate.FenceAgentSpec.$Properties);
+        $unknowns?: Uint8Array[];
+        device: string;
+        agent: string;
+        action: string;
+        timeoutMs: number;
+        params: quorate.StringEntry.$Properties[];
+        static encode(message: quorate.FenceAgentSpec.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FenceAgentSpec & quorate.FenceAgentSpec.$Shape;
+    }
+
+    namespace FenceAgentSpec {
+        interface $Properties {
+            device?: (string|null);
+            agent?: (string|null);
+            action?: (string|null);
+            timeoutMs?: (number|null);
+            params?: (quorate.StringEntry.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.FenceAgentSpec.$Properties;
+    }
+
+    enum AgentOutcome {
+        AGENT_OUTCOME_UNSPECIFIED = 0,
+        AGENT_OUTCOME_EXITED = 1,
+        AGENT_OUTCOME_TIMED_OUT = 2,
+        AGENT_OUTCOME_NOT_RUN = 3
+    }
+
+    interface IFenceAgentResult extends quorate.FenceAgentResult.$Properties {
+    }
+
+    class FenceAgentResult {
+        constructor(properties?: quorate.FenceAgentResult.$Properties);
+        $unknowns?: Uint8Array[];
+        kind: quorate.AgentOutcome;
+        rc: number;
+        output: string;
+        exitReason: string;
+        execMs: number;
+        static encode(message: quorate.FenceAgentResult.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FenceAgentResult & quorate.FenceAgentResult.$Shape;
+    }
+
+    namespace FenceAgentResult {
+        interface $Properties {
+            kind?: (quorate.AgentOutcome|null);
+            rc?: (number|null);
+            output?: (string|null);
+            exitReason?: (string|null);
+            execMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.FenceAgentResult.$Properties;
     }
 
     interface IPeerFrame extends quorate.PeerFrame.$Properties {
@@ -5822,7 +5803,7 @@ export namespace quorate {
         fetchRevision?: (quorate.FetchRevision.$Properties|null);
         revision?: (quorate.RevisionMessage.$Properties|null);
         fetchTable?: (quorate.ViewOnly.$Properties|null);
-        table?: (quorate.Table.$Properties|null);
+        table?: (quorate.StatusMessage.$Properties|null);
         snapshot?: (quorate.Snapshot.$Properties|null);
         changeStatus?: (quorate.ChangeStatus.$Properties|null);
         writeRevision?: (quorate.WriteRevision.$Properties|null);
@@ -5837,15 +5818,15 @@ export namespace quorate {
         response?: (quorate.PeerResponse.$Properties|null);
         requestShutdown?: (quorate.ViewOnly.$Properties|null);
         grantShutdown?: (quorate.ViewOnly.$Properties|null);
-        tellRevision?: (quorate.TellRevision.$Properties|null);
+        tellRevision?: (quorate.NotifyRevision.$Properties|null);
         journal?: (quorate.JournalEntries.$Properties|null);
         journalSpans?: (quorate.JournalSpans.$Properties|null);
         fetchJournal?: (quorate.JournalSpans.$Properties|null);
         fetchedJournal?: (quorate.JournalEntries.$Properties|null);
         journalNotes?: (quorate.JournalNotes.$Properties|null);
-        tellFenced?: (quorate.TellFenced.$Properties|null);
-        guarded?: (quorate.Guarded.$Properties|null);
-        bequest?: (quorate.Bequest.$Properties|null);
+        tellFenced?: (quorate.NotifyFenced.$Properties|null);
+        guarded?: (quorate.WatchdogArmed.$Properties|null);
+        bequest?: (quorate.HandoverData.$Properties|null);
         kind?: ("propose"|"promise"|"refuse"|"install"|"leave"|"report"|"fetchRevision"|"revision"|"fetchTable"|"table"|"snapshot"|"changeStatus"|"writeRevision"|"acknowledge"|"recovered"|"execute"|"cancel"|"executed"|"executeFence"|"executedFence"|"request"|"response"|"requestShutdown"|"grantShutdown"|"tellRevision"|"journal"|"journalSpans"|"fetchJournal"|"fetchedJournal"|"journalNotes"|"tellFenced"|"guarded"|"bequest");
         static encode(message: quorate.PeerMessage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.PeerMessage & quorate.PeerMessage.$Shape;
@@ -5862,7 +5843,7 @@ export namespace quorate {
             fetchRevision?: (quorate.FetchRevision.$Properties|null);
             revision?: (quorate.RevisionMessage.$Properties|null);
             fetchTable?: (quorate.ViewOnly.$Properties|null);
-            table?: (quorate.Table.$Properties|null);
+            table?: (quorate.StatusMessage.$Properties|null);
             snapshot?: (quorate.Snapshot.$Properties|null);
             changeStatus?: (quorate.ChangeStatus.$Properties|null);
             writeRevision?: (quorate.WriteRevision.$Properties|null);
@@ -5877,15 +5858,15 @@ export namespace quorate {
             response?: (quorate.PeerResponse.$Properties|null);
             requestShutdown?: (quorate.ViewOnly.$Properties|null);
             grantShutdown?: (quorate.ViewOnly.$Properties|null);
-            tellRevision?: (quorate.TellRevision.$Properties|null);
+            tellRevision?: (quorate.NotifyRevision.$Properties|null);
             journal?: (quorate.JournalEntries.$Properties|null);
             journalSpans?: (quorate.JournalSpans.$Properties|null);
             fetchJournal?: (quorate.JournalSpans.$Properties|null);
             fetchedJournal?: (quorate.JournalEntries.$Properties|null);
             journalNotes?: (quorate.JournalNotes.$Properties|null);
-            tellFenced?: (quorate.TellFenced.$Properties|null);
-            guarded?: (quorate.Guarded.$Properties|null);
-            bequest?: (quorate.Bequest.$Properties|null);
+            tellFenced?: (quorate.NotifyFenced.$Properties|null);
+            guarded?: (quorate.WatchdogArmed.$Properties|null);
+            bequest?: (quorate.HandoverData.$Properties|null);
             kind?: ("propose"|"promise"|"refuse"|"install"|"leave"|"report"|"fetchRevision"|"revision"|"fetchTable"|"table"|"snapshot"|"changeStatus"|"writeRevision"|"acknowledge"|"recovered"|"execute"|"cancel"|"executed"|"executeFence"|"executedFence"|"request"|"response"|"requestShutdown"|"grantShutdown"|"tellRevision"|"journal"|"journalSpans"|"fetchJournal"|"fetchedJournal"|"journalNotes"|"tellFenced"|"guarded"|"bequest");
             $unknowns?: Uint8Array[];
         }
@@ -5899,7 +5880,7 @@ export namespace quorate {
           fetchRevision?: quorate.FetchRevision.$Shape|null;
           revision?: quorate.RevisionMessage.$Shape|null;
           fetchTable?: quorate.ViewOnly.$Shape|null;
-          table?: quorate.Table.$Shape|null;
+          table?: quorate.StatusMessage.$Shape|null;
           snapshot?: quorate.Snapshot.$Shape|null;
           changeStatus?: quorate.ChangeStatus.$Shape|null;
           writeRevision?: quorate.WriteRevision.$Shape|null;
@@ -5914,61 +5895,61 @@ export namespace quorate {
           response?: quorate.PeerResponse.$Shape|null;
           requestShutdown?: quorate.ViewOnly.$Shape|null;
           grantShutdown?: quorate.ViewOnly.$Shape|null;
-          tellRevision?: quorate.TellRevision.$Shape|null;
+          tellRevision?: quorate.NotifyRevision.$Shape|null;
           journal?: quorate.JournalEntries.$Shape|null;
           journalSpans?: quorate.JournalSpans.$Shape|null;
           fetchJournal?: quorate.JournalSpans.$Shape|null;
           fetchedJournal?: quorate.JournalEntries.$Shape|null;
           journalNotes?: quorate.JournalNotes.$Shape|null;
-          tellFenced?: quorate.TellFenced.$Shape|null;
-          guarded?: quorate.Guarded.$Shape|null;
-          bequest?: quorate.Bequest.$Shape|null;
+          tellFenced?: quorate.NotifyFenced.$Shape|null;
+          guarded?: quorate.WatchdogArmed.$Shape|null;
+          bequest?: quorate.HandoverData.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "propose"; propose: quorate.Propose.$Shape; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "promise"; propose?: null; promise: quorate.Promise.$Shape; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "refuse"; propose?: null; promise?: null; refuse: quorate.Refuse.$Shape; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "install"; propose?: null; promise?: null; refuse?: null; install: quorate.Install.$Shape; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "leave"; propose?: null; promise?: null; refuse?: null; install?: null; leave: quorate.Leave.$Shape; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "report"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report: quorate.Report.$Shape; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "fetchRevision"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision: quorate.FetchRevision.$Shape; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "revision"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision: quorate.RevisionMessage.$Shape; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "fetchTable"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable: quorate.ViewOnly.$Shape; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "table"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table: quorate.Table.$Shape; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "snapshot"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot: quorate.Snapshot.$Shape; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "changeStatus"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus: quorate.ChangeStatus.$Shape; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "writeRevision"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision: quorate.WriteRevision.$Shape; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "acknowledge"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge: quorate.Acknowledge.$Shape; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "recovered"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered: quorate.Recovered.$Shape; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "execute"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute: quorate.Execute.$Shape; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "cancel"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel: quorate.Cancel.$Shape; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "executed"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed: quorate.Executed.$Shape; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "executeFence"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence: quorate.ExecuteFence.$Shape; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "executedFence"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence: quorate.ExecutedFence.$Shape; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "request"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request: quorate.PeerRequest.$Shape; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "response"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response: quorate.PeerResponse.$Shape; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "requestShutdown"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown: quorate.ViewOnly.$Shape; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "grantShutdown"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown: quorate.ViewOnly.$Shape; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "tellRevision"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision: quorate.TellRevision.$Shape; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "journal"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal: quorate.JournalEntries.$Shape; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "journalSpans"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans: quorate.JournalSpans.$Shape; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "fetchJournal"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal: quorate.JournalSpans.$Shape; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "fetchedJournal"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal: quorate.JournalEntries.$Shape; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "journalNotes"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes: quorate.JournalNotes.$Shape; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "tellFenced"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced: quorate.TellFenced.$Shape; guarded?: null; bequest?: null }|{ kind?: "guarded"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded: quorate.Guarded.$Shape; bequest?: null }|{ kind?: "bequest"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest: quorate.Bequest.$Shape })
+          ({ kind?: undefined; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "propose"; propose: quorate.Propose.$Shape; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "promise"; propose?: null; promise: quorate.Promise.$Shape; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "refuse"; propose?: null; promise?: null; refuse: quorate.Refuse.$Shape; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "install"; propose?: null; promise?: null; refuse?: null; install: quorate.Install.$Shape; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "leave"; propose?: null; promise?: null; refuse?: null; install?: null; leave: quorate.Leave.$Shape; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "report"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report: quorate.Report.$Shape; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "fetchRevision"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision: quorate.FetchRevision.$Shape; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "revision"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision: quorate.RevisionMessage.$Shape; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "fetchTable"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable: quorate.ViewOnly.$Shape; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "table"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table: quorate.StatusMessage.$Shape; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "snapshot"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot: quorate.Snapshot.$Shape; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "changeStatus"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus: quorate.ChangeStatus.$Shape; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "writeRevision"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision: quorate.WriteRevision.$Shape; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "acknowledge"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge: quorate.Acknowledge.$Shape; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "recovered"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered: quorate.Recovered.$Shape; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "execute"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute: quorate.Execute.$Shape; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "cancel"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel: quorate.Cancel.$Shape; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "executed"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed: quorate.Executed.$Shape; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "executeFence"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence: quorate.ExecuteFence.$Shape; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "executedFence"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence: quorate.ExecutedFence.$Shape; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "request"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request: quorate.PeerRequest.$Shape; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "response"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response: quorate.PeerResponse.$Shape; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "requestShutdown"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown: quorate.ViewOnly.$Shape; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "grantShutdown"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown: quorate.ViewOnly.$Shape; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "tellRevision"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision: quorate.NotifyRevision.$Shape; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "journal"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal: quorate.JournalEntries.$Shape; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "journalSpans"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans: quorate.JournalSpans.$Shape; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "fetchJournal"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal: quorate.JournalSpans.$Shape; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "fetchedJournal"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal: quorate.JournalEntries.$Shape; journalNotes?: null; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "journalNotes"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes: quorate.JournalNotes.$Shape; tellFenced?: null; guarded?: null; bequest?: null }|{ kind?: "tellFenced"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced: quorate.NotifyFenced.$Shape; guarded?: null; bequest?: null }|{ kind?: "guarded"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded: quorate.WatchdogArmed.$Shape; bequest?: null }|{ kind?: "bequest"; propose?: null; promise?: null; refuse?: null; install?: null; leave?: null; report?: null; fetchRevision?: null; revision?: null; fetchTable?: null; table?: null; snapshot?: null; changeStatus?: null; writeRevision?: null; acknowledge?: null; recovered?: null; execute?: null; cancel?: null; executed?: null; executeFence?: null; executedFence?: null; request?: null; response?: null; requestShutdown?: null; grantShutdown?: null; tellRevision?: null; journal?: null; journalSpans?: null; fetchJournal?: null; fetchedJournal?: null; journalNotes?: null; tellFenced?: null; guarded?: null; bequest: quorate.HandoverData.$Shape })
         );
     }
 
-    interface IGuarded extends quorate.Guarded.$Properties {
+    interface IWatchdogArmed extends quorate.WatchdogArmed.$Properties {
     }
 
-    class Guarded {
-        constructor(properties?: quorate.Guarded.$Properties);
+    class WatchdogArmed {
+        constructor(properties?: quorate.WatchdogArmed.$Properties);
         $unknowns?: Uint8Array[];
         view?: (quorate.ViewId.$Properties|null);
         watchdogMs: number;
-        static encode(message: quorate.Guarded.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Guarded & quorate.Guarded.$Shape;
+        static encode(message: quorate.WatchdogArmed.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WatchdogArmed & quorate.WatchdogArmed.$Shape;
     }
 
-    namespace Guarded {
+    namespace WatchdogArmed {
         interface $Properties {
             view?: (quorate.ViewId.$Properties|null);
             watchdogMs?: (number|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.Guarded.$Properties;
+        type $Shape = quorate.WatchdogArmed.$Properties;
     }
 
-    interface IBequest extends quorate.Bequest.$Properties {
+    interface IHandoverData extends quorate.HandoverData.$Properties {
     }
 
-    class Bequest {
-        constructor(properties?: quorate.Bequest.$Properties);
+    class HandoverData {
+        constructor(properties?: quorate.HandoverData.$Properties);
         $unknowns?: Uint8Array[];
         resource: string;
         text: string;
-        static encode(message: quorate.Bequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Bequest & quorate.Bequest.$Shape;
+        static encode(message: quorate.HandoverData.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.HandoverData & quorate.HandoverData.$Shape;
     }
 
-    namespace Bequest {
+    namespace HandoverData {
         interface $Properties {
             resource?: (string|null);
             text?: (string|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.Bequest.$Properties;
+        type $Shape = quorate.HandoverData.$Properties;
     }
 
     interface IPropose extends quorate.Propose.$Properties {
@@ -6074,37 +6055,37 @@ export namespace quorate {
         type $Shape = quorate.Leave.$Properties;
     }
 
-    interface ITellFenced extends quorate.TellFenced.$Properties {
+    interface INotifyFenced extends quorate.NotifyFenced.$Properties {
     }
 
-    class TellFenced {
-        constructor(properties?: quorate.TellFenced.$Properties);
+    class NotifyFenced {
+        constructor(properties?: quorate.NotifyFenced.$Properties);
         $unknowns?: Uint8Array[];
         incarnation: number;
-        static encode(message: quorate.TellFenced.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TellFenced & quorate.TellFenced.$Shape;
+        static encode(message: quorate.NotifyFenced.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NotifyFenced & quorate.NotifyFenced.$Shape;
     }
 
-    namespace TellFenced {
+    namespace NotifyFenced {
         interface $Properties {
             incarnation?: (number|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.TellFenced.$Properties;
+        type $Shape = quorate.NotifyFenced.$Properties;
     }
 
-    interface ITellRevision extends quorate.TellRevision.$Properties {
+    interface INotifyRevision extends quorate.NotifyRevision.$Properties {
     }
 
-    class TellRevision {
-        constructor(properties?: quorate.TellRevision.$Properties);
+    class NotifyRevision {
+        constructor(properties?: quorate.NotifyRevision.$Properties);
         $unknowns?: Uint8Array[];
         revision?: (quorate.Revision.$Properties|null);
-        static encode(message: quorate.TellRevision.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TellRevision & quorate.TellRevision.$Shape;
+        static encode(message: quorate.NotifyRevision.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NotifyRevision & quorate.NotifyRevision.$Shape;
     }
 
-    namespace TellRevision {
+    namespace NotifyRevision {
         interface $Properties {
             revision?: (quorate.Revision.$Properties|null);
             $unknowns?: Uint8Array[];
@@ -6136,11 +6117,11 @@ export namespace quorate {
         type $Shape = quorate.Report.$Properties;
     }
 
-    enum Memory {
-        MEMORY_UNSPECIFIED = 0,
-        MEMORY_WHOLE = 1,
-        MEMORY_BLANK = 2,
-        MEMORY_DAMAGED = 3
+    enum StorageHealth {
+        STORAGE_HEALTH_UNSPECIFIED = 0,
+        STORAGE_HEALTH_WHOLE = 1,
+        STORAGE_HEALTH_BLANK = 2,
+        STORAGE_HEALTH_DAMAGED = 3
     }
 
     interface IRecovered extends quorate.Recovered.$Properties {
@@ -6172,15 +6153,15 @@ export namespace quorate {
         $unknowns?: Uint8Array[];
         revision?: (quorate.RevisionVersion.$Properties|null);
         versions: quorate.RevisionVersion.$Properties[];
-        memory: quorate.Memory;
+        memory: quorate.StorageHealth;
         damage: string[];
         own?: (quorate.NodeStatus.$Properties|null);
         tableView?: (quorate.ViewId.$Properties|null);
         tableNumber: number;
-        endings: quorate.Ending.$Properties[];
+        endings: quorate.PeerExit.$Properties[];
         highestCallId: number;
-        lastHeard: quorate.LastHeard.$Properties[];
-        sentHere: quorate.SentHere.$Properties[];
+        lastHeard: quorate.LastSeen.$Properties[];
+        sentHere: quorate.UnconfirmedMigration.$Properties[];
         static encode(message: quorate.MemberReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MemberReport & quorate.MemberReport.$Shape;
     }
@@ -6189,85 +6170,85 @@ export namespace quorate {
         interface $Properties {
             revision?: (quorate.RevisionVersion.$Properties|null);
             versions?: (quorate.RevisionVersion.$Properties[]|null);
-            memory?: (quorate.Memory|null);
+            memory?: (quorate.StorageHealth|null);
             damage?: (string[]|null);
             own?: (quorate.NodeStatus.$Properties|null);
             tableView?: (quorate.ViewId.$Properties|null);
             tableNumber?: (number|null);
-            endings?: (quorate.Ending.$Properties[]|null);
+            endings?: (quorate.PeerExit.$Properties[]|null);
             highestCallId?: (number|null);
-            lastHeard?: (quorate.LastHeard.$Properties[]|null);
-            sentHere?: (quorate.SentHere.$Properties[]|null);
+            lastHeard?: (quorate.LastSeen.$Properties[]|null);
+            sentHere?: (quorate.UnconfirmedMigration.$Properties[]|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.MemberReport.$Properties;
     }
 
-    interface ISentHere extends quorate.SentHere.$Properties {
+    interface IUnconfirmedMigration extends quorate.UnconfirmedMigration.$Properties {
     }
 
-    class SentHere {
-        constructor(properties?: quorate.SentHere.$Properties);
+    class UnconfirmedMigration {
+        constructor(properties?: quorate.UnconfirmedMigration.$Properties);
         $unknowns?: Uint8Array[];
         node: string;
         incarnation: number;
         operations: string[];
-        static encode(message: quorate.SentHere.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.SentHere & quorate.SentHere.$Shape;
+        static encode(message: quorate.UnconfirmedMigration.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.UnconfirmedMigration & quorate.UnconfirmedMigration.$Shape;
     }
 
-    namespace SentHere {
+    namespace UnconfirmedMigration {
         interface $Properties {
             node?: (string|null);
             incarnation?: (number|null);
             operations?: (string[]|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.SentHere.$Properties;
+        type $Shape = quorate.UnconfirmedMigration.$Properties;
     }
 
-    interface ILastHeard extends quorate.LastHeard.$Properties {
+    interface ILastSeen extends quorate.LastSeen.$Properties {
     }
 
-    class LastHeard {
-        constructor(properties?: quorate.LastHeard.$Properties);
+    class LastSeen {
+        constructor(properties?: quorate.LastSeen.$Properties);
         $unknowns?: Uint8Array[];
         node: string;
         agoMs: number;
-        static encode(message: quorate.LastHeard.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LastHeard & quorate.LastHeard.$Shape;
+        static encode(message: quorate.LastSeen.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LastSeen & quorate.LastSeen.$Shape;
     }
 
-    namespace LastHeard {
+    namespace LastSeen {
         interface $Properties {
             node?: (string|null);
             agoMs?: (number|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.LastHeard.$Properties;
+        type $Shape = quorate.LastSeen.$Properties;
     }
 
-    interface IEnding extends quorate.Ending.$Properties {
+    interface IPeerExit extends quorate.PeerExit.$Properties {
     }
 
-    class Ending {
-        constructor(properties?: quorate.Ending.$Properties);
+    class PeerExit {
+        constructor(properties?: quorate.PeerExit.$Properties);
         $unknowns?: Uint8Array[];
         node: string;
         incarnation: number;
         agoMs: number;
-        static encode(message: quorate.Ending.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Ending & quorate.Ending.$Shape;
+        static encode(message: quorate.PeerExit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.PeerExit & quorate.PeerExit.$Shape;
     }
 
-    namespace Ending {
+    namespace PeerExit {
         interface $Properties {
             node?: (string|null);
             incarnation?: (number|null);
             agoMs?: (number|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.Ending.$Properties;
+        type $Shape = quorate.PeerExit.$Properties;
     }
 
     interface IFetchRevision extends quorate.FetchRevision.$Properties {
@@ -6316,19 +6297,19 @@ export namespace quorate {
         };
     }
 
-    interface ITable extends quorate.Table.$Properties {
+    interface IStatusMessage extends quorate.StatusMessage.$Properties {
     }
 
-    class Table {
-        constructor(properties?: quorate.Table.$Properties);
+    class StatusMessage {
+        constructor(properties?: quorate.StatusMessage.$Properties);
         $unknowns?: Uint8Array[];
         view?: (quorate.ViewId.$Properties|null);
         table?: (quorate.ClusterStatus.$Properties|null);
-        static encode(message: quorate.Table.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Table & quorate.Table.$Shape;
+        static encode(message: quorate.StatusMessage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StatusMessage & quorate.StatusMessage.$Shape;
     }
 
-    namespace Table {
+    namespace StatusMessage {
         interface $Properties {
             view?: (quorate.ViewId.$Properties|null);
             table?: (quorate.ClusterStatus.$Properties|null);
@@ -6404,11 +6385,11 @@ export namespace quorate {
         constructor(properties?: quorate.StatusChange.$Properties);
         $unknowns?: Uint8Array[];
         operation?: (quorate.OperationChange.$Properties|null);
-        forgetOperations?: (quorate.ForgetOperationsChange.$Properties|null);
+        forgetOperations?: (quorate.ClearOperationsChange.$Properties|null);
         attributes?: (quorate.AttributesRequest.$Properties|null);
         node?: (quorate.NodeChange.$Properties|null);
         fencing?: (quorate.FencingChange.$Properties|null);
-        wishes?: (quorate.WishesChange.$Properties|null);
+        wishes?: (quorate.OneShotRequestsChange.$Properties|null);
         requestApplied?: (quorate.RequestAppliedChange.$Properties|null);
         quorum?: (quorate.QuorumChange.$Properties|null);
         watchdog?: (quorate.WatchdogChange.$Properties|null);
@@ -6422,11 +6403,11 @@ export namespace quorate {
     namespace StatusChange {
         interface $Properties {
             operation?: (quorate.OperationChange.$Properties|null);
-            forgetOperations?: (quorate.ForgetOperationsChange.$Properties|null);
+            forgetOperations?: (quorate.ClearOperationsChange.$Properties|null);
             attributes?: (quorate.AttributesRequest.$Properties|null);
             node?: (quorate.NodeChange.$Properties|null);
             fencing?: (quorate.FencingChange.$Properties|null);
-            wishes?: (quorate.WishesChange.$Properties|null);
+            wishes?: (quorate.OneShotRequestsChange.$Properties|null);
             requestApplied?: (quorate.RequestAppliedChange.$Properties|null);
             quorum?: (quorate.QuorumChange.$Properties|null);
             watchdog?: (quorate.WatchdogChange.$Properties|null);
@@ -6437,11 +6418,11 @@ export namespace quorate {
         }
         type $Shape = {
           operation?: quorate.OperationChange.$Shape|null;
-          forgetOperations?: quorate.ForgetOperationsChange.$Shape|null;
+          forgetOperations?: quorate.ClearOperationsChange.$Shape|null;
           attributes?: quorate.AttributesRequest.$Shape|null;
           node?: quorate.NodeChange.$Shape|null;
           fencing?: quorate.FencingChange.$Shape|null;
-          wishes?: quorate.WishesChange.$Shape|null;
+          wishes?: quorate.OneShotRequestsChange.$Shape|null;
           requestApplied?: quorate.RequestAppliedChange.$Shape|null;
           quorum?: quorate.QuorumChange.$Shape|null;
           watchdog?: quorate.WatchdogChange.$Shape|null;
@@ -6449,7 +6430,7 @@ export namespace quorate {
           scheduler?: quorate.SchedulerHealth.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "operation"; operation: quorate.OperationChange.$Shape; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "forgetOperations"; operation?: null; forgetOperations: quorate.ForgetOperationsChange.$Shape; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "attributes"; operation?: null; forgetOperations?: null; attributes: quorate.AttributesRequest.$Shape; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "node"; operation?: null; forgetOperations?: null; attributes?: null; node: quorate.NodeChange.$Shape; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "fencing"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing: quorate.FencingChange.$Shape; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "wishes"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes: quorate.WishesChange.$Shape; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "requestApplied"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied: quorate.RequestAppliedChange.$Shape; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "quorum"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum: quorate.QuorumChange.$Shape; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "watchdog"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog: quorate.WatchdogChange.$Shape; leases?: null; scheduler?: null }|{ kind?: "leases"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases: quorate.LeasesChange.$Shape; scheduler?: null }|{ kind?: "scheduler"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler: quorate.SchedulerHealth.$Shape })
+          ({ kind?: undefined; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "operation"; operation: quorate.OperationChange.$Shape; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "forgetOperations"; operation?: null; forgetOperations: quorate.ClearOperationsChange.$Shape; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "attributes"; operation?: null; forgetOperations?: null; attributes: quorate.AttributesRequest.$Shape; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "node"; operation?: null; forgetOperations?: null; attributes?: null; node: quorate.NodeChange.$Shape; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "fencing"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing: quorate.FencingChange.$Shape; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "wishes"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes: quorate.OneShotRequestsChange.$Shape; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "requestApplied"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied: quorate.RequestAppliedChange.$Shape; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "quorum"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum: quorate.QuorumChange.$Shape; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "watchdog"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog: quorate.WatchdogChange.$Shape; leases?: null; scheduler?: null }|{ kind?: "leases"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases: quorate.LeasesChange.$Shape; scheduler?: null }|{ kind?: "scheduler"; operation?: null; forgetOperations?: null; attributes?: null; node?: null; fencing?: null; wishes?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler: quorate.SchedulerHealth.$Shape })
         );
     }
 
@@ -6459,14 +6440,14 @@ export namespace quorate {
     class LeasesChange {
         constructor(properties?: quorate.LeasesChange.$Properties);
         $unknowns?: Uint8Array[];
-        word?: (quorate.LeaseWord.$Properties|null);
+        word?: (quorate.LeaseStatus.$Properties|null);
         static encode(message: quorate.LeasesChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LeasesChange & quorate.LeasesChange.$Shape;
     }
 
     namespace LeasesChange {
         interface $Properties {
-            word?: (quorate.LeaseWord.$Properties|null);
+            word?: (quorate.LeaseStatus.$Properties|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.LeasesChange.$Properties;
@@ -6499,14 +6480,14 @@ export namespace quorate {
     class QuorumChange {
         constructor(properties?: quorate.QuorumChange.$Properties);
         $unknowns?: Uint8Array[];
-        word?: (quorate.QuorumWord.$Properties|null);
+        word?: (quorate.QuorumStatus.$Properties|null);
         static encode(message: quorate.QuorumChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QuorumChange & quorate.QuorumChange.$Shape;
     }
 
     namespace QuorumChange {
         interface $Properties {
-            word?: (quorate.QuorumWord.$Properties|null);
+            word?: (quorate.QuorumStatus.$Properties|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.QuorumChange.$Properties;
@@ -6535,25 +6516,25 @@ export namespace quorate {
         type $Shape = quorate.OperationChange.$Properties;
     }
 
-    interface IForgetOperationsChange extends quorate.ForgetOperationsChange.$Properties {
+    interface IClearOperationsChange extends quorate.ClearOperationsChange.$Properties {
     }
 
-    class ForgetOperationsChange {
-        constructor(properties?: quorate.ForgetOperationsChange.$Properties);
+    class ClearOperationsChange {
+        constructor(properties?: quorate.ClearOperationsChange.$Properties);
         $unknowns?: Uint8Array[];
         node: string;
         keys: string[];
-        static encode(message: quorate.ForgetOperationsChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ForgetOperationsChange & quorate.ForgetOperationsChange.$Shape;
+        static encode(message: quorate.ClearOperationsChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClearOperationsChange & quorate.ClearOperationsChange.$Shape;
     }
 
-    namespace ForgetOperationsChange {
+    namespace ClearOperationsChange {
         interface $Properties {
             node?: (string|null);
             keys?: (string[]|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.ForgetOperationsChange.$Properties;
+        type $Shape = quorate.ClearOperationsChange.$Properties;
     }
 
     interface INodeChange extends quorate.NodeChange.$Properties {
@@ -6617,24 +6598,24 @@ export namespace quorate {
         type $Shape = quorate.RequestAppliedChange.$Properties;
     }
 
-    interface IWishesChange extends quorate.WishesChange.$Properties {
+    interface IOneShotRequestsChange extends quorate.OneShotRequestsChange.$Properties {
     }
 
-    class WishesChange {
-        constructor(properties?: quorate.WishesChange.$Properties);
+    class OneShotRequestsChange {
+        constructor(properties?: quorate.OneShotRequestsChange.$Properties);
         $unknowns?: Uint8Array[];
-        wishes: quorate.Wish.$Properties[];
-        static encode(message: quorate.WishesChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WishesChange & quorate.WishesChange.$Shape;
+        wishes: quorate.OneShotRequest.$Properties[];
+        static encode(message: quorate.OneShotRequestsChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OneShotRequestsChange & quorate.OneShotRequestsChange.$Shape;
     }
 
-    namespace WishesChange {
+    namespace OneShotRequestsChange {
         interface $Properties {
-            wishes?: (quorate.Wish.$Properties[]|null);
+            wishes?: (quorate.OneShotRequest.$Properties[]|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
-          wishes?: quorate.Wish.$Shape[]|null;
+          wishes?: quorate.OneShotRequest.$Shape[]|null;
           $unknowns?: Uint8Array[];
         };
     }
@@ -6965,8 +6946,8 @@ export namespace quorate {
         constructor(properties?: quorate.WitnessFrame.$Properties);
         $unknowns?: Uint8Array[];
         hello?: (quorate.WitnessHello.$Properties|null);
-        question?: (quorate.WitnessQuestion.$Properties|null);
-        answer?: (quorate.WitnessAnswer.$Properties|null);
+        question?: (quorate.WitnessRequest.$Properties|null);
+        answer?: (quorate.WitnessResponse.$Properties|null);
         goodbye?: (quorate.WitnessGoodbye.$Properties|null);
         stageKey?: (quorate.WitnessKey.$Properties|null);
         commitKey?: (quorate.WitnessKey.$Properties|null);
@@ -6979,8 +6960,8 @@ export namespace quorate {
     namespace WitnessFrame {
         interface $Properties {
             hello?: (quorate.WitnessHello.$Properties|null);
-            question?: (quorate.WitnessQuestion.$Properties|null);
-            answer?: (quorate.WitnessAnswer.$Properties|null);
+            question?: (quorate.WitnessRequest.$Properties|null);
+            answer?: (quorate.WitnessResponse.$Properties|null);
             goodbye?: (quorate.WitnessGoodbye.$Properties|null);
             stageKey?: (quorate.WitnessKey.$Properties|null);
             commitKey?: (quorate.WitnessKey.$Properties|null);
@@ -6990,15 +6971,15 @@ export namespace quorate {
         }
         type $Shape = {
           hello?: quorate.WitnessHello.$Shape|null;
-          question?: quorate.WitnessQuestion.$Shape|null;
-          answer?: quorate.WitnessAnswer.$Shape|null;
+          question?: quorate.WitnessRequest.$Shape|null;
+          answer?: quorate.WitnessResponse.$Shape|null;
           goodbye?: quorate.WitnessGoodbye.$Shape|null;
           stageKey?: quorate.WitnessKey.$Shape|null;
           commitKey?: quorate.WitnessKey.$Shape|null;
           keyStored?: quorate.WitnessKeyStored.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; hello?: null; question?: null; answer?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "hello"; hello: quorate.WitnessHello.$Shape; question?: null; answer?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "question"; hello?: null; question: quorate.WitnessQuestion.$Shape; answer?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "answer"; hello?: null; question?: null; answer: quorate.WitnessAnswer.$Shape; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "goodbye"; hello?: null; question?: null; answer?: null; goodbye: quorate.WitnessGoodbye.$Shape; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "stageKey"; hello?: null; question?: null; answer?: null; goodbye?: null; stageKey: quorate.WitnessKey.$Shape; commitKey?: null; keyStored?: null }|{ kind?: "commitKey"; hello?: null; question?: null; answer?: null; goodbye?: null; stageKey?: null; commitKey: quorate.WitnessKey.$Shape; keyStored?: null }|{ kind?: "keyStored"; hello?: null; question?: null; answer?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored: quorate.WitnessKeyStored.$Shape })
+          ({ kind?: undefined; hello?: null; question?: null; answer?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "hello"; hello: quorate.WitnessHello.$Shape; question?: null; answer?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "question"; hello?: null; question: quorate.WitnessRequest.$Shape; answer?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "answer"; hello?: null; question?: null; answer: quorate.WitnessResponse.$Shape; goodbye?: null; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "goodbye"; hello?: null; question?: null; answer?: null; goodbye: quorate.WitnessGoodbye.$Shape; stageKey?: null; commitKey?: null; keyStored?: null }|{ kind?: "stageKey"; hello?: null; question?: null; answer?: null; goodbye?: null; stageKey: quorate.WitnessKey.$Shape; commitKey?: null; keyStored?: null }|{ kind?: "commitKey"; hello?: null; question?: null; answer?: null; goodbye?: null; stageKey?: null; commitKey: quorate.WitnessKey.$Shape; keyStored?: null }|{ kind?: "keyStored"; hello?: null; question?: null; answer?: null; goodbye?: null; stageKey?: null; commitKey?: null; keyStored: quorate.WitnessKeyStored.$Shape })
         );
     }
 
@@ -7023,11 +7004,11 @@ export namespace quorate {
         type $Shape = quorate.WitnessHello.$Properties;
     }
 
-    interface IWitnessQuestion extends quorate.WitnessQuestion.$Properties {
+    interface IWitnessRequest extends quorate.WitnessRequest.$Properties {
     }
 
-    class WitnessQuestion {
-        constructor(properties?: quorate.WitnessQuestion.$Properties);
+    class WitnessRequest {
+        constructor(properties?: quorate.WitnessRequest.$Properties);
         $unknowns?: Uint8Array[];
         number: number;
         incarnation: number;
@@ -7040,11 +7021,11 @@ export namespace quorate {
         holds: boolean;
         revision?: (quorate.RevisionVersion.$Properties|null);
         changing: boolean;
-        static encode(message: quorate.WitnessQuestion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessQuestion & quorate.WitnessQuestion.$Shape;
+        static encode(message: quorate.WitnessRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessRequest & quorate.WitnessRequest.$Shape;
     }
 
-    namespace WitnessQuestion {
+    namespace WitnessRequest {
         interface $Properties {
             number?: (number|null);
             incarnation?: (number|null);
@@ -7096,22 +7077,22 @@ export namespace quorate {
         type $Shape = quorate.WitnessNodeId.$Properties;
     }
 
-    interface IWitnessAnswer extends quorate.WitnessAnswer.$Properties {
+    interface IWitnessResponse extends quorate.WitnessResponse.$Properties {
     }
 
-    class WitnessAnswer {
-        constructor(properties?: quorate.WitnessAnswer.$Properties);
+    class WitnessResponse {
+        constructor(properties?: quorate.WitnessResponse.$Properties);
         $unknowns?: Uint8Array[];
         number: number;
         verdict: quorate.WitnessVerdict;
         leaseMs: number;
         retryMs: number;
         why: string;
-        static encode(message: quorate.WitnessAnswer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessAnswer & quorate.WitnessAnswer.$Shape;
+        static encode(message: quorate.WitnessResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessResponse & quorate.WitnessResponse.$Shape;
     }
 
-    namespace WitnessAnswer {
+    namespace WitnessResponse {
         interface $Properties {
             number?: (number|null);
             verdict?: (quorate.WitnessVerdict|null);
@@ -7120,7 +7101,7 @@ export namespace quorate {
             why?: (string|null);
             $unknowns?: Uint8Array[];
         }
-        type $Shape = quorate.WitnessAnswer.$Properties;
+        type $Shape = quorate.WitnessResponse.$Properties;
     }
 
     enum WitnessVerdict {
