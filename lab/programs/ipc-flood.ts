@@ -3,9 +3,9 @@
  * many bytes it received. Each kind of frame is sent on one connection that reads the responses and on one that does not.
  */
 import { connect } from "node:net";
-import { clientFrameCodec } from "../../src/wire/codec.js";
 import { type ClientFrame, PROTOCOL } from "../../src/wire/frames.js";
 import { frame } from "../../src/wire/framing.js";
+import { clientFrameCodec } from "../../src/wire/message-codecs.js";
 
 const BATCH = 4000;
 const RECONNECT_MS = 100;

@@ -1153,2068 +1153,6 @@ export namespace quorate {
         };
     }
 
-    interface IStringEntry extends quorate.StringEntry.$Properties {
-    }
-
-    class StringEntry {
-        constructor(properties?: quorate.StringEntry.$Properties);
-        $unknowns?: Uint8Array[];
-        name: string;
-        value: string;
-        static encode(message: quorate.StringEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StringEntry & quorate.StringEntry.$Shape;
-    }
-
-    namespace StringEntry {
-        interface $Properties {
-            name?: (string|null);
-            value?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.StringEntry.$Properties;
-    }
-
-    interface INumberEntry extends quorate.NumberEntry.$Properties {
-    }
-
-    class NumberEntry {
-        constructor(properties?: quorate.NumberEntry.$Properties);
-        $unknowns?: Uint8Array[];
-        name: string;
-        value: number;
-        static encode(message: quorate.NumberEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NumberEntry & quorate.NumberEntry.$Shape;
-    }
-
-    namespace NumberEntry {
-        interface $Properties {
-            name?: (string|null);
-            value?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.NumberEntry.$Properties;
-    }
-
-    interface IViewId extends quorate.ViewId.$Properties {
-    }
-
-    class ViewId {
-        constructor(properties?: quorate.ViewId.$Properties);
-        $unknowns?: Uint8Array[];
-        epoch: number;
-        node: string;
-        incarnation: number;
-        static encode(message: quorate.ViewId.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ViewId & quorate.ViewId.$Shape;
-    }
-
-    namespace ViewId {
-        interface $Properties {
-            epoch?: (number|null);
-            node?: (string|null);
-            incarnation?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.ViewId.$Properties;
-    }
-
-    interface IMember extends quorate.Member.$Properties {
-    }
-
-    class Member {
-        constructor(properties?: quorate.Member.$Properties);
-        $unknowns?: Uint8Array[];
-        node: string;
-        incarnation: number;
-        static encode(message: quorate.Member.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Member & quorate.Member.$Shape;
-    }
-
-    namespace Member {
-        interface $Properties {
-            node?: (string|null);
-            incarnation?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.Member.$Properties;
-    }
-
-    interface IView extends quorate.View.$Properties {
-    }
-
-    class View {
-        constructor(properties?: quorate.View.$Properties);
-        $unknowns?: Uint8Array[];
-        id?: (quorate.ViewId.$Properties|null);
-        members: quorate.Member.$Properties[];
-        static encode(message: quorate.View.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.View & quorate.View.$Shape;
-    }
-
-    namespace View {
-        interface $Properties {
-            id?: (quorate.ViewId.$Properties|null);
-            members?: (quorate.Member.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.View.$Properties;
-    }
-
-    interface IRevisionVersion extends quorate.RevisionVersion.$Properties {
-    }
-
-    class RevisionVersion {
-        constructor(properties?: quorate.RevisionVersion.$Properties);
-        $unknowns?: Uint8Array[];
-        epoch: number;
-        number: number;
-        static encode(message: quorate.RevisionVersion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RevisionVersion & quorate.RevisionVersion.$Shape;
-    }
-
-    namespace RevisionVersion {
-        interface $Properties {
-            epoch?: (number|null);
-            number?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.RevisionVersion.$Properties;
-    }
-
-    interface IStringMap extends quorate.StringMap.$Properties {
-    }
-
-    class StringMap {
-        constructor(properties?: quorate.StringMap.$Properties);
-        $unknowns?: Uint8Array[];
-        items: quorate.StringEntry.$Properties[];
-        static encode(message: quorate.StringMap.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StringMap & quorate.StringMap.$Shape;
-    }
-
-    namespace StringMap {
-        interface $Properties {
-            items?: (quorate.StringEntry.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.StringMap.$Properties;
-    }
-
-    interface INameList extends quorate.NameList.$Properties {
-    }
-
-    class NameList {
-        constructor(properties?: quorate.NameList.$Properties);
-        $unknowns?: Uint8Array[];
-        names: string[];
-        static encode(message: quorate.NameList.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NameList & quorate.NameList.$Shape;
-    }
-
-    namespace NameList {
-        interface $Properties {
-            names?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.NameList.$Properties;
-    }
-
-    enum Role {
-        ROLE_UNSPECIFIED = 0,
-        ROLE_STOPPED = 1,
-        ROLE_STARTED = 2,
-        ROLE_UNPROMOTED = 3,
-        ROLE_PROMOTED = 4
-    }
-
-    enum RefusalCode {
-        REFUSAL_CODE_UNSPECIFIED = 0,
-        REFUSAL_CODE_NO_SUCH_OBJECT = 1,
-        REFUSAL_CODE_NO_QUORUM = 2,
-        REFUSAL_CODE_UNSAFE = 3,
-        REFUSAL_CODE_ALREADY_SO = 4,
-        REFUSAL_CODE_CONFLICT = 5,
-        REFUSAL_CODE_INVALID = 6,
-        REFUSAL_CODE_NOT_CONNECTED = 7,
-        REFUSAL_CODE_OUTCOME_UNKNOWN = 8,
-        REFUSAL_CODE_FAILED = 9,
-        REFUSAL_CODE_NOT_PERMITTED = 10,
-        REFUSAL_CODE_TRY_AGAIN = 11
-    }
-
-    interface IRefused extends quorate.Refused.$Properties {
-    }
-
-    class Refused {
-        constructor(properties?: quorate.Refused.$Properties);
-        $unknowns?: Uint8Array[];
-        code: quorate.RefusalCode;
-        message: string;
-        static encode(message: quorate.Refused.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Refused & quorate.Refused.$Shape;
-    }
-
-    namespace Refused {
-        interface $Properties {
-            code?: (quorate.RefusalCode|null);
-            message?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.Refused.$Properties;
-    }
-
-    interface IEntryId extends quorate.EntryId.$Properties {
-    }
-
-    class EntryId {
-        constructor(properties?: quorate.EntryId.$Properties);
-        $unknowns?: Uint8Array[];
-        view?: (quorate.ViewId.$Properties|null);
-        number: number;
-        static encode(message: quorate.EntryId.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.EntryId & quorate.EntryId.$Shape;
-    }
-
-    namespace EntryId {
-        interface $Properties {
-            view?: (quorate.ViewId.$Properties|null);
-            number?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.EntryId.$Properties;
-    }
-
-    interface IJournalEntry extends quorate.JournalEntry.$Properties {
-    }
-
-    class JournalEntry {
-        constructor(properties?: quorate.JournalEntry.$Properties);
-        $unknowns?: Uint8Array[];
-        id?: (quorate.EntryId.$Properties|null);
-        time: number;
-        node: string;
-        cause?: (quorate.EntryId.$Properties|null);
-        event?: (quorate.JournalEvent.$Properties|null);
-        static encode(message: quorate.JournalEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalEntry & quorate.JournalEntry.$Shape;
-    }
-
-    namespace JournalEntry {
-        interface $Properties {
-            id?: (quorate.EntryId.$Properties|null);
-            time?: (number|null);
-            node?: (string|null);
-            cause?: (quorate.EntryId.$Properties|null);
-            event?: (quorate.JournalEvent.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          id?: quorate.EntryId.$Shape|null;
-          time?: number|null;
-          node?: string|null;
-          cause?: quorate.EntryId.$Shape|null;
-          event?: quorate.JournalEvent.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IJournalNote extends quorate.JournalNote.$Properties {
-    }
-
-    class JournalNote {
-        constructor(properties?: quorate.JournalNote.$Properties);
-        $unknowns?: Uint8Array[];
-        time: number;
-        node: string;
-        event?: (quorate.JournalEvent.$Properties|null);
-        static encode(message: quorate.JournalNote.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalNote & quorate.JournalNote.$Shape;
-    }
-
-    namespace JournalNote {
-        interface $Properties {
-            time?: (number|null);
-            node?: (string|null);
-            event?: (quorate.JournalEvent.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          time?: number|null;
-          node?: string|null;
-          event?: quorate.JournalEvent.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IJournalSpan extends quorate.JournalSpan.$Properties {
-    }
-
-    class JournalSpan {
-        constructor(properties?: quorate.JournalSpan.$Properties);
-        $unknowns?: Uint8Array[];
-        view?: (quorate.ViewId.$Properties|null);
-        first: number;
-        last: number;
-        static encode(message: quorate.JournalSpan.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalSpan & quorate.JournalSpan.$Shape;
-    }
-
-    namespace JournalSpan {
-        interface $Properties {
-            view?: (quorate.ViewId.$Properties|null);
-            first?: (number|null);
-            last?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.JournalSpan.$Properties;
-    }
-
-    interface IJournalEvent extends quorate.JournalEvent.$Properties {
-    }
-
-    class JournalEvent {
-        constructor(properties?: quorate.JournalEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        view?: (quorate.ViewEvent.$Properties|null);
-        quorum?: (quorate.QuorumEvent.$Properties|null);
-        decided?: (quorate.DecidedEvent.$Properties|null);
-        ordered?: (quorate.OrderedEvent.$Properties|null);
-        operation?: (quorate.OperationEvent.$Properties|null);
-        transitionEnded?: (quorate.TransitionEndedEvent.$Properties|null);
-        revision?: (quorate.RevisionEvent.$Properties|null);
-        fencing?: (quorate.FencingEvent.$Properties|null);
-        command?: (quorate.CommandEvent.$Properties|null);
-        stall?: (quorate.StallEvent.$Properties|null);
-        disk?: (quorate.DiskEvent.$Properties|null);
-        link?: (quorate.LinkEvent.$Properties|null);
-        stopping?: (quorate.StoppingEvent.$Properties|null);
-        awaited?: (quorate.AwaitedEvent.$Properties|null);
-        repair?: (quorate.RepairEvent.$Properties|null);
-        scheduler?: (quorate.SchedulerHealth.$Properties|null);
-        fault?: (quorate.FaultEvent.$Properties|null);
-        kind?: ("view"|"quorum"|"decided"|"ordered"|"operation"|"transitionEnded"|"revision"|"fencing"|"command"|"stall"|"disk"|"link"|"stopping"|"awaited"|"repair"|"scheduler"|"fault");
-        static encode(message: quorate.JournalEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalEvent & quorate.JournalEvent.$Shape;
-    }
-
-    namespace JournalEvent {
-        interface $Properties {
-            view?: (quorate.ViewEvent.$Properties|null);
-            quorum?: (quorate.QuorumEvent.$Properties|null);
-            decided?: (quorate.DecidedEvent.$Properties|null);
-            ordered?: (quorate.OrderedEvent.$Properties|null);
-            operation?: (quorate.OperationEvent.$Properties|null);
-            transitionEnded?: (quorate.TransitionEndedEvent.$Properties|null);
-            revision?: (quorate.RevisionEvent.$Properties|null);
-            fencing?: (quorate.FencingEvent.$Properties|null);
-            command?: (quorate.CommandEvent.$Properties|null);
-            stall?: (quorate.StallEvent.$Properties|null);
-            disk?: (quorate.DiskEvent.$Properties|null);
-            link?: (quorate.LinkEvent.$Properties|null);
-            stopping?: (quorate.StoppingEvent.$Properties|null);
-            awaited?: (quorate.AwaitedEvent.$Properties|null);
-            repair?: (quorate.RepairEvent.$Properties|null);
-            scheduler?: (quorate.SchedulerHealth.$Properties|null);
-            fault?: (quorate.FaultEvent.$Properties|null);
-            kind?: ("view"|"quorum"|"decided"|"ordered"|"operation"|"transitionEnded"|"revision"|"fencing"|"command"|"stall"|"disk"|"link"|"stopping"|"awaited"|"repair"|"scheduler"|"fault");
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          view?: quorate.ViewEvent.$Shape|null;
-          quorum?: quorate.QuorumEvent.$Shape|null;
-          decided?: quorate.DecidedEvent.$Shape|null;
-          ordered?: quorate.OrderedEvent.$Shape|null;
-          operation?: quorate.OperationEvent.$Shape|null;
-          transitionEnded?: quorate.TransitionEndedEvent.$Shape|null;
-          revision?: quorate.RevisionEvent.$Shape|null;
-          fencing?: quorate.FencingEvent.$Shape|null;
-          command?: quorate.CommandEvent.$Shape|null;
-          stall?: quorate.StallEvent.$Shape|null;
-          disk?: quorate.DiskEvent.$Shape|null;
-          link?: quorate.LinkEvent.$Shape|null;
-          stopping?: quorate.StoppingEvent.$Shape|null;
-          awaited?: quorate.AwaitedEvent.$Shape|null;
-          repair?: quorate.RepairEvent.$Shape|null;
-          scheduler?: quorate.SchedulerHealth.$Shape|null;
-          fault?: quorate.FaultEvent.$Shape|null;
-          $unknowns?: Uint8Array[];
-        } & (
-          ({ kind?: undefined; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "view"; view: quorate.ViewEvent.$Shape; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "quorum"; view?: null; quorum: quorate.QuorumEvent.$Shape; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "decided"; view?: null; quorum?: null; decided: quorate.DecidedEvent.$Shape; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "ordered"; view?: null; quorum?: null; decided?: null; ordered: quorate.OrderedEvent.$Shape; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "operation"; view?: null; quorum?: null; decided?: null; ordered?: null; operation: quorate.OperationEvent.$Shape; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "transitionEnded"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded: quorate.TransitionEndedEvent.$Shape; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "revision"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision: quorate.RevisionEvent.$Shape; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "fencing"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing: quorate.FencingEvent.$Shape; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "command"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command: quorate.CommandEvent.$Shape; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "stall"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall: quorate.StallEvent.$Shape; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "disk"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk: quorate.DiskEvent.$Shape; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "link"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link: quorate.LinkEvent.$Shape; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "stopping"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping: quorate.StoppingEvent.$Shape; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "awaited"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited: quorate.AwaitedEvent.$Shape; repair?: null; scheduler?: null; fault?: null }|{ kind?: "repair"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair: quorate.RepairEvent.$Shape; scheduler?: null; fault?: null }|{ kind?: "scheduler"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler: quorate.SchedulerHealth.$Shape; fault?: null }|{ kind?: "fault"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault: quorate.FaultEvent.$Shape })
-        );
-    }
-
-    interface IViewEvent extends quorate.ViewEvent.$Properties {
-    }
-
-    class ViewEvent {
-        constructor(properties?: quorate.ViewEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        members: string[];
-        joined: string[];
-        lost: string[];
-        left: string[];
-        static encode(message: quorate.ViewEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ViewEvent & quorate.ViewEvent.$Shape;
-    }
-
-    namespace ViewEvent {
-        interface $Properties {
-            members?: (string[]|null);
-            joined?: (string[]|null);
-            lost?: (string[]|null);
-            left?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.ViewEvent.$Properties;
-    }
-
-    interface IQuorumEvent extends quorate.QuorumEvent.$Properties {
-    }
-
-    class QuorumEvent {
-        constructor(properties?: quorate.QuorumEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        quorate: boolean;
-        note: string;
-        static encode(message: quorate.QuorumEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QuorumEvent & quorate.QuorumEvent.$Shape;
-    }
-
-    namespace QuorumEvent {
-        interface $Properties {
-            quorate?: (boolean|null);
-            note?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.QuorumEvent.$Properties;
-    }
-
-    interface IDecidedEvent extends quorate.DecidedEvent.$Properties {
-    }
-
-    class DecidedEvent {
-        constructor(properties?: quorate.DecidedEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        transition: number;
-        why: string;
-        summary: quorate.SummaryLine.$Properties[];
-        more: number;
-        static encode(message: quorate.DecidedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.DecidedEvent & quorate.DecidedEvent.$Shape;
-    }
-
-    namespace DecidedEvent {
-        interface $Properties {
-            transition?: (number|null);
-            why?: (string|null);
-            summary?: (quorate.SummaryLine.$Properties[]|null);
-            more?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          transition?: number|null;
-          why?: string|null;
-          summary?: quorate.SummaryLine.$Shape[]|null;
-          more?: number|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    enum Change {
-        CHANGE_UNSPECIFIED = 0,
-        CHANGE_FENCE = 1,
-        CHANGE_START = 2,
-        CHANGE_STOP = 3,
-        CHANGE_MOVE = 4,
-        CHANGE_RESTART = 5,
-        CHANGE_RECOVER = 6,
-        CHANGE_PROMOTE = 7,
-        CHANGE_DEMOTE = 8,
-        CHANGE_LEAVE = 9,
-        CHANGE_MIGRATE = 10,
-        CHANGE_RELOAD = 11,
-        CHANGE_UNFENCE = 12
-    }
-
-    interface ISummaryLine extends quorate.SummaryLine.$Properties {
-    }
-
-    class SummaryLine {
-        constructor(properties?: quorate.SummaryLine.$Properties);
-        $unknowns?: Uint8Array[];
-        change: quorate.Change;
-        subject: string;
-        from?: (string|null);
-        to?: (string|null);
-        because: quorate.Reason.$Properties[];
-        static encode(message: quorate.SummaryLine.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.SummaryLine & quorate.SummaryLine.$Shape;
-    }
-
-    namespace SummaryLine {
-        interface $Properties {
-            change?: (quorate.Change|null);
-            subject?: (string|null);
-            from?: (string|null);
-            to?: (string|null);
-            because?: (quorate.Reason.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          change?: quorate.Change|null;
-          subject?: string|null;
-          from?: string|null;
-          to?: string|null;
-          because?: quorate.Reason.$Shape[]|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IReason extends quorate.Reason.$Properties {
-    }
-
-    class Reason {
-        constructor(properties?: quorate.Reason.$Properties);
-        $unknowns?: Uint8Array[];
-        highestScore?: (quorate.ReasonDetails.$Properties|null);
-        nodeUnavailable?: (quorate.ReasonDetails.$Properties|null);
-        constraint?: (quorate.ReasonDetails.$Properties|null);
-        stickiness?: (quorate.ReasonDetails.$Properties|null);
-        failures?: (quorate.ReasonDetails.$Properties|null);
-        noNode?: (quorate.ReasonDetails.$Properties|null);
-        operationFailed?: (quorate.ReasonDetails.$Properties|null);
-        unclean?: (quorate.ReasonDetails.$Properties|null);
-        option?: (quorate.ReasonDetails.$Properties|null);
-        requested?: (quorate.ReasonDetails.$Properties|null);
-        follows?: (quorate.ReasonDetails.$Properties|null);
-        followed?: (quorate.ReasonDetails.$Properties|null);
-        handsOff?: (quorate.ReasonDetails.$Properties|null);
-        orphan?: (quorate.ReasonDetails.$Properties|null);
-        enoughCopies?: (quorate.ReasonDetails.$Properties|null);
-        nodeFull?: (quorate.ReasonDetails.$Properties|null);
-        copyStays?: (quorate.ReasonDetails.$Properties|null);
-        order?: (quorate.ReasonDetails.$Properties|null);
-        severalActive?: (quorate.ReasonDetails.$Properties|null);
-        parametersChanged?: (quorate.ReasonDetails.$Properties|null);
-        interrupted?: (quorate.ReasonDetails.$Properties|null);
-        waitsForFencing?: (quorate.ReasonDetails.$Properties|null);
-        waitsForNode?: (quorate.ReasonDetails.$Properties|null);
-        noQuorum?: (quorate.ReasonDetails.$Properties|null);
-        noFenceDevice?: (quorate.ReasonDetails.$Properties|null);
-        unknown?: (quorate.ReasonDetails.$Properties|null);
-        unwatched?: (quorate.ReasonDetails.$Properties|null);
-        notWanted?: (quorate.ReasonDetails.$Properties|null);
-        alike?: (quorate.ReasonDetails.$Properties|null);
-        onlyNode?: (quorate.ReasonDetails.$Properties|null);
-        ticket?: (quorate.ReasonDetails.$Properties|null);
-        nodeHealth?: (quorate.ReasonDetails.$Properties|null);
-        shutdownLock?: (quorate.ReasonDetails.$Properties|null);
-        notExclusive?: (quorate.ReasonDetails.$Properties|null);
-        remoteNode?: (quorate.ReasonDetails.$Properties|null);
-        noCapacity?: (quorate.ReasonDetails.$Properties|null);
-        promotionScore?: (quorate.ReasonDetails.$Properties|null);
-        promoted?: (quorate.ReasonDetails.$Properties|null);
-        wouldReturn?: (quorate.ReasonDetails.$Properties|null);
-        waitsForLease?: (quorate.ReasonDetails.$Properties|null);
-        kind?: ("highestScore"|"nodeUnavailable"|"constraint"|"stickiness"|"failures"|"noNode"|"operationFailed"|"unclean"|"option"|"requested"|"follows"|"followed"|"handsOff"|"orphan"|"enoughCopies"|"nodeFull"|"copyStays"|"order"|"severalActive"|"parametersChanged"|"interrupted"|"waitsForFencing"|"waitsForNode"|"noQuorum"|"noFenceDevice"|"unknown"|"unwatched"|"notWanted"|"alike"|"onlyNode"|"ticket"|"nodeHealth"|"shutdownLock"|"notExclusive"|"remoteNode"|"noCapacity"|"promotionScore"|"promoted"|"wouldReturn"|"waitsForLease");
-        static encode(message: quorate.Reason.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Reason & quorate.Reason.$Shape;
-    }
-
-    namespace Reason {
-        interface $Properties {
-            highestScore?: (quorate.ReasonDetails.$Properties|null);
-            nodeUnavailable?: (quorate.ReasonDetails.$Properties|null);
-            constraint?: (quorate.ReasonDetails.$Properties|null);
-            stickiness?: (quorate.ReasonDetails.$Properties|null);
-            failures?: (quorate.ReasonDetails.$Properties|null);
-            noNode?: (quorate.ReasonDetails.$Properties|null);
-            operationFailed?: (quorate.ReasonDetails.$Properties|null);
-            unclean?: (quorate.ReasonDetails.$Properties|null);
-            option?: (quorate.ReasonDetails.$Properties|null);
-            requested?: (quorate.ReasonDetails.$Properties|null);
-            follows?: (quorate.ReasonDetails.$Properties|null);
-            followed?: (quorate.ReasonDetails.$Properties|null);
-            handsOff?: (quorate.ReasonDetails.$Properties|null);
-            orphan?: (quorate.ReasonDetails.$Properties|null);
-            enoughCopies?: (quorate.ReasonDetails.$Properties|null);
-            nodeFull?: (quorate.ReasonDetails.$Properties|null);
-            copyStays?: (quorate.ReasonDetails.$Properties|null);
-            order?: (quorate.ReasonDetails.$Properties|null);
-            severalActive?: (quorate.ReasonDetails.$Properties|null);
-            parametersChanged?: (quorate.ReasonDetails.$Properties|null);
-            interrupted?: (quorate.ReasonDetails.$Properties|null);
-            waitsForFencing?: (quorate.ReasonDetails.$Properties|null);
-            waitsForNode?: (quorate.ReasonDetails.$Properties|null);
-            noQuorum?: (quorate.ReasonDetails.$Properties|null);
-            noFenceDevice?: (quorate.ReasonDetails.$Properties|null);
-            unknown?: (quorate.ReasonDetails.$Properties|null);
-            unwatched?: (quorate.ReasonDetails.$Properties|null);
-            notWanted?: (quorate.ReasonDetails.$Properties|null);
-            alike?: (quorate.ReasonDetails.$Properties|null);
-            onlyNode?: (quorate.ReasonDetails.$Properties|null);
-            ticket?: (quorate.ReasonDetails.$Properties|null);
-            nodeHealth?: (quorate.ReasonDetails.$Properties|null);
-            shutdownLock?: (quorate.ReasonDetails.$Properties|null);
-            notExclusive?: (quorate.ReasonDetails.$Properties|null);
-            remoteNode?: (quorate.ReasonDetails.$Properties|null);
-            noCapacity?: (quorate.ReasonDetails.$Properties|null);
-            promotionScore?: (quorate.ReasonDetails.$Properties|null);
-            promoted?: (quorate.ReasonDetails.$Properties|null);
-            wouldReturn?: (quorate.ReasonDetails.$Properties|null);
-            waitsForLease?: (quorate.ReasonDetails.$Properties|null);
-            kind?: ("highestScore"|"nodeUnavailable"|"constraint"|"stickiness"|"failures"|"noNode"|"operationFailed"|"unclean"|"option"|"requested"|"follows"|"followed"|"handsOff"|"orphan"|"enoughCopies"|"nodeFull"|"copyStays"|"order"|"severalActive"|"parametersChanged"|"interrupted"|"waitsForFencing"|"waitsForNode"|"noQuorum"|"noFenceDevice"|"unknown"|"unwatched"|"notWanted"|"alike"|"onlyNode"|"ticket"|"nodeHealth"|"shutdownLock"|"notExclusive"|"remoteNode"|"noCapacity"|"promotionScore"|"promoted"|"wouldReturn"|"waitsForLease");
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          highestScore?: quorate.ReasonDetails.$Shape|null;
-          nodeUnavailable?: quorate.ReasonDetails.$Shape|null;
-          constraint?: quorate.ReasonDetails.$Shape|null;
-          stickiness?: quorate.ReasonDetails.$Shape|null;
-          failures?: quorate.ReasonDetails.$Shape|null;
-          noNode?: quorate.ReasonDetails.$Shape|null;
-          operationFailed?: quorate.ReasonDetails.$Shape|null;
-          unclean?: quorate.ReasonDetails.$Shape|null;
-          option?: quorate.ReasonDetails.$Shape|null;
-          requested?: quorate.ReasonDetails.$Shape|null;
-          follows?: quorate.ReasonDetails.$Shape|null;
-          followed?: quorate.ReasonDetails.$Shape|null;
-          handsOff?: quorate.ReasonDetails.$Shape|null;
-          orphan?: quorate.ReasonDetails.$Shape|null;
-          enoughCopies?: quorate.ReasonDetails.$Shape|null;
-          nodeFull?: quorate.ReasonDetails.$Shape|null;
-          copyStays?: quorate.ReasonDetails.$Shape|null;
-          order?: quorate.ReasonDetails.$Shape|null;
-          severalActive?: quorate.ReasonDetails.$Shape|null;
-          parametersChanged?: quorate.ReasonDetails.$Shape|null;
-          interrupted?: quorate.ReasonDetails.$Shape|null;
-          waitsForFencing?: quorate.ReasonDetails.$Shape|null;
-          waitsForNode?: quorate.ReasonDetails.$Shape|null;
-          noQuorum?: quorate.ReasonDetails.$Shape|null;
-          noFenceDevice?: quorate.ReasonDetails.$Shape|null;
-          unknown?: quorate.ReasonDetails.$Shape|null;
-          unwatched?: quorate.ReasonDetails.$Shape|null;
-          notWanted?: quorate.ReasonDetails.$Shape|null;
-          alike?: quorate.ReasonDetails.$Shape|null;
-          onlyNode?: quorate.ReasonDetails.$Shape|null;
-          ticket?: quorate.ReasonDetails.$Shape|null;
-          nodeHealth?: quorate.ReasonDetails.$Shape|null;
-          shutdownLock?: quorate.ReasonDetails.$Shape|null;
-          notExclusive?: quorate.ReasonDetails.$Shape|null;
-          remoteNode?: quorate.ReasonDetails.$Shape|null;
-          noCapacity?: quorate.ReasonDetails.$Shape|null;
-          promotionScore?: quorate.ReasonDetails.$Shape|null;
-          promoted?: quorate.ReasonDetails.$Shape|null;
-          wouldReturn?: quorate.ReasonDetails.$Shape|null;
-          waitsForLease?: quorate.ReasonDetails.$Shape|null;
-          $unknowns?: Uint8Array[];
-        } & (
-          ({ kind?: undefined; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "highestScore"; highestScore: quorate.ReasonDetails.$Shape; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "nodeUnavailable"; highestScore?: null; nodeUnavailable: quorate.ReasonDetails.$Shape; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "constraint"; highestScore?: null; nodeUnavailable?: null; constraint: quorate.ReasonDetails.$Shape; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "stickiness"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness: quorate.ReasonDetails.$Shape; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "failures"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures: quorate.ReasonDetails.$Shape; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "noNode"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode: quorate.ReasonDetails.$Shape; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "operationFailed"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed: quorate.ReasonDetails.$Shape; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "unclean"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean: quorate.ReasonDetails.$Shape; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "option"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option: quorate.ReasonDetails.$Shape; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "requested"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested: quorate.ReasonDetails.$Shape; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "follows"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows: quorate.ReasonDetails.$Shape; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "followed"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed: quorate.ReasonDetails.$Shape; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "handsOff"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff: quorate.ReasonDetails.$Shape; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "orphan"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan: quorate.ReasonDetails.$Shape; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "enoughCopies"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies: quorate.ReasonDetails.$Shape; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "nodeFull"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull: quorate.ReasonDetails.$Shape; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "copyStays"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays: quorate.ReasonDetails.$Shape; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "order"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order: quorate.ReasonDetails.$Shape; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "severalActive"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive: quorate.ReasonDetails.$Shape; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "parametersChanged"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged: quorate.ReasonDetails.$Shape; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "interrupted"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted: quorate.ReasonDetails.$Shape; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "waitsForFencing"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing: quorate.ReasonDetails.$Shape; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "waitsForNode"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode: quorate.ReasonDetails.$Shape; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "noQuorum"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum: quorate.ReasonDetails.$Shape; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "noFenceDevice"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice: quorate.ReasonDetails.$Shape; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "unknown"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown: quorate.ReasonDetails.$Shape; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "unwatched"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched: quorate.ReasonDetails.$Shape; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "notWanted"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted: quorate.ReasonDetails.$Shape; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "alike"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike: quorate.ReasonDetails.$Shape; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "onlyNode"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode: quorate.ReasonDetails.$Shape; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "ticket"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket: quorate.ReasonDetails.$Shape; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "nodeHealth"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth: quorate.ReasonDetails.$Shape; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "shutdownLock"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock: quorate.ReasonDetails.$Shape; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "notExclusive"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive: quorate.ReasonDetails.$Shape; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "remoteNode"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode: quorate.ReasonDetails.$Shape; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "noCapacity"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity: quorate.ReasonDetails.$Shape; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "promotionScore"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore: quorate.ReasonDetails.$Shape; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "promoted"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted: quorate.ReasonDetails.$Shape; wouldReturn?: null; waitsForLease?: null }|{ kind?: "wouldReturn"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn: quorate.ReasonDetails.$Shape; waitsForLease?: null }|{ kind?: "waitsForLease"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease: quorate.ReasonDetails.$Shape })
-        );
-    }
-
-    interface IReasonDetails extends quorate.ReasonDetails.$Properties {
-    }
-
-    class ReasonDetails {
-        constructor(properties?: quorate.ReasonDetails.$Properties);
-        $unknowns?: Uint8Array[];
-        node: string;
-        resource: string;
-        id: string;
-        why: string;
-        what: string;
-        operation: string;
-        word: string;
-        option: string;
-        value: string;
-        policy: string;
-        score: number;
-        count: number;
-        threshold: number;
-        max: number;
-        nodes: string[];
-        ticket: string;
-        static encode(message: quorate.ReasonDetails.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ReasonDetails & quorate.ReasonDetails.$Shape;
-    }
-
-    namespace ReasonDetails {
-        interface $Properties {
-            node?: (string|null);
-            resource?: (string|null);
-            id?: (string|null);
-            why?: (string|null);
-            what?: (string|null);
-            operation?: (string|null);
-            word?: (string|null);
-            option?: (string|null);
-            value?: (string|null);
-            policy?: (string|null);
-            score?: (number|null);
-            count?: (number|null);
-            threshold?: (number|null);
-            max?: (number|null);
-            nodes?: (string[]|null);
-            ticket?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.ReasonDetails.$Properties;
-    }
-
-    interface IOrderedEvent extends quorate.OrderedEvent.$Properties {
-    }
-
-    class OrderedEvent {
-        constructor(properties?: quorate.OrderedEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        actions: quorate.DispatchedAction.$Properties[];
-        static encode(message: quorate.OrderedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OrderedEvent & quorate.OrderedEvent.$Shape;
-    }
-
-    namespace OrderedEvent {
-        interface $Properties {
-            actions?: (quorate.DispatchedAction.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.OrderedEvent.$Properties;
-    }
-
-    interface IDispatchedAction extends quorate.DispatchedAction.$Properties {
-    }
-
-    class DispatchedAction {
-        constructor(properties?: quorate.DispatchedAction.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        operation: string;
-        interval: number;
-        node: string;
-        static encode(message: quorate.DispatchedAction.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.DispatchedAction & quorate.DispatchedAction.$Shape;
-    }
-
-    namespace DispatchedAction {
-        interface $Properties {
-            resource?: (string|null);
-            operation?: (string|null);
-            interval?: (number|null);
-            node?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.DispatchedAction.$Properties;
-    }
-
-    interface IOperationEvent extends quorate.OperationEvent.$Properties {
-    }
-
-    class OperationEvent {
-        constructor(properties?: quorate.OperationEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        operation: string;
-        interval: number;
-        node: string;
-        outcome: quorate.OperationOutcome;
-        rc: number;
-        expectedRc: number;
-        exitReason: string;
-        execMs: number;
-        queueMs: number;
-        static encode(message: quorate.OperationEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationEvent & quorate.OperationEvent.$Shape;
-    }
-
-    namespace OperationEvent {
-        interface $Properties {
-            resource?: (string|null);
-            operation?: (string|null);
-            interval?: (number|null);
-            node?: (string|null);
-            outcome?: (quorate.OperationOutcome|null);
-            rc?: (number|null);
-            expectedRc?: (number|null);
-            exitReason?: (string|null);
-            execMs?: (number|null);
-            queueMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.OperationEvent.$Properties;
-    }
-
-    enum TransitionEnd {
-        TRANSITION_END_UNSPECIFIED = 0,
-        TRANSITION_END_COMPLETE = 1,
-        TRANSITION_END_FAILED = 2,
-        TRANSITION_END_STOPPED = 3
-    }
-
-    interface ITransitionEndedEvent extends quorate.TransitionEndedEvent.$Properties {
-    }
-
-    class TransitionEndedEvent {
-        constructor(properties?: quorate.TransitionEndedEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        transition: number;
-        how: quorate.TransitionEnd;
-        why: string;
-        looks: number;
-        static encode(message: quorate.TransitionEndedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TransitionEndedEvent & quorate.TransitionEndedEvent.$Shape;
-    }
-
-    namespace TransitionEndedEvent {
-        interface $Properties {
-            transition?: (number|null);
-            how?: (quorate.TransitionEnd|null);
-            why?: (string|null);
-            looks?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.TransitionEndedEvent.$Properties;
-    }
-
-    interface IRevisionEvent extends quorate.RevisionEvent.$Properties {
-    }
-
-    class RevisionEvent {
-        constructor(properties?: quorate.RevisionEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        version?: (quorate.RevisionVersion.$Properties|null);
-        author: string;
-        comment: string;
-        time: number;
-        orphaned: boolean;
-        static encode(message: quorate.RevisionEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RevisionEvent & quorate.RevisionEvent.$Shape;
-    }
-
-    namespace RevisionEvent {
-        interface $Properties {
-            version?: (quorate.RevisionVersion.$Properties|null);
-            author?: (string|null);
-            comment?: (string|null);
-            time?: (number|null);
-            orphaned?: (boolean|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.RevisionEvent.$Properties;
-    }
-
-    interface IFencingEvent extends quorate.FencingEvent.$Properties {
-    }
-
-    class FencingEvent {
-        constructor(properties?: quorate.FencingEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        record?: (quorate.FencingRecord.$Properties|null);
-        static encode(message: quorate.FencingEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FencingEvent & quorate.FencingEvent.$Shape;
-    }
-
-    namespace FencingEvent {
-        interface $Properties {
-            record?: (quorate.FencingRecord.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.FencingEvent.$Properties;
-    }
-
-    interface ICommandEvent extends quorate.CommandEvent.$Properties {
-    }
-
-    class CommandEvent {
-        constructor(properties?: quorate.CommandEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        author: string;
-        command?: (quorate.CommandSummary.$Properties|null);
-        refused?: (quorate.Refused.$Properties|null);
-        static encode(message: quorate.CommandEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CommandEvent & quorate.CommandEvent.$Shape;
-    }
-
-    namespace CommandEvent {
-        interface $Properties {
-            author?: (string|null);
-            command?: (quorate.CommandSummary.$Properties|null);
-            refused?: (quorate.Refused.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.CommandEvent.$Properties;
-    }
-
-    interface ICommandSummary extends quorate.CommandSummary.$Properties {
-    }
-
-    class CommandSummary {
-        constructor(properties?: quorate.CommandSummary.$Properties);
-        $unknowns?: Uint8Array[];
-        request: string;
-        resource?: (string|null);
-        node?: (string|null);
-        to?: (string|null);
-        from?: (string|null);
-        names: string[];
-        comment: string;
-        static encode(message: quorate.CommandSummary.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CommandSummary & quorate.CommandSummary.$Shape;
-    }
-
-    namespace CommandSummary {
-        interface $Properties {
-            request?: (string|null);
-            resource?: (string|null);
-            node?: (string|null);
-            to?: (string|null);
-            from?: (string|null);
-            names?: (string[]|null);
-            comment?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.CommandSummary.$Properties;
-    }
-
-    interface IStallEvent extends quorate.StallEvent.$Properties {
-    }
-
-    class StallEvent {
-        constructor(properties?: quorate.StallEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        lateMs: number;
-        tokenMs: number;
-        suggestedTokenMs: number;
-        static encode(message: quorate.StallEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StallEvent & quorate.StallEvent.$Shape;
-    }
-
-    namespace StallEvent {
-        interface $Properties {
-            lateMs?: (number|null);
-            tokenMs?: (number|null);
-            suggestedTokenMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.StallEvent.$Properties;
-    }
-
-    enum DiskComponent {
-        DISK_COMPONENT_UNSPECIFIED = 0,
-        DISK_COMPONENT_EPOCH = 1,
-        DISK_COMPONENT_CONFIGURATION = 2,
-        DISK_COMPONENT_JOURNAL = 3,
-        DISK_COMPONENT_STATE = 4
-    }
-
-    enum DiskCondition {
-        DISK_CONDITION_UNSPECIFIED = 0,
-        DISK_CONDITION_DAMAGED = 1,
-        DISK_CONDITION_REFUSES = 2,
-        DISK_CONDITION_WORKS = 3
-    }
-
-    interface IDiskEvent extends quorate.DiskEvent.$Properties {
-    }
-
-    class DiskEvent {
-        constructor(properties?: quorate.DiskEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        what: quorate.DiskComponent;
-        condition: quorate.DiskCondition;
-        detail: string;
-        static encode(message: quorate.DiskEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.DiskEvent & quorate.DiskEvent.$Shape;
-    }
-
-    namespace DiskEvent {
-        interface $Properties {
-            what?: (quorate.DiskComponent|null);
-            condition?: (quorate.DiskCondition|null);
-            detail?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.DiskEvent.$Properties;
-    }
-
-    interface ILinkEvent extends quorate.LinkEvent.$Properties {
-    }
-
-    class LinkEvent {
-        constructor(properties?: quorate.LinkEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        peer: string;
-        link: number;
-        up: boolean;
-        static encode(message: quorate.LinkEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LinkEvent & quorate.LinkEvent.$Shape;
-    }
-
-    namespace LinkEvent {
-        interface $Properties {
-            peer?: (string|null);
-            link?: (number|null);
-            up?: (boolean|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.LinkEvent.$Properties;
-    }
-
-    interface IStoppingEvent extends quorate.StoppingEvent.$Properties {
-    }
-
-    class StoppingEvent {
-        constructor(properties?: quorate.StoppingEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        static encode(message: quorate.StoppingEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StoppingEvent & quorate.StoppingEvent.$Shape;
-    }
-
-    namespace StoppingEvent {
-        interface $Properties {
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.StoppingEvent.$Properties;
-    }
-
-    interface IFaultEvent extends quorate.FaultEvent.$Properties {
-    }
-
-    class FaultEvent {
-        constructor(properties?: quorate.FaultEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        peer: string;
-        message: string;
-        static encode(message: quorate.FaultEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FaultEvent & quorate.FaultEvent.$Shape;
-    }
-
-    namespace FaultEvent {
-        interface $Properties {
-            peer?: (string|null);
-            message?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.FaultEvent.$Properties;
-    }
-
-    interface IAwaitedEvent extends quorate.AwaitedEvent.$Properties {
-    }
-
-    class AwaitedEvent {
-        constructor(properties?: quorate.AwaitedEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        peer: string;
-        forMs: number;
-        static encode(message: quorate.AwaitedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AwaitedEvent & quorate.AwaitedEvent.$Shape;
-    }
-
-    namespace AwaitedEvent {
-        interface $Properties {
-            peer?: (string|null);
-            forMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.AwaitedEvent.$Properties;
-    }
-
-    interface IRepairEvent extends quorate.RepairEvent.$Properties {
-    }
-
-    class RepairEvent {
-        constructor(properties?: quorate.RepairEvent.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        what: string;
-        how: quorate.RepairOutcome;
-        why: string;
-        tookMs: number;
-        static encode(message: quorate.RepairEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RepairEvent & quorate.RepairEvent.$Shape;
-    }
-
-    namespace RepairEvent {
-        interface $Properties {
-            resource?: (string|null);
-            what?: (string|null);
-            how?: (quorate.RepairOutcome|null);
-            why?: (string|null);
-            tookMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.RepairEvent.$Properties;
-    }
-
-    enum RepairOutcome {
-        REPAIR_OUTCOME_UNSPECIFIED = 0,
-        REPAIR_OUTCOME_REPAIRED = 1,
-        REPAIR_OUTCOME_FAILED = 2,
-        REPAIR_OUTCOME_LEFT = 3
-    }
-
-    interface IClusterStatus extends quorate.ClusterStatus.$Properties {
-    }
-
-    class ClusterStatus {
-        constructor(properties?: quorate.ClusterStatus.$Properties);
-        $unknowns?: Uint8Array[];
-        nodes: quorate.NodeStatusEntry.$Properties[];
-        fencing: quorate.FencingRecord.$Properties[];
-        wishes: quorate.OneShotRequest.$Properties[];
-        requestIds?: (quorate.RequestIds.$Properties|null);
-        quorum?: (quorate.QuorumStatus.$Properties|null);
-        leases?: (quorate.LeaseStatus.$Properties|null);
-        schedulerError?: (string|null);
-        static encode(message: quorate.ClusterStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClusterStatus & quorate.ClusterStatus.$Shape;
-    }
-
-    namespace ClusterStatus {
-        interface $Properties {
-            nodes?: (quorate.NodeStatusEntry.$Properties[]|null);
-            fencing?: (quorate.FencingRecord.$Properties[]|null);
-            wishes?: (quorate.OneShotRequest.$Properties[]|null);
-            requestIds?: (quorate.RequestIds.$Properties|null);
-            quorum?: (quorate.QuorumStatus.$Properties|null);
-            leases?: (quorate.LeaseStatus.$Properties|null);
-            schedulerError?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          nodes?: quorate.NodeStatusEntry.$Shape[]|null;
-          fencing?: quorate.FencingRecord.$Shape[]|null;
-          wishes?: quorate.OneShotRequest.$Shape[]|null;
-          requestIds?: quorate.RequestIds.$Shape|null;
-          quorum?: quorate.QuorumStatus.$Shape|null;
-          leases?: quorate.LeaseStatus.$Shape|null;
-          schedulerError?: string|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface ISchedulerHealth extends quorate.SchedulerHealth.$Properties {
-    }
-
-    class SchedulerHealth {
-        constructor(properties?: quorate.SchedulerHealth.$Properties);
-        $unknowns?: Uint8Array[];
-        error?: (string|null);
-        static encode(message: quorate.SchedulerHealth.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.SchedulerHealth & quorate.SchedulerHealth.$Shape;
-    }
-
-    namespace SchedulerHealth {
-        interface $Properties {
-            error?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.SchedulerHealth.$Properties;
-    }
-
-    interface ILeaseStatus extends quorate.LeaseStatus.$Properties {
-    }
-
-    class LeaseStatus {
-        constructor(properties?: quorate.LeaseStatus.$Properties);
-        $unknowns?: Uint8Array[];
-        over: boolean;
-        until: number;
-        static encode(message: quorate.LeaseStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LeaseStatus & quorate.LeaseStatus.$Shape;
-    }
-
-    namespace LeaseStatus {
-        interface $Properties {
-            over?: (boolean|null);
-            until?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.LeaseStatus.$Properties;
-    }
-
-    interface IQuorumStatus extends quorate.QuorumStatus.$Properties {
-    }
-
-    class QuorumStatus {
-        constructor(properties?: quorate.QuorumStatus.$Properties);
-        $unknowns?: Uint8Array[];
-        view?: (quorate.ViewId.$Properties|null);
-        quorate: boolean;
-        votes: number;
-        expected: number;
-        need: number;
-        note: string;
-        static encode(message: quorate.QuorumStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QuorumStatus & quorate.QuorumStatus.$Shape;
-    }
-
-    namespace QuorumStatus {
-        interface $Properties {
-            view?: (quorate.ViewId.$Properties|null);
-            quorate?: (boolean|null);
-            votes?: (number|null);
-            expected?: (number|null);
-            need?: (number|null);
-            note?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.QuorumStatus.$Properties;
-    }
-
-    interface INodeStatusEntry extends quorate.NodeStatusEntry.$Properties {
-    }
-
-    class NodeStatusEntry {
-        constructor(properties?: quorate.NodeStatusEntry.$Properties);
-        $unknowns?: Uint8Array[];
-        name: string;
-        value?: (quorate.NodeStatus.$Properties|null);
-        static encode(message: quorate.NodeStatusEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeStatusEntry & quorate.NodeStatusEntry.$Shape;
-    }
-
-    namespace NodeStatusEntry {
-        interface $Properties {
-            name?: (string|null);
-            value?: (quorate.NodeStatus.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.NodeStatusEntry.$Properties;
-    }
-
-    enum NodeState {
-        NODE_STATE_UNSPECIFIED = 0,
-        NODE_STATE_UNSEEN = 1,
-        NODE_STATE_JOINING = 2,
-        NODE_STATE_MEMBER = 3,
-        NODE_STATE_LOST = 4,
-        NODE_STATE_FENCED = 5,
-        NODE_STATE_LEFT = 6
-    }
-
-    interface INodeStatus extends quorate.NodeStatus.$Properties {
-    }
-
-    class NodeStatus {
-        constructor(properties?: quorate.NodeStatus.$Properties);
-        $unknowns?: Uint8Array[];
-        state: quorate.NodeState;
-        incarnation: number;
-        epoch: number;
-        attributes: quorate.StringEntry.$Properties[];
-        operations: quorate.OperationRecordEntry.$Properties[];
-        wasQuorate?: (boolean|null);
-        requestIds?: (quorate.RequestIds.$Properties|null);
-        awaited?: (quorate.RestartGrace.$Properties|null);
-        watchdogMs?: (number|null);
-        static encode(message: quorate.NodeStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeStatus & quorate.NodeStatus.$Shape;
-    }
-
-    namespace NodeStatus {
-        interface $Properties {
-            state?: (quorate.NodeState|null);
-            incarnation?: (number|null);
-            epoch?: (number|null);
-            attributes?: (quorate.StringEntry.$Properties[]|null);
-            operations?: (quorate.OperationRecordEntry.$Properties[]|null);
-            wasQuorate?: (boolean|null);
-            requestIds?: (quorate.RequestIds.$Properties|null);
-            awaited?: (quorate.RestartGrace.$Properties|null);
-            watchdogMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.NodeStatus.$Properties;
-    }
-
-    interface IRestartGrace extends quorate.RestartGrace.$Properties {
-    }
-
-    class RestartGrace {
-        constructor(properties?: quorate.RestartGrace.$Properties);
-        $unknowns?: Uint8Array[];
-        since: number;
-        until: number;
-        static encode(message: quorate.RestartGrace.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RestartGrace & quorate.RestartGrace.$Shape;
-    }
-
-    namespace RestartGrace {
-        interface $Properties {
-            since?: (number|null);
-            until?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.RestartGrace.$Properties;
-    }
-
-    interface IOperationRecordEntry extends quorate.OperationRecordEntry.$Properties {
-    }
-
-    class OperationRecordEntry {
-        constructor(properties?: quorate.OperationRecordEntry.$Properties);
-        $unknowns?: Uint8Array[];
-        name: string;
-        value?: (quorate.OperationRecord.$Properties|null);
-        static encode(message: quorate.OperationRecordEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationRecordEntry & quorate.OperationRecordEntry.$Shape;
-    }
-
-    namespace OperationRecordEntry {
-        interface $Properties {
-            name?: (string|null);
-            value?: (quorate.OperationRecord.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.OperationRecordEntry.$Properties;
-    }
-
-    enum OperationOutcome {
-        OPERATION_OUTCOME_UNSPECIFIED = 0,
-        OPERATION_OUTCOME_PENDING = 1,
-        OPERATION_OUTCOME_COMPLETE = 2,
-        OPERATION_OUTCOME_TIMED_OUT = 3,
-        OPERATION_OUTCOME_NOT_RUN = 4
-    }
-
-    interface IOperationRecord extends quorate.OperationRecord.$Properties {
-    }
-
-    class OperationRecord {
-        constructor(properties?: quorate.OperationRecord.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        agent?: (quorate.AgentName.$Properties|null);
-        operation: string;
-        interval: number;
-        callId: number;
-        outcome: quorate.OperationOutcome;
-        rc: number;
-        expectedRc: number;
-        exitReason: string;
-        lastRcChange: number;
-        execMs: number;
-        queueMs: number;
-        digest: string;
-        restartDigest?: (string|null);
-        restartNames?: (quorate.NameList.$Properties|null);
-        migrateSource?: (string|null);
-        migrateTarget?: (string|null);
-        static encode(message: quorate.OperationRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationRecord & quorate.OperationRecord.$Shape;
-    }
-
-    namespace OperationRecord {
-        interface $Properties {
-            resource?: (string|null);
-            agent?: (quorate.AgentName.$Properties|null);
-            operation?: (string|null);
-            interval?: (number|null);
-            callId?: (number|null);
-            outcome?: (quorate.OperationOutcome|null);
-            rc?: (number|null);
-            expectedRc?: (number|null);
-            exitReason?: (string|null);
-            lastRcChange?: (number|null);
-            execMs?: (number|null);
-            queueMs?: (number|null);
-            digest?: (string|null);
-            restartDigest?: (string|null);
-            restartNames?: (quorate.NameList.$Properties|null);
-            migrateSource?: (string|null);
-            migrateTarget?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.OperationRecord.$Properties;
-    }
-
-    enum FencingAction {
-        FENCING_ACTION_UNSPECIFIED = 0,
-        FENCING_ACTION_REBOOT = 1,
-        FENCING_ACTION_OFF = 2,
-        FENCING_ACTION_ON = 3
-    }
-
-    enum FencingState {
-        FENCING_STATE_UNSPECIFIED = 0,
-        FENCING_STATE_PENDING = 1,
-        FENCING_STATE_SUCCEEDED = 2,
-        FENCING_STATE_FAILED = 3
-    }
-
-    interface IFencingRecord extends quorate.FencingRecord.$Properties {
-    }
-
-    class FencingRecord {
-        constructor(properties?: quorate.FencingRecord.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        target: string;
-        action: quorate.FencingAction;
-        origin: string;
-        delegate: string;
-        device: string;
-        state: quorate.FencingState;
-        reason: string;
-        time: number;
-        progress: string;
-        until?: (number|null);
-        seen?: (boolean|null);
-        tookMs?: (number|null);
-        static encode(message: quorate.FencingRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FencingRecord & quorate.FencingRecord.$Shape;
-    }
-
-    namespace FencingRecord {
-        interface $Properties {
-            id?: (string|null);
-            target?: (string|null);
-            action?: (quorate.FencingAction|null);
-            origin?: (string|null);
-            delegate?: (string|null);
-            device?: (string|null);
-            state?: (quorate.FencingState|null);
-            reason?: (string|null);
-            time?: (number|null);
-            progress?: (string|null);
-            until?: (number|null);
-            seen?: (boolean|null);
-            tookMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.FencingRecord.$Properties;
-    }
-
-    interface IOneShotRequest extends quorate.OneShotRequest.$Properties {
-    }
-
-    class OneShotRequest {
-        constructor(properties?: quorate.OneShotRequest.$Properties);
-        $unknowns?: Uint8Array[];
-        move?: (quorate.OneShotMove.$Properties|null);
-        restart?: (quorate.OneShotRestart.$Properties|null);
-        fence?: (quorate.OneShotFence.$Properties|null);
-        kind?: ("move"|"restart"|"fence");
-        static encode(message: quorate.OneShotRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OneShotRequest & quorate.OneShotRequest.$Shape;
-    }
-
-    namespace OneShotRequest {
-        interface $Properties {
-            move?: (quorate.OneShotMove.$Properties|null);
-            restart?: (quorate.OneShotRestart.$Properties|null);
-            fence?: (quorate.OneShotFence.$Properties|null);
-            kind?: ("move"|"restart"|"fence");
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          move?: quorate.OneShotMove.$Shape|null;
-          restart?: quorate.OneShotRestart.$Shape|null;
-          fence?: quorate.OneShotFence.$Shape|null;
-          $unknowns?: Uint8Array[];
-        } & (
-          ({ kind?: undefined; move?: null; restart?: null; fence?: null }|{ kind?: "move"; move: quorate.OneShotMove.$Shape; restart?: null; fence?: null }|{ kind?: "restart"; move?: null; restart: quorate.OneShotRestart.$Shape; fence?: null }|{ kind?: "fence"; move?: null; restart?: null; fence: quorate.OneShotFence.$Shape })
-        );
-    }
-
-    interface IOneShotMove extends quorate.OneShotMove.$Properties {
-    }
-
-    class OneShotMove {
-        constructor(properties?: quorate.OneShotMove.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        to?: (string|null);
-        from?: (string|null);
-        static encode(message: quorate.OneShotMove.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OneShotMove & quorate.OneShotMove.$Shape;
-    }
-
-    namespace OneShotMove {
-        interface $Properties {
-            resource?: (string|null);
-            to?: (string|null);
-            from?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.OneShotMove.$Properties;
-    }
-
-    interface IOneShotRestart extends quorate.OneShotRestart.$Properties {
-    }
-
-    class OneShotRestart {
-        constructor(properties?: quorate.OneShotRestart.$Properties);
-        $unknowns?: Uint8Array[];
-        resource: string;
-        after: quorate.NumberEntry.$Properties[];
-        static encode(message: quorate.OneShotRestart.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OneShotRestart & quorate.OneShotRestart.$Shape;
-    }
-
-    namespace OneShotRestart {
-        interface $Properties {
-            resource?: (string|null);
-            after?: (quorate.NumberEntry.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.OneShotRestart.$Properties;
-    }
-
-    interface IOneShotFence extends quorate.OneShotFence.$Properties {
-    }
-
-    class OneShotFence {
-        constructor(properties?: quorate.OneShotFence.$Properties);
-        $unknowns?: Uint8Array[];
-        node: string;
-        action?: (quorate.FencingAction|null);
-        static encode(message: quorate.OneShotFence.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OneShotFence & quorate.OneShotFence.$Shape;
-    }
-
-    namespace OneShotFence {
-        interface $Properties {
-            node?: (string|null);
-            action?: (quorate.FencingAction|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.OneShotFence.$Properties;
-    }
-
-    interface IRequestIds extends quorate.RequestIds.$Properties {
-    }
-
-    class RequestIds {
-        constructor(properties?: quorate.RequestIds.$Properties);
-        $unknowns?: Uint8Array[];
-        items: string[];
-        static encode(message: quorate.RequestIds.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RequestIds & quorate.RequestIds.$Shape;
-    }
-
-    namespace RequestIds {
-        interface $Properties {
-            items?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.RequestIds.$Properties;
-    }
-
-    enum AgentClass {
-        AGENT_CLASS_UNSPECIFIED = 0,
-        AGENT_CLASS_OCF = 1,
-        AGENT_CLASS_STONITH = 2,
-        AGENT_CLASS_SYSTEMD = 3,
-        AGENT_CLASS_LSB = 4,
-        AGENT_CLASS_SERVICE = 5
-    }
-
-    interface IAgentName extends quorate.AgentName.$Properties {
-    }
-
-    class AgentName {
-        constructor(properties?: quorate.AgentName.$Properties);
-        $unknowns?: Uint8Array[];
-        class: quorate.AgentClass;
-        provider?: (string|null);
-        type: string;
-        static encode(message: quorate.AgentName.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AgentName & quorate.AgentName.$Shape;
-    }
-
-    namespace AgentName {
-        interface $Properties {
-            "class"?: (quorate.AgentClass|null);
-            provider?: (string|null);
-            type?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.AgentName.$Properties;
-    }
-
-    interface IOperationConfig extends quorate.OperationConfig.$Properties {
-    }
-
-    class OperationConfig {
-        constructor(properties?: quorate.OperationConfig.$Properties);
-        $unknowns?: Uint8Array[];
-        name: string;
-        interval: number;
-        options: quorate.StringEntry.$Properties[];
-        id?: (string|null);
-        paramSets?: (quorate.AttributeSets.$Properties|null);
-        metaSets?: (quorate.AttributeSets.$Properties|null);
-        static encode(message: quorate.OperationConfig.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationConfig & quorate.OperationConfig.$Shape;
-    }
-
-    namespace OperationConfig {
-        interface $Properties {
-            name?: (string|null);
-            interval?: (number|null);
-            options?: (quorate.StringEntry.$Properties[]|null);
-            id?: (string|null);
-            paramSets?: (quorate.AttributeSets.$Properties|null);
-            metaSets?: (quorate.AttributeSets.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          name?: string|null;
-          interval?: number|null;
-          options?: quorate.StringEntry.$Shape[]|null;
-          id?: string|null;
-          paramSets?: quorate.AttributeSets.$Shape|null;
-          metaSets?: quorate.AttributeSets.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IResource extends quorate.Resource.$Properties {
-    }
-
-    class Resource {
-        constructor(properties?: quorate.Resource.$Properties);
-        $unknowns?: Uint8Array[];
-        primitive?: (quorate.Primitive.$Properties|null);
-        group?: (quorate.Group.$Properties|null);
-        clone?: (quorate.Clone.$Properties|null);
-        kind?: ("primitive"|"group"|"clone");
-        static encode(message: quorate.Resource.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Resource & quorate.Resource.$Shape;
-    }
-
-    namespace Resource {
-        interface $Properties {
-            primitive?: (quorate.Primitive.$Properties|null);
-            group?: (quorate.Group.$Properties|null);
-            clone?: (quorate.Clone.$Properties|null);
-            kind?: ("primitive"|"group"|"clone");
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          primitive?: quorate.Primitive.$Shape|null;
-          group?: quorate.Group.$Shape|null;
-          clone?: quorate.Clone.$Shape|null;
-          $unknowns?: Uint8Array[];
-        } & (
-          ({ kind?: undefined; primitive?: null; group?: null; clone?: null }|{ kind?: "primitive"; primitive: quorate.Primitive.$Shape; group?: null; clone?: null }|{ kind?: "group"; primitive?: null; group: quorate.Group.$Shape; clone?: null }|{ kind?: "clone"; primitive?: null; group?: null; clone: quorate.Clone.$Shape })
-        );
-    }
-
-    interface IPrimitive extends quorate.Primitive.$Properties {
-    }
-
-    class Primitive {
-        constructor(properties?: quorate.Primitive.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        agent?: (quorate.AgentName.$Properties|null);
-        params: quorate.StringEntry.$Properties[];
-        meta: quorate.StringEntry.$Properties[];
-        operations: quorate.OperationConfig.$Properties[];
-        description?: (string|null);
-        template?: (string|null);
-        paramSets?: (quorate.AttributeSets.$Properties|null);
-        metaSets?: (quorate.AttributeSets.$Properties|null);
-        utilization?: (quorate.StringMap.$Properties|null);
-        utilizationSets?: (quorate.AttributeSets.$Properties|null);
-        static encode(message: quorate.Primitive.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Primitive & quorate.Primitive.$Shape;
-    }
-
-    namespace Primitive {
-        interface $Properties {
-            id?: (string|null);
-            agent?: (quorate.AgentName.$Properties|null);
-            params?: (quorate.StringEntry.$Properties[]|null);
-            meta?: (quorate.StringEntry.$Properties[]|null);
-            operations?: (quorate.OperationConfig.$Properties[]|null);
-            description?: (string|null);
-            template?: (string|null);
-            paramSets?: (quorate.AttributeSets.$Properties|null);
-            metaSets?: (quorate.AttributeSets.$Properties|null);
-            utilization?: (quorate.StringMap.$Properties|null);
-            utilizationSets?: (quorate.AttributeSets.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          id?: string|null;
-          agent?: quorate.AgentName.$Shape|null;
-          params?: quorate.StringEntry.$Shape[]|null;
-          meta?: quorate.StringEntry.$Shape[]|null;
-          operations?: quorate.OperationConfig.$Shape[]|null;
-          description?: string|null;
-          template?: string|null;
-          paramSets?: quorate.AttributeSets.$Shape|null;
-          metaSets?: quorate.AttributeSets.$Shape|null;
-          utilization?: quorate.StringMap.$Shape|null;
-          utilizationSets?: quorate.AttributeSets.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IGroup extends quorate.Group.$Properties {
-    }
-
-    class Group {
-        constructor(properties?: quorate.Group.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        members: quorate.Primitive.$Properties[];
-        meta: quorate.StringEntry.$Properties[];
-        description?: (string|null);
-        params?: (quorate.StringMap.$Properties|null);
-        paramSets?: (quorate.AttributeSets.$Properties|null);
-        metaSets?: (quorate.AttributeSets.$Properties|null);
-        static encode(message: quorate.Group.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Group & quorate.Group.$Shape;
-    }
-
-    namespace Group {
-        interface $Properties {
-            id?: (string|null);
-            members?: (quorate.Primitive.$Properties[]|null);
-            meta?: (quorate.StringEntry.$Properties[]|null);
-            description?: (string|null);
-            params?: (quorate.StringMap.$Properties|null);
-            paramSets?: (quorate.AttributeSets.$Properties|null);
-            metaSets?: (quorate.AttributeSets.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          id?: string|null;
-          members?: quorate.Primitive.$Shape[]|null;
-          meta?: quorate.StringEntry.$Shape[]|null;
-          description?: string|null;
-          params?: quorate.StringMap.$Shape|null;
-          paramSets?: quorate.AttributeSets.$Shape|null;
-          metaSets?: quorate.AttributeSets.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IClone extends quorate.Clone.$Properties {
-    }
-
-    class Clone {
-        constructor(properties?: quorate.Clone.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        child?: (quorate.CloneChild.$Properties|null);
-        meta: quorate.StringEntry.$Properties[];
-        description?: (string|null);
-        params?: (quorate.StringMap.$Properties|null);
-        paramSets?: (quorate.AttributeSets.$Properties|null);
-        metaSets?: (quorate.AttributeSets.$Properties|null);
-        static encode(message: quorate.Clone.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Clone & quorate.Clone.$Shape;
-    }
-
-    namespace Clone {
-        interface $Properties {
-            id?: (string|null);
-            child?: (quorate.CloneChild.$Properties|null);
-            meta?: (quorate.StringEntry.$Properties[]|null);
-            description?: (string|null);
-            params?: (quorate.StringMap.$Properties|null);
-            paramSets?: (quorate.AttributeSets.$Properties|null);
-            metaSets?: (quorate.AttributeSets.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          id?: string|null;
-          child?: quorate.CloneChild.$Shape|null;
-          meta?: quorate.StringEntry.$Shape[]|null;
-          description?: string|null;
-          params?: quorate.StringMap.$Shape|null;
-          paramSets?: quorate.AttributeSets.$Shape|null;
-          metaSets?: quorate.AttributeSets.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface ICloneChild extends quorate.CloneChild.$Properties {
-    }
-
-    class CloneChild {
-        constructor(properties?: quorate.CloneChild.$Properties);
-        $unknowns?: Uint8Array[];
-        primitive?: (quorate.Primitive.$Properties|null);
-        group?: (quorate.Group.$Properties|null);
-        kind?: ("primitive"|"group");
-        static encode(message: quorate.CloneChild.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CloneChild & quorate.CloneChild.$Shape;
-    }
-
-    namespace CloneChild {
-        interface $Properties {
-            primitive?: (quorate.Primitive.$Properties|null);
-            group?: (quorate.Group.$Properties|null);
-            kind?: ("primitive"|"group");
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          primitive?: quorate.Primitive.$Shape|null;
-          group?: quorate.Group.$Shape|null;
-          $unknowns?: Uint8Array[];
-        } & (
-          ({ kind?: undefined; primitive?: null; group?: null }|{ kind?: "primitive"; primitive: quorate.Primitive.$Shape; group?: null }|{ kind?: "group"; primitive?: null; group: quorate.Group.$Shape })
-        );
-    }
-
-    interface ITemplate extends quorate.Template.$Properties {
-    }
-
-    class Template {
-        constructor(properties?: quorate.Template.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        agent?: (quorate.AgentName.$Properties|null);
-        params: quorate.StringEntry.$Properties[];
-        meta: quorate.StringEntry.$Properties[];
-        operations: quorate.OperationConfig.$Properties[];
-        description?: (string|null);
-        paramSets?: (quorate.AttributeSets.$Properties|null);
-        metaSets?: (quorate.AttributeSets.$Properties|null);
-        utilization?: (quorate.StringMap.$Properties|null);
-        utilizationSets?: (quorate.AttributeSets.$Properties|null);
-        static encode(message: quorate.Template.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Template & quorate.Template.$Shape;
-    }
-
-    namespace Template {
-        interface $Properties {
-            id?: (string|null);
-            agent?: (quorate.AgentName.$Properties|null);
-            params?: (quorate.StringEntry.$Properties[]|null);
-            meta?: (quorate.StringEntry.$Properties[]|null);
-            operations?: (quorate.OperationConfig.$Properties[]|null);
-            description?: (string|null);
-            paramSets?: (quorate.AttributeSets.$Properties|null);
-            metaSets?: (quorate.AttributeSets.$Properties|null);
-            utilization?: (quorate.StringMap.$Properties|null);
-            utilizationSets?: (quorate.AttributeSets.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          id?: string|null;
-          agent?: quorate.AgentName.$Shape|null;
-          params?: quorate.StringEntry.$Shape[]|null;
-          meta?: quorate.StringEntry.$Shape[]|null;
-          operations?: quorate.OperationConfig.$Shape[]|null;
-          description?: string|null;
-          paramSets?: quorate.AttributeSets.$Shape|null;
-          metaSets?: quorate.AttributeSets.$Shape|null;
-          utilization?: quorate.StringMap.$Shape|null;
-          utilizationSets?: quorate.AttributeSets.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface ITemplates extends quorate.Templates.$Properties {
-    }
-
-    class Templates {
-        constructor(properties?: quorate.Templates.$Properties);
-        $unknowns?: Uint8Array[];
-        items: quorate.Template.$Properties[];
-        static encode(message: quorate.Templates.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Templates & quorate.Templates.$Shape;
-    }
-
-    namespace Templates {
-        interface $Properties {
-            items?: (quorate.Template.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          items?: quorate.Template.$Shape[]|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IRevision extends quorate.Revision.$Properties {
-    }
-
-    class Revision {
-        constructor(properties?: quorate.Revision.$Properties);
-        $unknowns?: Uint8Array[];
-        version?: (quorate.RevisionVersion.$Properties|null);
-        author: string;
-        time: number;
-        comment: string;
-        configuration?: (quorate.Configuration.$Properties|null);
-        featureLevel?: (number|null);
-        parent?: (quorate.RevisionVersion.$Properties|null);
-        layout?: (quorate.MembershipConfig.$Properties|null);
-        layoutBefore?: (quorate.MembershipConfig.$Properties|null);
-        secrets?: (quorate.Secrets.$Properties|null);
-        credentials?: (quorate.Credentials.$Properties|null);
-        requestId?: (string|null);
-        revertsParent?: (boolean|null);
-        static encode(message: quorate.Revision.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Revision & quorate.Revision.$Shape;
-    }
-
-    namespace Revision {
-        interface $Properties {
-            version?: (quorate.RevisionVersion.$Properties|null);
-            author?: (string|null);
-            time?: (number|null);
-            comment?: (string|null);
-            configuration?: (quorate.Configuration.$Properties|null);
-            featureLevel?: (number|null);
-            parent?: (quorate.RevisionVersion.$Properties|null);
-            layout?: (quorate.MembershipConfig.$Properties|null);
-            layoutBefore?: (quorate.MembershipConfig.$Properties|null);
-            secrets?: (quorate.Secrets.$Properties|null);
-            credentials?: (quorate.Credentials.$Properties|null);
-            requestId?: (string|null);
-            revertsParent?: (boolean|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          version?: quorate.RevisionVersion.$Shape|null;
-          author?: string|null;
-          time?: number|null;
-          comment?: string|null;
-          configuration?: quorate.Configuration.$Shape|null;
-          featureLevel?: number|null;
-          parent?: quorate.RevisionVersion.$Shape|null;
-          layout?: quorate.MembershipConfig.$Shape|null;
-          layoutBefore?: quorate.MembershipConfig.$Shape|null;
-          secrets?: quorate.Secrets.$Shape|null;
-          credentials?: quorate.Credentials.$Shape|null;
-          requestId?: string|null;
-          revertsParent?: boolean|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface ICredentials extends quorate.Credentials.$Properties {
-    }
-
-    class Credentials {
-        constructor(properties?: quorate.Credentials.$Properties);
-        $unknowns?: Uint8Array[];
-        tokens: quorate.JoinTokenRecord.$Properties[];
-        keys?: (quorate.ClusterKeys.$Properties|null);
-        rotationRequested: boolean;
-        excluded: string[];
-        static encode(message: quorate.Credentials.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Credentials & quorate.Credentials.$Shape;
-    }
-
-    namespace Credentials {
-        interface $Properties {
-            tokens?: (quorate.JoinTokenRecord.$Properties[]|null);
-            keys?: (quorate.ClusterKeys.$Properties|null);
-            rotationRequested?: (boolean|null);
-            excluded?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.Credentials.$Properties;
-    }
-
-    interface IClusterKeys extends quorate.ClusterKeys.$Properties {
-    }
-
-    class ClusterKeys {
-        constructor(properties?: quorate.ClusterKeys.$Properties);
-        $unknowns?: Uint8Array[];
-        current: string;
-        next?: (string|null);
-        previous?: (string|null);
-        retired: string[];
-        static encode(message: quorate.ClusterKeys.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClusterKeys & quorate.ClusterKeys.$Shape;
-    }
-
-    namespace ClusterKeys {
-        interface $Properties {
-            current?: (string|null);
-            next?: (string|null);
-            previous?: (string|null);
-            retired?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.ClusterKeys.$Properties;
-    }
-
-    interface IJoinTokenRecord extends quorate.JoinTokenRecord.$Properties {
-    }
-
-    class JoinTokenRecord {
-        constructor(properties?: quorate.JoinTokenRecord.$Properties);
-        $unknowns?: Uint8Array[];
-        id: string;
-        author: string;
-        expires: number;
-        maxUses: number;
-        usedBy: string[];
-        secret: string;
-        created: number;
-        pending: string[];
-        static encode(message: quorate.JoinTokenRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JoinTokenRecord & quorate.JoinTokenRecord.$Shape;
-    }
-
-    namespace JoinTokenRecord {
-        interface $Properties {
-            id?: (string|null);
-            author?: (string|null);
-            expires?: (number|null);
-            maxUses?: (number|null);
-            usedBy?: (string[]|null);
-            secret?: (string|null);
-            created?: (number|null);
-            pending?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.JoinTokenRecord.$Properties;
-    }
-
-    interface ISecrets extends quorate.Secrets.$Properties {
-    }
-
-    class Secrets {
-        constructor(properties?: quorate.Secrets.$Properties);
-        $unknowns?: Uint8Array[];
-        items: quorate.SecretsEntry.$Properties[];
-        static encode(message: quorate.Secrets.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Secrets & quorate.Secrets.$Shape;
-    }
-
-    namespace Secrets {
-        interface $Properties {
-            items?: (quorate.SecretsEntry.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.Secrets.$Properties;
-    }
-
-    interface ISecretsEntry extends quorate.SecretsEntry.$Properties {
-    }
-
-    class SecretsEntry {
-        constructor(properties?: quorate.SecretsEntry.$Properties);
-        $unknowns?: Uint8Array[];
-        name: string;
-        value: quorate.StringEntry.$Properties[];
-        static encode(message: quorate.SecretsEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.SecretsEntry & quorate.SecretsEntry.$Shape;
-    }
-
-    namespace SecretsEntry {
-        interface $Properties {
-            name?: (string|null);
-            value?: (quorate.StringEntry.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.SecretsEntry.$Properties;
-    }
-
     interface IClusterState extends quorate.ClusterState.$Properties {
     }
 
@@ -3459,6 +1397,216 @@ export namespace quorate {
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.StallReport.$Properties;
+    }
+
+    interface IStringEntry extends quorate.StringEntry.$Properties {
+    }
+
+    class StringEntry {
+        constructor(properties?: quorate.StringEntry.$Properties);
+        $unknowns?: Uint8Array[];
+        name: string;
+        value: string;
+        static encode(message: quorate.StringEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StringEntry & quorate.StringEntry.$Shape;
+    }
+
+    namespace StringEntry {
+        interface $Properties {
+            name?: (string|null);
+            value?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.StringEntry.$Properties;
+    }
+
+    interface INumberEntry extends quorate.NumberEntry.$Properties {
+    }
+
+    class NumberEntry {
+        constructor(properties?: quorate.NumberEntry.$Properties);
+        $unknowns?: Uint8Array[];
+        name: string;
+        value: number;
+        static encode(message: quorate.NumberEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NumberEntry & quorate.NumberEntry.$Shape;
+    }
+
+    namespace NumberEntry {
+        interface $Properties {
+            name?: (string|null);
+            value?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.NumberEntry.$Properties;
+    }
+
+    interface IViewId extends quorate.ViewId.$Properties {
+    }
+
+    class ViewId {
+        constructor(properties?: quorate.ViewId.$Properties);
+        $unknowns?: Uint8Array[];
+        epoch: number;
+        node: string;
+        incarnation: number;
+        static encode(message: quorate.ViewId.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ViewId & quorate.ViewId.$Shape;
+    }
+
+    namespace ViewId {
+        interface $Properties {
+            epoch?: (number|null);
+            node?: (string|null);
+            incarnation?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.ViewId.$Properties;
+    }
+
+    interface IMember extends quorate.Member.$Properties {
+    }
+
+    class Member {
+        constructor(properties?: quorate.Member.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        incarnation: number;
+        static encode(message: quorate.Member.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Member & quorate.Member.$Shape;
+    }
+
+    namespace Member {
+        interface $Properties {
+            node?: (string|null);
+            incarnation?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.Member.$Properties;
+    }
+
+    interface IView extends quorate.View.$Properties {
+    }
+
+    class View {
+        constructor(properties?: quorate.View.$Properties);
+        $unknowns?: Uint8Array[];
+        id?: (quorate.ViewId.$Properties|null);
+        members: quorate.Member.$Properties[];
+        static encode(message: quorate.View.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.View & quorate.View.$Shape;
+    }
+
+    namespace View {
+        interface $Properties {
+            id?: (quorate.ViewId.$Properties|null);
+            members?: (quorate.Member.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.View.$Properties;
+    }
+
+    interface IRevisionVersion extends quorate.RevisionVersion.$Properties {
+    }
+
+    class RevisionVersion {
+        constructor(properties?: quorate.RevisionVersion.$Properties);
+        $unknowns?: Uint8Array[];
+        epoch: number;
+        number: number;
+        static encode(message: quorate.RevisionVersion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RevisionVersion & quorate.RevisionVersion.$Shape;
+    }
+
+    namespace RevisionVersion {
+        interface $Properties {
+            epoch?: (number|null);
+            number?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RevisionVersion.$Properties;
+    }
+
+    interface IStringMap extends quorate.StringMap.$Properties {
+    }
+
+    class StringMap {
+        constructor(properties?: quorate.StringMap.$Properties);
+        $unknowns?: Uint8Array[];
+        items: quorate.StringEntry.$Properties[];
+        static encode(message: quorate.StringMap.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StringMap & quorate.StringMap.$Shape;
+    }
+
+    namespace StringMap {
+        interface $Properties {
+            items?: (quorate.StringEntry.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.StringMap.$Properties;
+    }
+
+    interface INameList extends quorate.NameList.$Properties {
+    }
+
+    class NameList {
+        constructor(properties?: quorate.NameList.$Properties);
+        $unknowns?: Uint8Array[];
+        names: string[];
+        static encode(message: quorate.NameList.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NameList & quorate.NameList.$Shape;
+    }
+
+    namespace NameList {
+        interface $Properties {
+            names?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.NameList.$Properties;
+    }
+
+    enum Role {
+        ROLE_UNSPECIFIED = 0,
+        ROLE_STOPPED = 1,
+        ROLE_STARTED = 2,
+        ROLE_UNPROMOTED = 3,
+        ROLE_PROMOTED = 4
+    }
+
+    enum RefusalCode {
+        REFUSAL_CODE_UNSPECIFIED = 0,
+        REFUSAL_CODE_NO_SUCH_OBJECT = 1,
+        REFUSAL_CODE_NO_QUORUM = 2,
+        REFUSAL_CODE_UNSAFE = 3,
+        REFUSAL_CODE_ALREADY_SO = 4,
+        REFUSAL_CODE_CONFLICT = 5,
+        REFUSAL_CODE_INVALID = 6,
+        REFUSAL_CODE_NOT_CONNECTED = 7,
+        REFUSAL_CODE_OUTCOME_UNKNOWN = 8,
+        REFUSAL_CODE_FAILED = 9,
+        REFUSAL_CODE_NOT_PERMITTED = 10,
+        REFUSAL_CODE_TRY_AGAIN = 11
+    }
+
+    interface IRefused extends quorate.Refused.$Properties {
+    }
+
+    class Refused {
+        constructor(properties?: quorate.Refused.$Properties);
+        $unknowns?: Uint8Array[];
+        code: quorate.RefusalCode;
+        message: string;
+        static encode(message: quorate.Refused.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Refused & quorate.Refused.$Shape;
+    }
+
+    namespace Refused {
+        interface $Properties {
+            code?: (quorate.RefusalCode|null);
+            message?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.Refused.$Properties;
     }
 
     interface IMembershipConfig extends quorate.MembershipConfig.$Properties {
@@ -3714,6 +1862,187 @@ export namespace quorate {
           tieBreaker?: quorate.TieBreaker.$Shape|null;
           $unknowns?: Uint8Array[];
         };
+    }
+
+    interface IRevision extends quorate.Revision.$Properties {
+    }
+
+    class Revision {
+        constructor(properties?: quorate.Revision.$Properties);
+        $unknowns?: Uint8Array[];
+        version?: (quorate.RevisionVersion.$Properties|null);
+        author: string;
+        time: number;
+        comment: string;
+        configuration?: (quorate.Configuration.$Properties|null);
+        featureLevel?: (number|null);
+        parent?: (quorate.RevisionVersion.$Properties|null);
+        layout?: (quorate.MembershipConfig.$Properties|null);
+        layoutBefore?: (quorate.MembershipConfig.$Properties|null);
+        secrets?: (quorate.Secrets.$Properties|null);
+        credentials?: (quorate.Credentials.$Properties|null);
+        requestId?: (string|null);
+        revertsParent?: (boolean|null);
+        static encode(message: quorate.Revision.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Revision & quorate.Revision.$Shape;
+    }
+
+    namespace Revision {
+        interface $Properties {
+            version?: (quorate.RevisionVersion.$Properties|null);
+            author?: (string|null);
+            time?: (number|null);
+            comment?: (string|null);
+            configuration?: (quorate.Configuration.$Properties|null);
+            featureLevel?: (number|null);
+            parent?: (quorate.RevisionVersion.$Properties|null);
+            layout?: (quorate.MembershipConfig.$Properties|null);
+            layoutBefore?: (quorate.MembershipConfig.$Properties|null);
+            secrets?: (quorate.Secrets.$Properties|null);
+            credentials?: (quorate.Credentials.$Properties|null);
+            requestId?: (string|null);
+            revertsParent?: (boolean|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          version?: quorate.RevisionVersion.$Shape|null;
+          author?: string|null;
+          time?: number|null;
+          comment?: string|null;
+          configuration?: quorate.Configuration.$Shape|null;
+          featureLevel?: number|null;
+          parent?: quorate.RevisionVersion.$Shape|null;
+          layout?: quorate.MembershipConfig.$Shape|null;
+          layoutBefore?: quorate.MembershipConfig.$Shape|null;
+          secrets?: quorate.Secrets.$Shape|null;
+          credentials?: quorate.Credentials.$Shape|null;
+          requestId?: string|null;
+          revertsParent?: boolean|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface ICredentials extends quorate.Credentials.$Properties {
+    }
+
+    class Credentials {
+        constructor(properties?: quorate.Credentials.$Properties);
+        $unknowns?: Uint8Array[];
+        tokens: quorate.JoinTokenRecord.$Properties[];
+        keys?: (quorate.ClusterKeys.$Properties|null);
+        rotationRequested: boolean;
+        excluded: string[];
+        static encode(message: quorate.Credentials.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Credentials & quorate.Credentials.$Shape;
+    }
+
+    namespace Credentials {
+        interface $Properties {
+            tokens?: (quorate.JoinTokenRecord.$Properties[]|null);
+            keys?: (quorate.ClusterKeys.$Properties|null);
+            rotationRequested?: (boolean|null);
+            excluded?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.Credentials.$Properties;
+    }
+
+    interface IClusterKeys extends quorate.ClusterKeys.$Properties {
+    }
+
+    class ClusterKeys {
+        constructor(properties?: quorate.ClusterKeys.$Properties);
+        $unknowns?: Uint8Array[];
+        current: string;
+        next?: (string|null);
+        previous?: (string|null);
+        retired: string[];
+        static encode(message: quorate.ClusterKeys.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClusterKeys & quorate.ClusterKeys.$Shape;
+    }
+
+    namespace ClusterKeys {
+        interface $Properties {
+            current?: (string|null);
+            next?: (string|null);
+            previous?: (string|null);
+            retired?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.ClusterKeys.$Properties;
+    }
+
+    interface IJoinTokenRecord extends quorate.JoinTokenRecord.$Properties {
+    }
+
+    class JoinTokenRecord {
+        constructor(properties?: quorate.JoinTokenRecord.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        author: string;
+        expires: number;
+        maxUses: number;
+        usedBy: string[];
+        secret: string;
+        created: number;
+        pending: string[];
+        static encode(message: quorate.JoinTokenRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JoinTokenRecord & quorate.JoinTokenRecord.$Shape;
+    }
+
+    namespace JoinTokenRecord {
+        interface $Properties {
+            id?: (string|null);
+            author?: (string|null);
+            expires?: (number|null);
+            maxUses?: (number|null);
+            usedBy?: (string[]|null);
+            secret?: (string|null);
+            created?: (number|null);
+            pending?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.JoinTokenRecord.$Properties;
+    }
+
+    interface ISecrets extends quorate.Secrets.$Properties {
+    }
+
+    class Secrets {
+        constructor(properties?: quorate.Secrets.$Properties);
+        $unknowns?: Uint8Array[];
+        items: quorate.SecretsEntry.$Properties[];
+        static encode(message: quorate.Secrets.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Secrets & quorate.Secrets.$Shape;
+    }
+
+    namespace Secrets {
+        interface $Properties {
+            items?: (quorate.SecretsEntry.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.Secrets.$Properties;
+    }
+
+    interface ISecretsEntry extends quorate.SecretsEntry.$Properties {
+    }
+
+    class SecretsEntry {
+        constructor(properties?: quorate.SecretsEntry.$Properties);
+        $unknowns?: Uint8Array[];
+        name: string;
+        value: quorate.StringEntry.$Properties[];
+        static encode(message: quorate.SecretsEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.SecretsEntry & quorate.SecretsEntry.$Shape;
+    }
+
+    namespace SecretsEntry {
+        interface $Properties {
+            name?: (string|null);
+            value?: (quorate.StringEntry.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.SecretsEntry.$Properties;
     }
 
     interface IConfiguration extends quorate.Configuration.$Properties {
@@ -4980,6 +3309,1677 @@ export namespace quorate {
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.OperationCondition.$Properties;
+    }
+
+    enum AgentClass {
+        AGENT_CLASS_UNSPECIFIED = 0,
+        AGENT_CLASS_OCF = 1,
+        AGENT_CLASS_STONITH = 2,
+        AGENT_CLASS_SYSTEMD = 3,
+        AGENT_CLASS_LSB = 4,
+        AGENT_CLASS_SERVICE = 5
+    }
+
+    interface IAgentName extends quorate.AgentName.$Properties {
+    }
+
+    class AgentName {
+        constructor(properties?: quorate.AgentName.$Properties);
+        $unknowns?: Uint8Array[];
+        class: quorate.AgentClass;
+        provider?: (string|null);
+        type: string;
+        static encode(message: quorate.AgentName.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AgentName & quorate.AgentName.$Shape;
+    }
+
+    namespace AgentName {
+        interface $Properties {
+            "class"?: (quorate.AgentClass|null);
+            provider?: (string|null);
+            type?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.AgentName.$Properties;
+    }
+
+    interface IOperationConfig extends quorate.OperationConfig.$Properties {
+    }
+
+    class OperationConfig {
+        constructor(properties?: quorate.OperationConfig.$Properties);
+        $unknowns?: Uint8Array[];
+        name: string;
+        interval: number;
+        options: quorate.StringEntry.$Properties[];
+        id?: (string|null);
+        paramSets?: (quorate.AttributeSets.$Properties|null);
+        metaSets?: (quorate.AttributeSets.$Properties|null);
+        static encode(message: quorate.OperationConfig.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationConfig & quorate.OperationConfig.$Shape;
+    }
+
+    namespace OperationConfig {
+        interface $Properties {
+            name?: (string|null);
+            interval?: (number|null);
+            options?: (quorate.StringEntry.$Properties[]|null);
+            id?: (string|null);
+            paramSets?: (quorate.AttributeSets.$Properties|null);
+            metaSets?: (quorate.AttributeSets.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          name?: string|null;
+          interval?: number|null;
+          options?: quorate.StringEntry.$Shape[]|null;
+          id?: string|null;
+          paramSets?: quorate.AttributeSets.$Shape|null;
+          metaSets?: quorate.AttributeSets.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IResource extends quorate.Resource.$Properties {
+    }
+
+    class Resource {
+        constructor(properties?: quorate.Resource.$Properties);
+        $unknowns?: Uint8Array[];
+        primitive?: (quorate.Primitive.$Properties|null);
+        group?: (quorate.Group.$Properties|null);
+        clone?: (quorate.Clone.$Properties|null);
+        kind?: ("primitive"|"group"|"clone");
+        static encode(message: quorate.Resource.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Resource & quorate.Resource.$Shape;
+    }
+
+    namespace Resource {
+        interface $Properties {
+            primitive?: (quorate.Primitive.$Properties|null);
+            group?: (quorate.Group.$Properties|null);
+            clone?: (quorate.Clone.$Properties|null);
+            kind?: ("primitive"|"group"|"clone");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          primitive?: quorate.Primitive.$Shape|null;
+          group?: quorate.Group.$Shape|null;
+          clone?: quorate.Clone.$Shape|null;
+          $unknowns?: Uint8Array[];
+        } & (
+          ({ kind?: undefined; primitive?: null; group?: null; clone?: null }|{ kind?: "primitive"; primitive: quorate.Primitive.$Shape; group?: null; clone?: null }|{ kind?: "group"; primitive?: null; group: quorate.Group.$Shape; clone?: null }|{ kind?: "clone"; primitive?: null; group?: null; clone: quorate.Clone.$Shape })
+        );
+    }
+
+    interface IPrimitive extends quorate.Primitive.$Properties {
+    }
+
+    class Primitive {
+        constructor(properties?: quorate.Primitive.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        agent?: (quorate.AgentName.$Properties|null);
+        params: quorate.StringEntry.$Properties[];
+        meta: quorate.StringEntry.$Properties[];
+        operations: quorate.OperationConfig.$Properties[];
+        description?: (string|null);
+        template?: (string|null);
+        paramSets?: (quorate.AttributeSets.$Properties|null);
+        metaSets?: (quorate.AttributeSets.$Properties|null);
+        utilization?: (quorate.StringMap.$Properties|null);
+        utilizationSets?: (quorate.AttributeSets.$Properties|null);
+        static encode(message: quorate.Primitive.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Primitive & quorate.Primitive.$Shape;
+    }
+
+    namespace Primitive {
+        interface $Properties {
+            id?: (string|null);
+            agent?: (quorate.AgentName.$Properties|null);
+            params?: (quorate.StringEntry.$Properties[]|null);
+            meta?: (quorate.StringEntry.$Properties[]|null);
+            operations?: (quorate.OperationConfig.$Properties[]|null);
+            description?: (string|null);
+            template?: (string|null);
+            paramSets?: (quorate.AttributeSets.$Properties|null);
+            metaSets?: (quorate.AttributeSets.$Properties|null);
+            utilization?: (quorate.StringMap.$Properties|null);
+            utilizationSets?: (quorate.AttributeSets.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          id?: string|null;
+          agent?: quorate.AgentName.$Shape|null;
+          params?: quorate.StringEntry.$Shape[]|null;
+          meta?: quorate.StringEntry.$Shape[]|null;
+          operations?: quorate.OperationConfig.$Shape[]|null;
+          description?: string|null;
+          template?: string|null;
+          paramSets?: quorate.AttributeSets.$Shape|null;
+          metaSets?: quorate.AttributeSets.$Shape|null;
+          utilization?: quorate.StringMap.$Shape|null;
+          utilizationSets?: quorate.AttributeSets.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IGroup extends quorate.Group.$Properties {
+    }
+
+    class Group {
+        constructor(properties?: quorate.Group.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        members: quorate.Primitive.$Properties[];
+        meta: quorate.StringEntry.$Properties[];
+        description?: (string|null);
+        params?: (quorate.StringMap.$Properties|null);
+        paramSets?: (quorate.AttributeSets.$Properties|null);
+        metaSets?: (quorate.AttributeSets.$Properties|null);
+        static encode(message: quorate.Group.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Group & quorate.Group.$Shape;
+    }
+
+    namespace Group {
+        interface $Properties {
+            id?: (string|null);
+            members?: (quorate.Primitive.$Properties[]|null);
+            meta?: (quorate.StringEntry.$Properties[]|null);
+            description?: (string|null);
+            params?: (quorate.StringMap.$Properties|null);
+            paramSets?: (quorate.AttributeSets.$Properties|null);
+            metaSets?: (quorate.AttributeSets.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          id?: string|null;
+          members?: quorate.Primitive.$Shape[]|null;
+          meta?: quorate.StringEntry.$Shape[]|null;
+          description?: string|null;
+          params?: quorate.StringMap.$Shape|null;
+          paramSets?: quorate.AttributeSets.$Shape|null;
+          metaSets?: quorate.AttributeSets.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IClone extends quorate.Clone.$Properties {
+    }
+
+    class Clone {
+        constructor(properties?: quorate.Clone.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        child?: (quorate.CloneChild.$Properties|null);
+        meta: quorate.StringEntry.$Properties[];
+        description?: (string|null);
+        params?: (quorate.StringMap.$Properties|null);
+        paramSets?: (quorate.AttributeSets.$Properties|null);
+        metaSets?: (quorate.AttributeSets.$Properties|null);
+        static encode(message: quorate.Clone.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Clone & quorate.Clone.$Shape;
+    }
+
+    namespace Clone {
+        interface $Properties {
+            id?: (string|null);
+            child?: (quorate.CloneChild.$Properties|null);
+            meta?: (quorate.StringEntry.$Properties[]|null);
+            description?: (string|null);
+            params?: (quorate.StringMap.$Properties|null);
+            paramSets?: (quorate.AttributeSets.$Properties|null);
+            metaSets?: (quorate.AttributeSets.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          id?: string|null;
+          child?: quorate.CloneChild.$Shape|null;
+          meta?: quorate.StringEntry.$Shape[]|null;
+          description?: string|null;
+          params?: quorate.StringMap.$Shape|null;
+          paramSets?: quorate.AttributeSets.$Shape|null;
+          metaSets?: quorate.AttributeSets.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface ICloneChild extends quorate.CloneChild.$Properties {
+    }
+
+    class CloneChild {
+        constructor(properties?: quorate.CloneChild.$Properties);
+        $unknowns?: Uint8Array[];
+        primitive?: (quorate.Primitive.$Properties|null);
+        group?: (quorate.Group.$Properties|null);
+        kind?: ("primitive"|"group");
+        static encode(message: quorate.CloneChild.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CloneChild & quorate.CloneChild.$Shape;
+    }
+
+    namespace CloneChild {
+        interface $Properties {
+            primitive?: (quorate.Primitive.$Properties|null);
+            group?: (quorate.Group.$Properties|null);
+            kind?: ("primitive"|"group");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          primitive?: quorate.Primitive.$Shape|null;
+          group?: quorate.Group.$Shape|null;
+          $unknowns?: Uint8Array[];
+        } & (
+          ({ kind?: undefined; primitive?: null; group?: null }|{ kind?: "primitive"; primitive: quorate.Primitive.$Shape; group?: null }|{ kind?: "group"; primitive?: null; group: quorate.Group.$Shape })
+        );
+    }
+
+    interface ITemplate extends quorate.Template.$Properties {
+    }
+
+    class Template {
+        constructor(properties?: quorate.Template.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        agent?: (quorate.AgentName.$Properties|null);
+        params: quorate.StringEntry.$Properties[];
+        meta: quorate.StringEntry.$Properties[];
+        operations: quorate.OperationConfig.$Properties[];
+        description?: (string|null);
+        paramSets?: (quorate.AttributeSets.$Properties|null);
+        metaSets?: (quorate.AttributeSets.$Properties|null);
+        utilization?: (quorate.StringMap.$Properties|null);
+        utilizationSets?: (quorate.AttributeSets.$Properties|null);
+        static encode(message: quorate.Template.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Template & quorate.Template.$Shape;
+    }
+
+    namespace Template {
+        interface $Properties {
+            id?: (string|null);
+            agent?: (quorate.AgentName.$Properties|null);
+            params?: (quorate.StringEntry.$Properties[]|null);
+            meta?: (quorate.StringEntry.$Properties[]|null);
+            operations?: (quorate.OperationConfig.$Properties[]|null);
+            description?: (string|null);
+            paramSets?: (quorate.AttributeSets.$Properties|null);
+            metaSets?: (quorate.AttributeSets.$Properties|null);
+            utilization?: (quorate.StringMap.$Properties|null);
+            utilizationSets?: (quorate.AttributeSets.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          id?: string|null;
+          agent?: quorate.AgentName.$Shape|null;
+          params?: quorate.StringEntry.$Shape[]|null;
+          meta?: quorate.StringEntry.$Shape[]|null;
+          operations?: quorate.OperationConfig.$Shape[]|null;
+          description?: string|null;
+          paramSets?: quorate.AttributeSets.$Shape|null;
+          metaSets?: quorate.AttributeSets.$Shape|null;
+          utilization?: quorate.StringMap.$Shape|null;
+          utilizationSets?: quorate.AttributeSets.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface ITemplates extends quorate.Templates.$Properties {
+    }
+
+    class Templates {
+        constructor(properties?: quorate.Templates.$Properties);
+        $unknowns?: Uint8Array[];
+        items: quorate.Template.$Properties[];
+        static encode(message: quorate.Templates.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Templates & quorate.Templates.$Shape;
+    }
+
+    namespace Templates {
+        interface $Properties {
+            items?: (quorate.Template.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          items?: quorate.Template.$Shape[]|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IClusterStatus extends quorate.ClusterStatus.$Properties {
+    }
+
+    class ClusterStatus {
+        constructor(properties?: quorate.ClusterStatus.$Properties);
+        $unknowns?: Uint8Array[];
+        nodes: quorate.NodeStatusEntry.$Properties[];
+        fencing: quorate.FencingRecord.$Properties[];
+        wishes: quorate.OneShotRequest.$Properties[];
+        requestIds?: (quorate.RequestIds.$Properties|null);
+        quorum?: (quorate.QuorumStatus.$Properties|null);
+        leases?: (quorate.LeaseStatus.$Properties|null);
+        schedulerError?: (string|null);
+        static encode(message: quorate.ClusterStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClusterStatus & quorate.ClusterStatus.$Shape;
+    }
+
+    namespace ClusterStatus {
+        interface $Properties {
+            nodes?: (quorate.NodeStatusEntry.$Properties[]|null);
+            fencing?: (quorate.FencingRecord.$Properties[]|null);
+            wishes?: (quorate.OneShotRequest.$Properties[]|null);
+            requestIds?: (quorate.RequestIds.$Properties|null);
+            quorum?: (quorate.QuorumStatus.$Properties|null);
+            leases?: (quorate.LeaseStatus.$Properties|null);
+            schedulerError?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          nodes?: quorate.NodeStatusEntry.$Shape[]|null;
+          fencing?: quorate.FencingRecord.$Shape[]|null;
+          wishes?: quorate.OneShotRequest.$Shape[]|null;
+          requestIds?: quorate.RequestIds.$Shape|null;
+          quorum?: quorate.QuorumStatus.$Shape|null;
+          leases?: quorate.LeaseStatus.$Shape|null;
+          schedulerError?: string|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface ISchedulerHealth extends quorate.SchedulerHealth.$Properties {
+    }
+
+    class SchedulerHealth {
+        constructor(properties?: quorate.SchedulerHealth.$Properties);
+        $unknowns?: Uint8Array[];
+        error?: (string|null);
+        static encode(message: quorate.SchedulerHealth.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.SchedulerHealth & quorate.SchedulerHealth.$Shape;
+    }
+
+    namespace SchedulerHealth {
+        interface $Properties {
+            error?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.SchedulerHealth.$Properties;
+    }
+
+    interface ILeaseStatus extends quorate.LeaseStatus.$Properties {
+    }
+
+    class LeaseStatus {
+        constructor(properties?: quorate.LeaseStatus.$Properties);
+        $unknowns?: Uint8Array[];
+        over: boolean;
+        until: number;
+        static encode(message: quorate.LeaseStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LeaseStatus & quorate.LeaseStatus.$Shape;
+    }
+
+    namespace LeaseStatus {
+        interface $Properties {
+            over?: (boolean|null);
+            until?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.LeaseStatus.$Properties;
+    }
+
+    interface IQuorumStatus extends quorate.QuorumStatus.$Properties {
+    }
+
+    class QuorumStatus {
+        constructor(properties?: quorate.QuorumStatus.$Properties);
+        $unknowns?: Uint8Array[];
+        view?: (quorate.ViewId.$Properties|null);
+        quorate: boolean;
+        votes: number;
+        expected: number;
+        need: number;
+        note: string;
+        static encode(message: quorate.QuorumStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QuorumStatus & quorate.QuorumStatus.$Shape;
+    }
+
+    namespace QuorumStatus {
+        interface $Properties {
+            view?: (quorate.ViewId.$Properties|null);
+            quorate?: (boolean|null);
+            votes?: (number|null);
+            expected?: (number|null);
+            need?: (number|null);
+            note?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.QuorumStatus.$Properties;
+    }
+
+    interface INodeStatusEntry extends quorate.NodeStatusEntry.$Properties {
+    }
+
+    class NodeStatusEntry {
+        constructor(properties?: quorate.NodeStatusEntry.$Properties);
+        $unknowns?: Uint8Array[];
+        name: string;
+        value?: (quorate.NodeStatus.$Properties|null);
+        static encode(message: quorate.NodeStatusEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeStatusEntry & quorate.NodeStatusEntry.$Shape;
+    }
+
+    namespace NodeStatusEntry {
+        interface $Properties {
+            name?: (string|null);
+            value?: (quorate.NodeStatus.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.NodeStatusEntry.$Properties;
+    }
+
+    enum NodeState {
+        NODE_STATE_UNSPECIFIED = 0,
+        NODE_STATE_UNSEEN = 1,
+        NODE_STATE_JOINING = 2,
+        NODE_STATE_MEMBER = 3,
+        NODE_STATE_LOST = 4,
+        NODE_STATE_FENCED = 5,
+        NODE_STATE_LEFT = 6
+    }
+
+    interface INodeStatus extends quorate.NodeStatus.$Properties {
+    }
+
+    class NodeStatus {
+        constructor(properties?: quorate.NodeStatus.$Properties);
+        $unknowns?: Uint8Array[];
+        state: quorate.NodeState;
+        incarnation: number;
+        epoch: number;
+        attributes: quorate.StringEntry.$Properties[];
+        operations: quorate.OperationRecordEntry.$Properties[];
+        wasQuorate?: (boolean|null);
+        requestIds?: (quorate.RequestIds.$Properties|null);
+        awaited?: (quorate.RestartGrace.$Properties|null);
+        watchdogMs?: (number|null);
+        static encode(message: quorate.NodeStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NodeStatus & quorate.NodeStatus.$Shape;
+    }
+
+    namespace NodeStatus {
+        interface $Properties {
+            state?: (quorate.NodeState|null);
+            incarnation?: (number|null);
+            epoch?: (number|null);
+            attributes?: (quorate.StringEntry.$Properties[]|null);
+            operations?: (quorate.OperationRecordEntry.$Properties[]|null);
+            wasQuorate?: (boolean|null);
+            requestIds?: (quorate.RequestIds.$Properties|null);
+            awaited?: (quorate.RestartGrace.$Properties|null);
+            watchdogMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.NodeStatus.$Properties;
+    }
+
+    interface IRestartGrace extends quorate.RestartGrace.$Properties {
+    }
+
+    class RestartGrace {
+        constructor(properties?: quorate.RestartGrace.$Properties);
+        $unknowns?: Uint8Array[];
+        since: number;
+        until: number;
+        static encode(message: quorate.RestartGrace.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RestartGrace & quorate.RestartGrace.$Shape;
+    }
+
+    namespace RestartGrace {
+        interface $Properties {
+            since?: (number|null);
+            until?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RestartGrace.$Properties;
+    }
+
+    interface IOperationRecordEntry extends quorate.OperationRecordEntry.$Properties {
+    }
+
+    class OperationRecordEntry {
+        constructor(properties?: quorate.OperationRecordEntry.$Properties);
+        $unknowns?: Uint8Array[];
+        name: string;
+        value?: (quorate.OperationRecord.$Properties|null);
+        static encode(message: quorate.OperationRecordEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationRecordEntry & quorate.OperationRecordEntry.$Shape;
+    }
+
+    namespace OperationRecordEntry {
+        interface $Properties {
+            name?: (string|null);
+            value?: (quorate.OperationRecord.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.OperationRecordEntry.$Properties;
+    }
+
+    enum OperationOutcome {
+        OPERATION_OUTCOME_UNSPECIFIED = 0,
+        OPERATION_OUTCOME_PENDING = 1,
+        OPERATION_OUTCOME_COMPLETE = 2,
+        OPERATION_OUTCOME_TIMED_OUT = 3,
+        OPERATION_OUTCOME_NOT_RUN = 4
+    }
+
+    interface IOperationRecord extends quorate.OperationRecord.$Properties {
+    }
+
+    class OperationRecord {
+        constructor(properties?: quorate.OperationRecord.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        agent?: (quorate.AgentName.$Properties|null);
+        operation: string;
+        interval: number;
+        callId: number;
+        outcome: quorate.OperationOutcome;
+        rc: number;
+        expectedRc: number;
+        exitReason: string;
+        lastRcChange: number;
+        execMs: number;
+        queueMs: number;
+        digest: string;
+        restartDigest?: (string|null);
+        restartNames?: (quorate.NameList.$Properties|null);
+        migrateSource?: (string|null);
+        migrateTarget?: (string|null);
+        static encode(message: quorate.OperationRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationRecord & quorate.OperationRecord.$Shape;
+    }
+
+    namespace OperationRecord {
+        interface $Properties {
+            resource?: (string|null);
+            agent?: (quorate.AgentName.$Properties|null);
+            operation?: (string|null);
+            interval?: (number|null);
+            callId?: (number|null);
+            outcome?: (quorate.OperationOutcome|null);
+            rc?: (number|null);
+            expectedRc?: (number|null);
+            exitReason?: (string|null);
+            lastRcChange?: (number|null);
+            execMs?: (number|null);
+            queueMs?: (number|null);
+            digest?: (string|null);
+            restartDigest?: (string|null);
+            restartNames?: (quorate.NameList.$Properties|null);
+            migrateSource?: (string|null);
+            migrateTarget?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.OperationRecord.$Properties;
+    }
+
+    enum FencingAction {
+        FENCING_ACTION_UNSPECIFIED = 0,
+        FENCING_ACTION_REBOOT = 1,
+        FENCING_ACTION_OFF = 2,
+        FENCING_ACTION_ON = 3
+    }
+
+    enum FencingState {
+        FENCING_STATE_UNSPECIFIED = 0,
+        FENCING_STATE_PENDING = 1,
+        FENCING_STATE_SUCCEEDED = 2,
+        FENCING_STATE_FAILED = 3
+    }
+
+    interface IFencingRecord extends quorate.FencingRecord.$Properties {
+    }
+
+    class FencingRecord {
+        constructor(properties?: quorate.FencingRecord.$Properties);
+        $unknowns?: Uint8Array[];
+        id: string;
+        target: string;
+        action: quorate.FencingAction;
+        origin: string;
+        delegate: string;
+        device: string;
+        state: quorate.FencingState;
+        reason: string;
+        time: number;
+        progress: string;
+        until?: (number|null);
+        seen?: (boolean|null);
+        tookMs?: (number|null);
+        static encode(message: quorate.FencingRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FencingRecord & quorate.FencingRecord.$Shape;
+    }
+
+    namespace FencingRecord {
+        interface $Properties {
+            id?: (string|null);
+            target?: (string|null);
+            action?: (quorate.FencingAction|null);
+            origin?: (string|null);
+            delegate?: (string|null);
+            device?: (string|null);
+            state?: (quorate.FencingState|null);
+            reason?: (string|null);
+            time?: (number|null);
+            progress?: (string|null);
+            until?: (number|null);
+            seen?: (boolean|null);
+            tookMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.FencingRecord.$Properties;
+    }
+
+    interface IOneShotRequest extends quorate.OneShotRequest.$Properties {
+    }
+
+    class OneShotRequest {
+        constructor(properties?: quorate.OneShotRequest.$Properties);
+        $unknowns?: Uint8Array[];
+        move?: (quorate.OneShotMove.$Properties|null);
+        restart?: (quorate.OneShotRestart.$Properties|null);
+        fence?: (quorate.OneShotFence.$Properties|null);
+        kind?: ("move"|"restart"|"fence");
+        static encode(message: quorate.OneShotRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OneShotRequest & quorate.OneShotRequest.$Shape;
+    }
+
+    namespace OneShotRequest {
+        interface $Properties {
+            move?: (quorate.OneShotMove.$Properties|null);
+            restart?: (quorate.OneShotRestart.$Properties|null);
+            fence?: (quorate.OneShotFence.$Properties|null);
+            kind?: ("move"|"restart"|"fence");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          move?: quorate.OneShotMove.$Shape|null;
+          restart?: quorate.OneShotRestart.$Shape|null;
+          fence?: quorate.OneShotFence.$Shape|null;
+          $unknowns?: Uint8Array[];
+        } & (
+          ({ kind?: undefined; move?: null; restart?: null; fence?: null }|{ kind?: "move"; move: quorate.OneShotMove.$Shape; restart?: null; fence?: null }|{ kind?: "restart"; move?: null; restart: quorate.OneShotRestart.$Shape; fence?: null }|{ kind?: "fence"; move?: null; restart?: null; fence: quorate.OneShotFence.$Shape })
+        );
+    }
+
+    interface IOneShotMove extends quorate.OneShotMove.$Properties {
+    }
+
+    class OneShotMove {
+        constructor(properties?: quorate.OneShotMove.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        to?: (string|null);
+        from?: (string|null);
+        static encode(message: quorate.OneShotMove.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OneShotMove & quorate.OneShotMove.$Shape;
+    }
+
+    namespace OneShotMove {
+        interface $Properties {
+            resource?: (string|null);
+            to?: (string|null);
+            from?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.OneShotMove.$Properties;
+    }
+
+    interface IOneShotRestart extends quorate.OneShotRestart.$Properties {
+    }
+
+    class OneShotRestart {
+        constructor(properties?: quorate.OneShotRestart.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        after: quorate.NumberEntry.$Properties[];
+        static encode(message: quorate.OneShotRestart.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OneShotRestart & quorate.OneShotRestart.$Shape;
+    }
+
+    namespace OneShotRestart {
+        interface $Properties {
+            resource?: (string|null);
+            after?: (quorate.NumberEntry.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.OneShotRestart.$Properties;
+    }
+
+    interface IOneShotFence extends quorate.OneShotFence.$Properties {
+    }
+
+    class OneShotFence {
+        constructor(properties?: quorate.OneShotFence.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        action?: (quorate.FencingAction|null);
+        static encode(message: quorate.OneShotFence.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OneShotFence & quorate.OneShotFence.$Shape;
+    }
+
+    namespace OneShotFence {
+        interface $Properties {
+            node?: (string|null);
+            action?: (quorate.FencingAction|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.OneShotFence.$Properties;
+    }
+
+    interface IRequestIds extends quorate.RequestIds.$Properties {
+    }
+
+    class RequestIds {
+        constructor(properties?: quorate.RequestIds.$Properties);
+        $unknowns?: Uint8Array[];
+        items: string[];
+        static encode(message: quorate.RequestIds.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RequestIds & quorate.RequestIds.$Shape;
+    }
+
+    namespace RequestIds {
+        interface $Properties {
+            items?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RequestIds.$Properties;
+    }
+
+    interface IEntryId extends quorate.EntryId.$Properties {
+    }
+
+    class EntryId {
+        constructor(properties?: quorate.EntryId.$Properties);
+        $unknowns?: Uint8Array[];
+        view?: (quorate.ViewId.$Properties|null);
+        number: number;
+        static encode(message: quorate.EntryId.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.EntryId & quorate.EntryId.$Shape;
+    }
+
+    namespace EntryId {
+        interface $Properties {
+            view?: (quorate.ViewId.$Properties|null);
+            number?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.EntryId.$Properties;
+    }
+
+    interface IJournalEntry extends quorate.JournalEntry.$Properties {
+    }
+
+    class JournalEntry {
+        constructor(properties?: quorate.JournalEntry.$Properties);
+        $unknowns?: Uint8Array[];
+        id?: (quorate.EntryId.$Properties|null);
+        time: number;
+        node: string;
+        cause?: (quorate.EntryId.$Properties|null);
+        event?: (quorate.JournalEvent.$Properties|null);
+        static encode(message: quorate.JournalEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalEntry & quorate.JournalEntry.$Shape;
+    }
+
+    namespace JournalEntry {
+        interface $Properties {
+            id?: (quorate.EntryId.$Properties|null);
+            time?: (number|null);
+            node?: (string|null);
+            cause?: (quorate.EntryId.$Properties|null);
+            event?: (quorate.JournalEvent.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          id?: quorate.EntryId.$Shape|null;
+          time?: number|null;
+          node?: string|null;
+          cause?: quorate.EntryId.$Shape|null;
+          event?: quorate.JournalEvent.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IJournalNote extends quorate.JournalNote.$Properties {
+    }
+
+    class JournalNote {
+        constructor(properties?: quorate.JournalNote.$Properties);
+        $unknowns?: Uint8Array[];
+        time: number;
+        node: string;
+        event?: (quorate.JournalEvent.$Properties|null);
+        static encode(message: quorate.JournalNote.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalNote & quorate.JournalNote.$Shape;
+    }
+
+    namespace JournalNote {
+        interface $Properties {
+            time?: (number|null);
+            node?: (string|null);
+            event?: (quorate.JournalEvent.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          time?: number|null;
+          node?: string|null;
+          event?: quorate.JournalEvent.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IJournalSpan extends quorate.JournalSpan.$Properties {
+    }
+
+    class JournalSpan {
+        constructor(properties?: quorate.JournalSpan.$Properties);
+        $unknowns?: Uint8Array[];
+        view?: (quorate.ViewId.$Properties|null);
+        first: number;
+        last: number;
+        static encode(message: quorate.JournalSpan.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalSpan & quorate.JournalSpan.$Shape;
+    }
+
+    namespace JournalSpan {
+        interface $Properties {
+            view?: (quorate.ViewId.$Properties|null);
+            first?: (number|null);
+            last?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.JournalSpan.$Properties;
+    }
+
+    interface IJournalEvent extends quorate.JournalEvent.$Properties {
+    }
+
+    class JournalEvent {
+        constructor(properties?: quorate.JournalEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        view?: (quorate.ViewEvent.$Properties|null);
+        quorum?: (quorate.QuorumEvent.$Properties|null);
+        decided?: (quorate.DecidedEvent.$Properties|null);
+        ordered?: (quorate.OrderedEvent.$Properties|null);
+        operation?: (quorate.OperationEvent.$Properties|null);
+        transitionEnded?: (quorate.TransitionEndedEvent.$Properties|null);
+        revision?: (quorate.RevisionEvent.$Properties|null);
+        fencing?: (quorate.FencingEvent.$Properties|null);
+        command?: (quorate.CommandEvent.$Properties|null);
+        stall?: (quorate.StallEvent.$Properties|null);
+        disk?: (quorate.DiskEvent.$Properties|null);
+        link?: (quorate.LinkEvent.$Properties|null);
+        stopping?: (quorate.StoppingEvent.$Properties|null);
+        awaited?: (quorate.AwaitedEvent.$Properties|null);
+        repair?: (quorate.RepairEvent.$Properties|null);
+        scheduler?: (quorate.SchedulerHealth.$Properties|null);
+        fault?: (quorate.FaultEvent.$Properties|null);
+        kind?: ("view"|"quorum"|"decided"|"ordered"|"operation"|"transitionEnded"|"revision"|"fencing"|"command"|"stall"|"disk"|"link"|"stopping"|"awaited"|"repair"|"scheduler"|"fault");
+        static encode(message: quorate.JournalEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.JournalEvent & quorate.JournalEvent.$Shape;
+    }
+
+    namespace JournalEvent {
+        interface $Properties {
+            view?: (quorate.ViewEvent.$Properties|null);
+            quorum?: (quorate.QuorumEvent.$Properties|null);
+            decided?: (quorate.DecidedEvent.$Properties|null);
+            ordered?: (quorate.OrderedEvent.$Properties|null);
+            operation?: (quorate.OperationEvent.$Properties|null);
+            transitionEnded?: (quorate.TransitionEndedEvent.$Properties|null);
+            revision?: (quorate.RevisionEvent.$Properties|null);
+            fencing?: (quorate.FencingEvent.$Properties|null);
+            command?: (quorate.CommandEvent.$Properties|null);
+            stall?: (quorate.StallEvent.$Properties|null);
+            disk?: (quorate.DiskEvent.$Properties|null);
+            link?: (quorate.LinkEvent.$Properties|null);
+            stopping?: (quorate.StoppingEvent.$Properties|null);
+            awaited?: (quorate.AwaitedEvent.$Properties|null);
+            repair?: (quorate.RepairEvent.$Properties|null);
+            scheduler?: (quorate.SchedulerHealth.$Properties|null);
+            fault?: (quorate.FaultEvent.$Properties|null);
+            kind?: ("view"|"quorum"|"decided"|"ordered"|"operation"|"transitionEnded"|"revision"|"fencing"|"command"|"stall"|"disk"|"link"|"stopping"|"awaited"|"repair"|"scheduler"|"fault");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          view?: quorate.ViewEvent.$Shape|null;
+          quorum?: quorate.QuorumEvent.$Shape|null;
+          decided?: quorate.DecidedEvent.$Shape|null;
+          ordered?: quorate.OrderedEvent.$Shape|null;
+          operation?: quorate.OperationEvent.$Shape|null;
+          transitionEnded?: quorate.TransitionEndedEvent.$Shape|null;
+          revision?: quorate.RevisionEvent.$Shape|null;
+          fencing?: quorate.FencingEvent.$Shape|null;
+          command?: quorate.CommandEvent.$Shape|null;
+          stall?: quorate.StallEvent.$Shape|null;
+          disk?: quorate.DiskEvent.$Shape|null;
+          link?: quorate.LinkEvent.$Shape|null;
+          stopping?: quorate.StoppingEvent.$Shape|null;
+          awaited?: quorate.AwaitedEvent.$Shape|null;
+          repair?: quorate.RepairEvent.$Shape|null;
+          scheduler?: quorate.SchedulerHealth.$Shape|null;
+          fault?: quorate.FaultEvent.$Shape|null;
+          $unknowns?: Uint8Array[];
+        } & (
+          ({ kind?: undefined; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "view"; view: quorate.ViewEvent.$Shape; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "quorum"; view?: null; quorum: quorate.QuorumEvent.$Shape; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "decided"; view?: null; quorum?: null; decided: quorate.DecidedEvent.$Shape; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "ordered"; view?: null; quorum?: null; decided?: null; ordered: quorate.OrderedEvent.$Shape; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "operation"; view?: null; quorum?: null; decided?: null; ordered?: null; operation: quorate.OperationEvent.$Shape; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "transitionEnded"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded: quorate.TransitionEndedEvent.$Shape; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "revision"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision: quorate.RevisionEvent.$Shape; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "fencing"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing: quorate.FencingEvent.$Shape; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "command"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command: quorate.CommandEvent.$Shape; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "stall"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall: quorate.StallEvent.$Shape; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "disk"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk: quorate.DiskEvent.$Shape; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "link"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link: quorate.LinkEvent.$Shape; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "stopping"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping: quorate.StoppingEvent.$Shape; awaited?: null; repair?: null; scheduler?: null; fault?: null }|{ kind?: "awaited"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited: quorate.AwaitedEvent.$Shape; repair?: null; scheduler?: null; fault?: null }|{ kind?: "repair"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair: quorate.RepairEvent.$Shape; scheduler?: null; fault?: null }|{ kind?: "scheduler"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler: quorate.SchedulerHealth.$Shape; fault?: null }|{ kind?: "fault"; view?: null; quorum?: null; decided?: null; ordered?: null; operation?: null; transitionEnded?: null; revision?: null; fencing?: null; command?: null; stall?: null; disk?: null; link?: null; stopping?: null; awaited?: null; repair?: null; scheduler?: null; fault: quorate.FaultEvent.$Shape })
+        );
+    }
+
+    interface IViewEvent extends quorate.ViewEvent.$Properties {
+    }
+
+    class ViewEvent {
+        constructor(properties?: quorate.ViewEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        members: string[];
+        joined: string[];
+        lost: string[];
+        left: string[];
+        static encode(message: quorate.ViewEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ViewEvent & quorate.ViewEvent.$Shape;
+    }
+
+    namespace ViewEvent {
+        interface $Properties {
+            members?: (string[]|null);
+            joined?: (string[]|null);
+            lost?: (string[]|null);
+            left?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.ViewEvent.$Properties;
+    }
+
+    interface IQuorumEvent extends quorate.QuorumEvent.$Properties {
+    }
+
+    class QuorumEvent {
+        constructor(properties?: quorate.QuorumEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        quorate: boolean;
+        note: string;
+        static encode(message: quorate.QuorumEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QuorumEvent & quorate.QuorumEvent.$Shape;
+    }
+
+    namespace QuorumEvent {
+        interface $Properties {
+            quorate?: (boolean|null);
+            note?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.QuorumEvent.$Properties;
+    }
+
+    interface IDecidedEvent extends quorate.DecidedEvent.$Properties {
+    }
+
+    class DecidedEvent {
+        constructor(properties?: quorate.DecidedEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        transition: number;
+        why: string;
+        summary: quorate.SummaryLine.$Properties[];
+        more: number;
+        static encode(message: quorate.DecidedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.DecidedEvent & quorate.DecidedEvent.$Shape;
+    }
+
+    namespace DecidedEvent {
+        interface $Properties {
+            transition?: (number|null);
+            why?: (string|null);
+            summary?: (quorate.SummaryLine.$Properties[]|null);
+            more?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          transition?: number|null;
+          why?: string|null;
+          summary?: quorate.SummaryLine.$Shape[]|null;
+          more?: number|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    enum Change {
+        CHANGE_UNSPECIFIED = 0,
+        CHANGE_FENCE = 1,
+        CHANGE_START = 2,
+        CHANGE_STOP = 3,
+        CHANGE_MOVE = 4,
+        CHANGE_RESTART = 5,
+        CHANGE_RECOVER = 6,
+        CHANGE_PROMOTE = 7,
+        CHANGE_DEMOTE = 8,
+        CHANGE_LEAVE = 9,
+        CHANGE_MIGRATE = 10,
+        CHANGE_RELOAD = 11,
+        CHANGE_UNFENCE = 12
+    }
+
+    interface ISummaryLine extends quorate.SummaryLine.$Properties {
+    }
+
+    class SummaryLine {
+        constructor(properties?: quorate.SummaryLine.$Properties);
+        $unknowns?: Uint8Array[];
+        change: quorate.Change;
+        subject: string;
+        from?: (string|null);
+        to?: (string|null);
+        because: quorate.Reason.$Properties[];
+        static encode(message: quorate.SummaryLine.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.SummaryLine & quorate.SummaryLine.$Shape;
+    }
+
+    namespace SummaryLine {
+        interface $Properties {
+            change?: (quorate.Change|null);
+            subject?: (string|null);
+            from?: (string|null);
+            to?: (string|null);
+            because?: (quorate.Reason.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          change?: quorate.Change|null;
+          subject?: string|null;
+          from?: string|null;
+          to?: string|null;
+          because?: quorate.Reason.$Shape[]|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IReason extends quorate.Reason.$Properties {
+    }
+
+    class Reason {
+        constructor(properties?: quorate.Reason.$Properties);
+        $unknowns?: Uint8Array[];
+        highestScore?: (quorate.ReasonDetails.$Properties|null);
+        nodeUnavailable?: (quorate.ReasonDetails.$Properties|null);
+        constraint?: (quorate.ReasonDetails.$Properties|null);
+        stickiness?: (quorate.ReasonDetails.$Properties|null);
+        failures?: (quorate.ReasonDetails.$Properties|null);
+        noNode?: (quorate.ReasonDetails.$Properties|null);
+        operationFailed?: (quorate.ReasonDetails.$Properties|null);
+        unclean?: (quorate.ReasonDetails.$Properties|null);
+        option?: (quorate.ReasonDetails.$Properties|null);
+        requested?: (quorate.ReasonDetails.$Properties|null);
+        follows?: (quorate.ReasonDetails.$Properties|null);
+        followed?: (quorate.ReasonDetails.$Properties|null);
+        handsOff?: (quorate.ReasonDetails.$Properties|null);
+        orphan?: (quorate.ReasonDetails.$Properties|null);
+        enoughCopies?: (quorate.ReasonDetails.$Properties|null);
+        nodeFull?: (quorate.ReasonDetails.$Properties|null);
+        copyStays?: (quorate.ReasonDetails.$Properties|null);
+        order?: (quorate.ReasonDetails.$Properties|null);
+        severalActive?: (quorate.ReasonDetails.$Properties|null);
+        parametersChanged?: (quorate.ReasonDetails.$Properties|null);
+        interrupted?: (quorate.ReasonDetails.$Properties|null);
+        waitsForFencing?: (quorate.ReasonDetails.$Properties|null);
+        waitsForNode?: (quorate.ReasonDetails.$Properties|null);
+        noQuorum?: (quorate.ReasonDetails.$Properties|null);
+        noFenceDevice?: (quorate.ReasonDetails.$Properties|null);
+        unknown?: (quorate.ReasonDetails.$Properties|null);
+        unwatched?: (quorate.ReasonDetails.$Properties|null);
+        notWanted?: (quorate.ReasonDetails.$Properties|null);
+        alike?: (quorate.ReasonDetails.$Properties|null);
+        onlyNode?: (quorate.ReasonDetails.$Properties|null);
+        ticket?: (quorate.ReasonDetails.$Properties|null);
+        nodeHealth?: (quorate.ReasonDetails.$Properties|null);
+        shutdownLock?: (quorate.ReasonDetails.$Properties|null);
+        notExclusive?: (quorate.ReasonDetails.$Properties|null);
+        remoteNode?: (quorate.ReasonDetails.$Properties|null);
+        noCapacity?: (quorate.ReasonDetails.$Properties|null);
+        promotionScore?: (quorate.ReasonDetails.$Properties|null);
+        promoted?: (quorate.ReasonDetails.$Properties|null);
+        wouldReturn?: (quorate.ReasonDetails.$Properties|null);
+        waitsForLease?: (quorate.ReasonDetails.$Properties|null);
+        kind?: ("highestScore"|"nodeUnavailable"|"constraint"|"stickiness"|"failures"|"noNode"|"operationFailed"|"unclean"|"option"|"requested"|"follows"|"followed"|"handsOff"|"orphan"|"enoughCopies"|"nodeFull"|"copyStays"|"order"|"severalActive"|"parametersChanged"|"interrupted"|"waitsForFencing"|"waitsForNode"|"noQuorum"|"noFenceDevice"|"unknown"|"unwatched"|"notWanted"|"alike"|"onlyNode"|"ticket"|"nodeHealth"|"shutdownLock"|"notExclusive"|"remoteNode"|"noCapacity"|"promotionScore"|"promoted"|"wouldReturn"|"waitsForLease");
+        static encode(message: quorate.Reason.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Reason & quorate.Reason.$Shape;
+    }
+
+    namespace Reason {
+        interface $Properties {
+            highestScore?: (quorate.ReasonDetails.$Properties|null);
+            nodeUnavailable?: (quorate.ReasonDetails.$Properties|null);
+            constraint?: (quorate.ReasonDetails.$Properties|null);
+            stickiness?: (quorate.ReasonDetails.$Properties|null);
+            failures?: (quorate.ReasonDetails.$Properties|null);
+            noNode?: (quorate.ReasonDetails.$Properties|null);
+            operationFailed?: (quorate.ReasonDetails.$Properties|null);
+            unclean?: (quorate.ReasonDetails.$Properties|null);
+            option?: (quorate.ReasonDetails.$Properties|null);
+            requested?: (quorate.ReasonDetails.$Properties|null);
+            follows?: (quorate.ReasonDetails.$Properties|null);
+            followed?: (quorate.ReasonDetails.$Properties|null);
+            handsOff?: (quorate.ReasonDetails.$Properties|null);
+            orphan?: (quorate.ReasonDetails.$Properties|null);
+            enoughCopies?: (quorate.ReasonDetails.$Properties|null);
+            nodeFull?: (quorate.ReasonDetails.$Properties|null);
+            copyStays?: (quorate.ReasonDetails.$Properties|null);
+            order?: (quorate.ReasonDetails.$Properties|null);
+            severalActive?: (quorate.ReasonDetails.$Properties|null);
+            parametersChanged?: (quorate.ReasonDetails.$Properties|null);
+            interrupted?: (quorate.ReasonDetails.$Properties|null);
+            waitsForFencing?: (quorate.ReasonDetails.$Properties|null);
+            waitsForNode?: (quorate.ReasonDetails.$Properties|null);
+            noQuorum?: (quorate.ReasonDetails.$Properties|null);
+            noFenceDevice?: (quorate.ReasonDetails.$Properties|null);
+            unknown?: (quorate.ReasonDetails.$Properties|null);
+            unwatched?: (quorate.ReasonDetails.$Properties|null);
+            notWanted?: (quorate.ReasonDetails.$Properties|null);
+            alike?: (quorate.ReasonDetails.$Properties|null);
+            onlyNode?: (quorate.ReasonDetails.$Properties|null);
+            ticket?: (quorate.ReasonDetails.$Properties|null);
+            nodeHealth?: (quorate.ReasonDetails.$Properties|null);
+            shutdownLock?: (quorate.ReasonDetails.$Properties|null);
+            notExclusive?: (quorate.ReasonDetails.$Properties|null);
+            remoteNode?: (quorate.ReasonDetails.$Properties|null);
+            noCapacity?: (quorate.ReasonDetails.$Properties|null);
+            promotionScore?: (quorate.ReasonDetails.$Properties|null);
+            promoted?: (quorate.ReasonDetails.$Properties|null);
+            wouldReturn?: (quorate.ReasonDetails.$Properties|null);
+            waitsForLease?: (quorate.ReasonDetails.$Properties|null);
+            kind?: ("highestScore"|"nodeUnavailable"|"constraint"|"stickiness"|"failures"|"noNode"|"operationFailed"|"unclean"|"option"|"requested"|"follows"|"followed"|"handsOff"|"orphan"|"enoughCopies"|"nodeFull"|"copyStays"|"order"|"severalActive"|"parametersChanged"|"interrupted"|"waitsForFencing"|"waitsForNode"|"noQuorum"|"noFenceDevice"|"unknown"|"unwatched"|"notWanted"|"alike"|"onlyNode"|"ticket"|"nodeHealth"|"shutdownLock"|"notExclusive"|"remoteNode"|"noCapacity"|"promotionScore"|"promoted"|"wouldReturn"|"waitsForLease");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          highestScore?: quorate.ReasonDetails.$Shape|null;
+          nodeUnavailable?: quorate.ReasonDetails.$Shape|null;
+          constraint?: quorate.ReasonDetails.$Shape|null;
+          stickiness?: quorate.ReasonDetails.$Shape|null;
+          failures?: quorate.ReasonDetails.$Shape|null;
+          noNode?: quorate.ReasonDetails.$Shape|null;
+          operationFailed?: quorate.ReasonDetails.$Shape|null;
+          unclean?: quorate.ReasonDetails.$Shape|null;
+          option?: quorate.ReasonDetails.$Shape|null;
+          requested?: quorate.ReasonDetails.$Shape|null;
+          follows?: quorate.ReasonDetails.$Shape|null;
+          followed?: quorate.ReasonDetails.$Shape|null;
+          handsOff?: quorate.ReasonDetails.$Shape|null;
+          orphan?: quorate.ReasonDetails.$Shape|null;
+          enoughCopies?: quorate.ReasonDetails.$Shape|null;
+          nodeFull?: quorate.ReasonDetails.$Shape|null;
+          copyStays?: quorate.ReasonDetails.$Shape|null;
+          order?: quorate.ReasonDetails.$Shape|null;
+          severalActive?: quorate.ReasonDetails.$Shape|null;
+          parametersChanged?: quorate.ReasonDetails.$Shape|null;
+          interrupted?: quorate.ReasonDetails.$Shape|null;
+          waitsForFencing?: quorate.ReasonDetails.$Shape|null;
+          waitsForNode?: quorate.ReasonDetails.$Shape|null;
+          noQuorum?: quorate.ReasonDetails.$Shape|null;
+          noFenceDevice?: quorate.ReasonDetails.$Shape|null;
+          unknown?: quorate.ReasonDetails.$Shape|null;
+          unwatched?: quorate.ReasonDetails.$Shape|null;
+          notWanted?: quorate.ReasonDetails.$Shape|null;
+          alike?: quorate.ReasonDetails.$Shape|null;
+          onlyNode?: quorate.ReasonDetails.$Shape|null;
+          ticket?: quorate.ReasonDetails.$Shape|null;
+          nodeHealth?: quorate.ReasonDetails.$Shape|null;
+          shutdownLock?: quorate.ReasonDetails.$Shape|null;
+          notExclusive?: quorate.ReasonDetails.$Shape|null;
+          remoteNode?: quorate.ReasonDetails.$Shape|null;
+          noCapacity?: quorate.ReasonDetails.$Shape|null;
+          promotionScore?: quorate.ReasonDetails.$Shape|null;
+          promoted?: quorate.ReasonDetails.$Shape|null;
+          wouldReturn?: quorate.ReasonDetails.$Shape|null;
+          waitsForLease?: quorate.ReasonDetails.$Shape|null;
+          $unknowns?: Uint8Array[];
+        } & (
+          ({ kind?: undefined; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "highestScore"; highestScore: quorate.ReasonDetails.$Shape; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "nodeUnavailable"; highestScore?: null; nodeUnavailable: quorate.ReasonDetails.$Shape; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "constraint"; highestScore?: null; nodeUnavailable?: null; constraint: quorate.ReasonDetails.$Shape; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "stickiness"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness: quorate.ReasonDetails.$Shape; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "failures"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures: quorate.ReasonDetails.$Shape; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "noNode"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode: quorate.ReasonDetails.$Shape; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "operationFailed"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed: quorate.ReasonDetails.$Shape; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "unclean"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean: quorate.ReasonDetails.$Shape; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "option"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option: quorate.ReasonDetails.$Shape; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "requested"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested: quorate.ReasonDetails.$Shape; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "follows"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows: quorate.ReasonDetails.$Shape; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "followed"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed: quorate.ReasonDetails.$Shape; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "handsOff"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff: quorate.ReasonDetails.$Shape; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "orphan"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan: quorate.ReasonDetails.$Shape; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "enoughCopies"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies: quorate.ReasonDetails.$Shape; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "nodeFull"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull: quorate.ReasonDetails.$Shape; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "copyStays"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays: quorate.ReasonDetails.$Shape; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "order"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order: quorate.ReasonDetails.$Shape; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "severalActive"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive: quorate.ReasonDetails.$Shape; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "parametersChanged"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged: quorate.ReasonDetails.$Shape; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "interrupted"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted: quorate.ReasonDetails.$Shape; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "waitsForFencing"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing: quorate.ReasonDetails.$Shape; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "waitsForNode"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode: quorate.ReasonDetails.$Shape; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "noQuorum"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum: quorate.ReasonDetails.$Shape; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "noFenceDevice"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice: quorate.ReasonDetails.$Shape; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "unknown"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown: quorate.ReasonDetails.$Shape; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "unwatched"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched: quorate.ReasonDetails.$Shape; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "notWanted"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted: quorate.ReasonDetails.$Shape; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "alike"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike: quorate.ReasonDetails.$Shape; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "onlyNode"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode: quorate.ReasonDetails.$Shape; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "ticket"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket: quorate.ReasonDetails.$Shape; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "nodeHealth"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth: quorate.ReasonDetails.$Shape; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "shutdownLock"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock: quorate.ReasonDetails.$Shape; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "notExclusive"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive: quorate.ReasonDetails.$Shape; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "remoteNode"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode: quorate.ReasonDetails.$Shape; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "noCapacity"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity: quorate.ReasonDetails.$Shape; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "promotionScore"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore: quorate.ReasonDetails.$Shape; promoted?: null; wouldReturn?: null; waitsForLease?: null }|{ kind?: "promoted"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted: quorate.ReasonDetails.$Shape; wouldReturn?: null; waitsForLease?: null }|{ kind?: "wouldReturn"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn: quorate.ReasonDetails.$Shape; waitsForLease?: null }|{ kind?: "waitsForLease"; highestScore?: null; nodeUnavailable?: null; constraint?: null; stickiness?: null; failures?: null; noNode?: null; operationFailed?: null; unclean?: null; option?: null; requested?: null; follows?: null; followed?: null; handsOff?: null; orphan?: null; enoughCopies?: null; nodeFull?: null; copyStays?: null; order?: null; severalActive?: null; parametersChanged?: null; interrupted?: null; waitsForFencing?: null; waitsForNode?: null; noQuorum?: null; noFenceDevice?: null; unknown?: null; unwatched?: null; notWanted?: null; alike?: null; onlyNode?: null; ticket?: null; nodeHealth?: null; shutdownLock?: null; notExclusive?: null; remoteNode?: null; noCapacity?: null; promotionScore?: null; promoted?: null; wouldReturn?: null; waitsForLease: quorate.ReasonDetails.$Shape })
+        );
+    }
+
+    interface IReasonDetails extends quorate.ReasonDetails.$Properties {
+    }
+
+    class ReasonDetails {
+        constructor(properties?: quorate.ReasonDetails.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        resource: string;
+        id: string;
+        why: string;
+        what: string;
+        operation: string;
+        word: string;
+        option: string;
+        value: string;
+        policy: string;
+        score: number;
+        count: number;
+        threshold: number;
+        max: number;
+        nodes: string[];
+        ticket: string;
+        static encode(message: quorate.ReasonDetails.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ReasonDetails & quorate.ReasonDetails.$Shape;
+    }
+
+    namespace ReasonDetails {
+        interface $Properties {
+            node?: (string|null);
+            resource?: (string|null);
+            id?: (string|null);
+            why?: (string|null);
+            what?: (string|null);
+            operation?: (string|null);
+            word?: (string|null);
+            option?: (string|null);
+            value?: (string|null);
+            policy?: (string|null);
+            score?: (number|null);
+            count?: (number|null);
+            threshold?: (number|null);
+            max?: (number|null);
+            nodes?: (string[]|null);
+            ticket?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.ReasonDetails.$Properties;
+    }
+
+    interface IOrderedEvent extends quorate.OrderedEvent.$Properties {
+    }
+
+    class OrderedEvent {
+        constructor(properties?: quorate.OrderedEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        actions: quorate.DispatchedAction.$Properties[];
+        static encode(message: quorate.OrderedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OrderedEvent & quorate.OrderedEvent.$Shape;
+    }
+
+    namespace OrderedEvent {
+        interface $Properties {
+            actions?: (quorate.DispatchedAction.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.OrderedEvent.$Properties;
+    }
+
+    interface IDispatchedAction extends quorate.DispatchedAction.$Properties {
+    }
+
+    class DispatchedAction {
+        constructor(properties?: quorate.DispatchedAction.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        operation: string;
+        interval: number;
+        node: string;
+        static encode(message: quorate.DispatchedAction.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.DispatchedAction & quorate.DispatchedAction.$Shape;
+    }
+
+    namespace DispatchedAction {
+        interface $Properties {
+            resource?: (string|null);
+            operation?: (string|null);
+            interval?: (number|null);
+            node?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.DispatchedAction.$Properties;
+    }
+
+    interface IOperationEvent extends quorate.OperationEvent.$Properties {
+    }
+
+    class OperationEvent {
+        constructor(properties?: quorate.OperationEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        operation: string;
+        interval: number;
+        node: string;
+        outcome: quorate.OperationOutcome;
+        rc: number;
+        expectedRc: number;
+        exitReason: string;
+        execMs: number;
+        queueMs: number;
+        static encode(message: quorate.OperationEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.OperationEvent & quorate.OperationEvent.$Shape;
+    }
+
+    namespace OperationEvent {
+        interface $Properties {
+            resource?: (string|null);
+            operation?: (string|null);
+            interval?: (number|null);
+            node?: (string|null);
+            outcome?: (quorate.OperationOutcome|null);
+            rc?: (number|null);
+            expectedRc?: (number|null);
+            exitReason?: (string|null);
+            execMs?: (number|null);
+            queueMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.OperationEvent.$Properties;
+    }
+
+    enum TransitionEnd {
+        TRANSITION_END_UNSPECIFIED = 0,
+        TRANSITION_END_COMPLETE = 1,
+        TRANSITION_END_FAILED = 2,
+        TRANSITION_END_STOPPED = 3
+    }
+
+    interface ITransitionEndedEvent extends quorate.TransitionEndedEvent.$Properties {
+    }
+
+    class TransitionEndedEvent {
+        constructor(properties?: quorate.TransitionEndedEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        transition: number;
+        how: quorate.TransitionEnd;
+        why: string;
+        looks: number;
+        static encode(message: quorate.TransitionEndedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TransitionEndedEvent & quorate.TransitionEndedEvent.$Shape;
+    }
+
+    namespace TransitionEndedEvent {
+        interface $Properties {
+            transition?: (number|null);
+            how?: (quorate.TransitionEnd|null);
+            why?: (string|null);
+            looks?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.TransitionEndedEvent.$Properties;
+    }
+
+    interface IRevisionEvent extends quorate.RevisionEvent.$Properties {
+    }
+
+    class RevisionEvent {
+        constructor(properties?: quorate.RevisionEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        version?: (quorate.RevisionVersion.$Properties|null);
+        author: string;
+        comment: string;
+        time: number;
+        orphaned: boolean;
+        static encode(message: quorate.RevisionEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RevisionEvent & quorate.RevisionEvent.$Shape;
+    }
+
+    namespace RevisionEvent {
+        interface $Properties {
+            version?: (quorate.RevisionVersion.$Properties|null);
+            author?: (string|null);
+            comment?: (string|null);
+            time?: (number|null);
+            orphaned?: (boolean|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RevisionEvent.$Properties;
+    }
+
+    interface IFencingEvent extends quorate.FencingEvent.$Properties {
+    }
+
+    class FencingEvent {
+        constructor(properties?: quorate.FencingEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        record?: (quorate.FencingRecord.$Properties|null);
+        static encode(message: quorate.FencingEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FencingEvent & quorate.FencingEvent.$Shape;
+    }
+
+    namespace FencingEvent {
+        interface $Properties {
+            record?: (quorate.FencingRecord.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.FencingEvent.$Properties;
+    }
+
+    interface ICommandEvent extends quorate.CommandEvent.$Properties {
+    }
+
+    class CommandEvent {
+        constructor(properties?: quorate.CommandEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        author: string;
+        command?: (quorate.CommandSummary.$Properties|null);
+        refused?: (quorate.Refused.$Properties|null);
+        static encode(message: quorate.CommandEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CommandEvent & quorate.CommandEvent.$Shape;
+    }
+
+    namespace CommandEvent {
+        interface $Properties {
+            author?: (string|null);
+            command?: (quorate.CommandSummary.$Properties|null);
+            refused?: (quorate.Refused.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.CommandEvent.$Properties;
+    }
+
+    interface ICommandSummary extends quorate.CommandSummary.$Properties {
+    }
+
+    class CommandSummary {
+        constructor(properties?: quorate.CommandSummary.$Properties);
+        $unknowns?: Uint8Array[];
+        request: string;
+        resource?: (string|null);
+        node?: (string|null);
+        to?: (string|null);
+        from?: (string|null);
+        names: string[];
+        comment: string;
+        static encode(message: quorate.CommandSummary.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.CommandSummary & quorate.CommandSummary.$Shape;
+    }
+
+    namespace CommandSummary {
+        interface $Properties {
+            request?: (string|null);
+            resource?: (string|null);
+            node?: (string|null);
+            to?: (string|null);
+            from?: (string|null);
+            names?: (string[]|null);
+            comment?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.CommandSummary.$Properties;
+    }
+
+    interface IStallEvent extends quorate.StallEvent.$Properties {
+    }
+
+    class StallEvent {
+        constructor(properties?: quorate.StallEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        lateMs: number;
+        tokenMs: number;
+        suggestedTokenMs: number;
+        static encode(message: quorate.StallEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StallEvent & quorate.StallEvent.$Shape;
+    }
+
+    namespace StallEvent {
+        interface $Properties {
+            lateMs?: (number|null);
+            tokenMs?: (number|null);
+            suggestedTokenMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.StallEvent.$Properties;
+    }
+
+    enum DiskComponent {
+        DISK_COMPONENT_UNSPECIFIED = 0,
+        DISK_COMPONENT_EPOCH = 1,
+        DISK_COMPONENT_CONFIGURATION = 2,
+        DISK_COMPONENT_JOURNAL = 3,
+        DISK_COMPONENT_STATE = 4
+    }
+
+    enum DiskCondition {
+        DISK_CONDITION_UNSPECIFIED = 0,
+        DISK_CONDITION_DAMAGED = 1,
+        DISK_CONDITION_REFUSES = 2,
+        DISK_CONDITION_WORKS = 3
+    }
+
+    interface IDiskEvent extends quorate.DiskEvent.$Properties {
+    }
+
+    class DiskEvent {
+        constructor(properties?: quorate.DiskEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        what: quorate.DiskComponent;
+        condition: quorate.DiskCondition;
+        detail: string;
+        static encode(message: quorate.DiskEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.DiskEvent & quorate.DiskEvent.$Shape;
+    }
+
+    namespace DiskEvent {
+        interface $Properties {
+            what?: (quorate.DiskComponent|null);
+            condition?: (quorate.DiskCondition|null);
+            detail?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.DiskEvent.$Properties;
+    }
+
+    interface ILinkEvent extends quorate.LinkEvent.$Properties {
+    }
+
+    class LinkEvent {
+        constructor(properties?: quorate.LinkEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        peer: string;
+        link: number;
+        up: boolean;
+        static encode(message: quorate.LinkEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LinkEvent & quorate.LinkEvent.$Shape;
+    }
+
+    namespace LinkEvent {
+        interface $Properties {
+            peer?: (string|null);
+            link?: (number|null);
+            up?: (boolean|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.LinkEvent.$Properties;
+    }
+
+    interface IStoppingEvent extends quorate.StoppingEvent.$Properties {
+    }
+
+    class StoppingEvent {
+        constructor(properties?: quorate.StoppingEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        static encode(message: quorate.StoppingEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StoppingEvent & quorate.StoppingEvent.$Shape;
+    }
+
+    namespace StoppingEvent {
+        interface $Properties {
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.StoppingEvent.$Properties;
+    }
+
+    interface IFaultEvent extends quorate.FaultEvent.$Properties {
+    }
+
+    class FaultEvent {
+        constructor(properties?: quorate.FaultEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        peer: string;
+        message: string;
+        static encode(message: quorate.FaultEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.FaultEvent & quorate.FaultEvent.$Shape;
+    }
+
+    namespace FaultEvent {
+        interface $Properties {
+            peer?: (string|null);
+            message?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.FaultEvent.$Properties;
+    }
+
+    interface IAwaitedEvent extends quorate.AwaitedEvent.$Properties {
+    }
+
+    class AwaitedEvent {
+        constructor(properties?: quorate.AwaitedEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        peer: string;
+        forMs: number;
+        static encode(message: quorate.AwaitedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.AwaitedEvent & quorate.AwaitedEvent.$Shape;
+    }
+
+    namespace AwaitedEvent {
+        interface $Properties {
+            peer?: (string|null);
+            forMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.AwaitedEvent.$Properties;
+    }
+
+    interface IRepairEvent extends quorate.RepairEvent.$Properties {
+    }
+
+    class RepairEvent {
+        constructor(properties?: quorate.RepairEvent.$Properties);
+        $unknowns?: Uint8Array[];
+        resource: string;
+        what: string;
+        how: quorate.RepairOutcome;
+        why: string;
+        tookMs: number;
+        static encode(message: quorate.RepairEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RepairEvent & quorate.RepairEvent.$Shape;
+    }
+
+    namespace RepairEvent {
+        interface $Properties {
+            resource?: (string|null);
+            what?: (string|null);
+            how?: (quorate.RepairOutcome|null);
+            why?: (string|null);
+            tookMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RepairEvent.$Properties;
+    }
+
+    enum RepairOutcome {
+        REPAIR_OUTCOME_UNSPECIFIED = 0,
+        REPAIR_OUTCOME_REPAIRED = 1,
+        REPAIR_OUTCOME_FAILED = 2,
+        REPAIR_OUTCOME_LEFT = 3
     }
 
     interface IHeartbeat extends quorate.Heartbeat.$Properties {

@@ -4836,8757 +4836,6 @@ export const quorate = $root.quorate = (() => {
         return JournalResponse;
     })();
 
-    quorate.StringEntry = (function() {
-
-        const StringEntry = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        StringEntry.prototype.name = "";
-        StringEntry.prototype.value = "";
-
-        StringEntry.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
-                writer.uint32(10).string(message.name);
-            if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value !== "")
-                writer.uint32(18).string(message.value);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        StringEntry.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.StringEntry();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.name = value;
-                        else
-                            delete message.name;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.value = value;
-                        else
-                            delete message.value;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return StringEntry;
-    })();
-
-    quorate.NumberEntry = (function() {
-
-        const NumberEntry = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        NumberEntry.prototype.name = "";
-        NumberEntry.prototype.value = 0;
-
-        NumberEntry.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
-                writer.uint32(10).string(message.name);
-            if (message.value != null && $Object.hasOwnProperty.call(message, "value") && !$Object.is(message.value, 0))
-                writer.uint32(17).double(message.value);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        NumberEntry.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.NumberEntry();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.name = value;
-                        else
-                            delete message.name;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.value = value;
-                        else
-                            delete message.value;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return NumberEntry;
-    })();
-
-    quorate.ViewId = (function() {
-
-        const ViewId = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        ViewId.prototype.epoch = 0;
-        ViewId.prototype.node = "";
-        ViewId.prototype.incarnation = 0;
-
-        ViewId.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch") && !$Object.is(message.epoch, 0))
-                writer.uint32(9).double(message.epoch);
-            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
-                writer.uint32(18).string(message.node);
-            if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && !$Object.is(message.incarnation, 0))
-                writer.uint32(25).double(message.incarnation);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        ViewId.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.ViewId();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.epoch = value;
-                        else
-                            delete message.epoch;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.node = value;
-                        else
-                            delete message.node;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.incarnation = value;
-                        else
-                            delete message.incarnation;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return ViewId;
-    })();
-
-    quorate.Member = (function() {
-
-        const Member = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        Member.prototype.node = "";
-        Member.prototype.incarnation = 0;
-
-        Member.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
-                writer.uint32(10).string(message.node);
-            if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && !$Object.is(message.incarnation, 0))
-                writer.uint32(17).double(message.incarnation);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        Member.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.Member();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.node = value;
-                        else
-                            delete message.node;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.incarnation = value;
-                        else
-                            delete message.incarnation;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return Member;
-    })();
-
-    quorate.View = (function() {
-
-        const View = function (properties) {
-            this.members = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        View.prototype.id = null;
-        View.prototype.members = $util.emptyArray;
-
-        View.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                $root.quorate.ViewId.encode(message.id, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.members != null && message.members.length)
-                for (let i = 0; i < message.members.length; ++i)
-                    $root.quorate.Member.encode(message.members[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        View.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.View();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        message.id = $root.quorate.ViewId.decode(reader, reader.size(), $undefined, _depth + 1, message.id);
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.members && message.members.length))
-                            message.members = [];
-                        message.members.push($root.quorate.Member.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return View;
-    })();
-
-    quorate.RevisionVersion = (function() {
-
-        const RevisionVersion = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        RevisionVersion.prototype.epoch = 0;
-        RevisionVersion.prototype.number = 0;
-
-        RevisionVersion.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch") && !$Object.is(message.epoch, 0))
-                writer.uint32(9).double(message.epoch);
-            if (message.number != null && $Object.hasOwnProperty.call(message, "number") && !$Object.is(message.number, 0))
-                writer.uint32(17).double(message.number);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        RevisionVersion.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.RevisionVersion();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.epoch = value;
-                        else
-                            delete message.epoch;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.number = value;
-                        else
-                            delete message.number;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return RevisionVersion;
-    })();
-
-    quorate.StringMap = (function() {
-
-        const StringMap = function (properties) {
-            this.items = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        StringMap.prototype.items = $util.emptyArray;
-
-        StringMap.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.items != null && message.items.length)
-                for (let i = 0; i < message.items.length; ++i)
-                    $root.quorate.StringEntry.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        StringMap.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.StringMap();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.items && message.items.length))
-                            message.items = [];
-                        message.items.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return StringMap;
-    })();
-
-    quorate.NameList = (function() {
-
-        const NameList = function (properties) {
-            this.names = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        NameList.prototype.names = $util.emptyArray;
-
-        NameList.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.names != null && message.names.length)
-                for (let i = 0; i < message.names.length; ++i)
-                    writer.uint32(10).string(message.names[i]);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        NameList.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.NameList();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.names && message.names.length))
-                            message.names = [];
-                        message.names.push(reader.stringVerify());
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return NameList;
-    })();
-
-    quorate.Role = (function() {
-        const valuesById = $Object.create(null), values = $Object.create(valuesById);
-        values[valuesById[0] = "ROLE_UNSPECIFIED"] = 0;
-        values[valuesById[1] = "ROLE_STOPPED"] = 1;
-        values[valuesById[2] = "ROLE_STARTED"] = 2;
-        values[valuesById[3] = "ROLE_UNPROMOTED"] = 3;
-        values[valuesById[4] = "ROLE_PROMOTED"] = 4;
-        return values;
-    })();
-
-    quorate.RefusalCode = (function() {
-        const valuesById = $Object.create(null), values = $Object.create(valuesById);
-        values[valuesById[0] = "REFUSAL_CODE_UNSPECIFIED"] = 0;
-        values[valuesById[1] = "REFUSAL_CODE_NO_SUCH_OBJECT"] = 1;
-        values[valuesById[2] = "REFUSAL_CODE_NO_QUORUM"] = 2;
-        values[valuesById[3] = "REFUSAL_CODE_UNSAFE"] = 3;
-        values[valuesById[4] = "REFUSAL_CODE_ALREADY_SO"] = 4;
-        values[valuesById[5] = "REFUSAL_CODE_CONFLICT"] = 5;
-        values[valuesById[6] = "REFUSAL_CODE_INVALID"] = 6;
-        values[valuesById[7] = "REFUSAL_CODE_NOT_CONNECTED"] = 7;
-        values[valuesById[8] = "REFUSAL_CODE_OUTCOME_UNKNOWN"] = 8;
-        values[valuesById[9] = "REFUSAL_CODE_FAILED"] = 9;
-        values[valuesById[10] = "REFUSAL_CODE_NOT_PERMITTED"] = 10;
-        values[valuesById[11] = "REFUSAL_CODE_TRY_AGAIN"] = 11;
-        return values;
-    })();
-
-    quorate.Refused = (function() {
-
-        const Refused = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        Refused.prototype.code = 0;
-        Refused.prototype.message = "";
-
-        Refused.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.code != null && $Object.hasOwnProperty.call(message, "code") && message.code !== 0)
-                writer.uint32(8).int32(message.code);
-            if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
-                writer.uint32(18).string(message.message);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        Refused.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.Refused();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.int32())
-                            message.code = value;
-                        else
-                            delete message.code;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.message = value;
-                        else
-                            delete message.message;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return Refused;
-    })();
-
-    quorate.EntryId = (function() {
-
-        const EntryId = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        EntryId.prototype.view = null;
-        EntryId.prototype.number = 0;
-
-        EntryId.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
-                $root.quorate.ViewId.encode(message.view, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.number != null && $Object.hasOwnProperty.call(message, "number") && !$Object.is(message.number, 0))
-                writer.uint32(17).double(message.number);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        EntryId.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.EntryId();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        message.view = $root.quorate.ViewId.decode(reader, reader.size(), $undefined, _depth + 1, message.view);
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.number = value;
-                        else
-                            delete message.number;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return EntryId;
-    })();
-
-    quorate.JournalEntry = (function() {
-
-        const JournalEntry = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        JournalEntry.prototype.id = null;
-        JournalEntry.prototype.time = 0;
-        JournalEntry.prototype.node = "";
-        JournalEntry.prototype.cause = null;
-        JournalEntry.prototype.event = null;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(JournalEntry.prototype, "_cause", {
-            get: $util.oneOfGetter($oneOfFields = ["cause"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        JournalEntry.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                $root.quorate.EntryId.encode(message.id, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.time != null && $Object.hasOwnProperty.call(message, "time") && !$Object.is(message.time, 0))
-                writer.uint32(17).double(message.time);
-            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
-                writer.uint32(26).string(message.node);
-            if (message.cause != null && $Object.hasOwnProperty.call(message, "cause"))
-                $root.quorate.EntryId.encode(message.cause, writer.uint32(34).fork(), _depth + 1).ldelim();
-            if (message.event != null && $Object.hasOwnProperty.call(message, "event"))
-                $root.quorate.JournalEvent.encode(message.event, writer.uint32(42).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        JournalEntry.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.JournalEntry();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        message.id = $root.quorate.EntryId.decode(reader, reader.size(), $undefined, _depth + 1, message.id);
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.time = value;
-                        else
-                            delete message.time;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.node = value;
-                        else
-                            delete message.node;
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        message.cause = $root.quorate.EntryId.decode(reader, reader.size(), $undefined, _depth + 1, message.cause);
-                        message._cause = "cause";
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 2)
-                            break;
-                        message.event = $root.quorate.JournalEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.event);
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return JournalEntry;
-    })();
-
-    quorate.JournalNote = (function() {
-
-        const JournalNote = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        JournalNote.prototype.time = 0;
-        JournalNote.prototype.node = "";
-        JournalNote.prototype.event = null;
-
-        JournalNote.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.time != null && $Object.hasOwnProperty.call(message, "time") && !$Object.is(message.time, 0))
-                writer.uint32(9).double(message.time);
-            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
-                writer.uint32(18).string(message.node);
-            if (message.event != null && $Object.hasOwnProperty.call(message, "event"))
-                $root.quorate.JournalEvent.encode(message.event, writer.uint32(26).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        JournalNote.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.JournalNote();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.time = value;
-                        else
-                            delete message.time;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.node = value;
-                        else
-                            delete message.node;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        message.event = $root.quorate.JournalEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.event);
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return JournalNote;
-    })();
-
-    quorate.JournalSpan = (function() {
-
-        const JournalSpan = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        JournalSpan.prototype.view = null;
-        JournalSpan.prototype.first = 0;
-        JournalSpan.prototype.last = 0;
-
-        JournalSpan.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
-                $root.quorate.ViewId.encode(message.view, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.first != null && $Object.hasOwnProperty.call(message, "first") && !$Object.is(message.first, 0))
-                writer.uint32(17).double(message.first);
-            if (message.last != null && $Object.hasOwnProperty.call(message, "last") && !$Object.is(message.last, 0))
-                writer.uint32(25).double(message.last);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        JournalSpan.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.JournalSpan();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        message.view = $root.quorate.ViewId.decode(reader, reader.size(), $undefined, _depth + 1, message.view);
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.first = value;
-                        else
-                            delete message.first;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.last = value;
-                        else
-                            delete message.last;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return JournalSpan;
-    })();
-
-    quorate.JournalEvent = (function() {
-
-        const JournalEvent = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        JournalEvent.prototype.view = null;
-        JournalEvent.prototype.quorum = null;
-        JournalEvent.prototype.decided = null;
-        JournalEvent.prototype.ordered = null;
-        JournalEvent.prototype.operation = null;
-        JournalEvent.prototype.transitionEnded = null;
-        JournalEvent.prototype.revision = null;
-        JournalEvent.prototype.fencing = null;
-        JournalEvent.prototype.command = null;
-        JournalEvent.prototype.stall = null;
-        JournalEvent.prototype.disk = null;
-        JournalEvent.prototype.link = null;
-        JournalEvent.prototype.stopping = null;
-        JournalEvent.prototype.awaited = null;
-        JournalEvent.prototype.repair = null;
-        JournalEvent.prototype.scheduler = null;
-        JournalEvent.prototype.fault = null;
-
-        let $oneOfFields;
-
-        $Object.defineProperty(JournalEvent.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["view", "quorum", "decided", "ordered", "operation", "transitionEnded", "revision", "fencing", "command", "stall", "disk", "link", "stopping", "awaited", "repair", "scheduler", "fault"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        JournalEvent.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
-                $root.quorate.ViewEvent.encode(message.view, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.quorum != null && $Object.hasOwnProperty.call(message, "quorum"))
-                $root.quorate.QuorumEvent.encode(message.quorum, writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.decided != null && $Object.hasOwnProperty.call(message, "decided"))
-                $root.quorate.DecidedEvent.encode(message.decided, writer.uint32(26).fork(), _depth + 1).ldelim();
-            if (message.ordered != null && $Object.hasOwnProperty.call(message, "ordered"))
-                $root.quorate.OrderedEvent.encode(message.ordered, writer.uint32(34).fork(), _depth + 1).ldelim();
-            if (message.operation != null && $Object.hasOwnProperty.call(message, "operation"))
-                $root.quorate.OperationEvent.encode(message.operation, writer.uint32(42).fork(), _depth + 1).ldelim();
-            if (message.transitionEnded != null && $Object.hasOwnProperty.call(message, "transitionEnded"))
-                $root.quorate.TransitionEndedEvent.encode(message.transitionEnded, writer.uint32(50).fork(), _depth + 1).ldelim();
-            if (message.revision != null && $Object.hasOwnProperty.call(message, "revision"))
-                $root.quorate.RevisionEvent.encode(message.revision, writer.uint32(58).fork(), _depth + 1).ldelim();
-            if (message.fencing != null && $Object.hasOwnProperty.call(message, "fencing"))
-                $root.quorate.FencingEvent.encode(message.fencing, writer.uint32(66).fork(), _depth + 1).ldelim();
-            if (message.command != null && $Object.hasOwnProperty.call(message, "command"))
-                $root.quorate.CommandEvent.encode(message.command, writer.uint32(74).fork(), _depth + 1).ldelim();
-            if (message.stall != null && $Object.hasOwnProperty.call(message, "stall"))
-                $root.quorate.StallEvent.encode(message.stall, writer.uint32(82).fork(), _depth + 1).ldelim();
-            if (message.disk != null && $Object.hasOwnProperty.call(message, "disk"))
-                $root.quorate.DiskEvent.encode(message.disk, writer.uint32(90).fork(), _depth + 1).ldelim();
-            if (message.link != null && $Object.hasOwnProperty.call(message, "link"))
-                $root.quorate.LinkEvent.encode(message.link, writer.uint32(98).fork(), _depth + 1).ldelim();
-            if (message.stopping != null && $Object.hasOwnProperty.call(message, "stopping"))
-                $root.quorate.StoppingEvent.encode(message.stopping, writer.uint32(106).fork(), _depth + 1).ldelim();
-            if (message.awaited != null && $Object.hasOwnProperty.call(message, "awaited"))
-                $root.quorate.AwaitedEvent.encode(message.awaited, writer.uint32(114).fork(), _depth + 1).ldelim();
-            if (message.repair != null && $Object.hasOwnProperty.call(message, "repair"))
-                $root.quorate.RepairEvent.encode(message.repair, writer.uint32(122).fork(), _depth + 1).ldelim();
-            if (message.fault != null && $Object.hasOwnProperty.call(message, "fault"))
-                $root.quorate.FaultEvent.encode(message.fault, writer.uint32(162).fork(), _depth + 1).ldelim();
-            if (message.scheduler != null && $Object.hasOwnProperty.call(message, "scheduler"))
-                $root.quorate.SchedulerHealth.encode(message.scheduler, writer.uint32(210).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        JournalEvent.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.JournalEvent();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        message.view = $root.quorate.ViewEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.view);
-                        message.kind = "view";
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        message.quorum = $root.quorate.QuorumEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.quorum);
-                        message.kind = "quorum";
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        message.decided = $root.quorate.DecidedEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.decided);
-                        message.kind = "decided";
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        message.ordered = $root.quorate.OrderedEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.ordered);
-                        message.kind = "ordered";
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 2)
-                            break;
-                        message.operation = $root.quorate.OperationEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.operation);
-                        message.kind = "operation";
-                        continue;
-                    }
-                case 6: {
-                        if (wireType !== 2)
-                            break;
-                        message.transitionEnded = $root.quorate.TransitionEndedEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.transitionEnded);
-                        message.kind = "transitionEnded";
-                        continue;
-                    }
-                case 7: {
-                        if (wireType !== 2)
-                            break;
-                        message.revision = $root.quorate.RevisionEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.revision);
-                        message.kind = "revision";
-                        continue;
-                    }
-                case 8: {
-                        if (wireType !== 2)
-                            break;
-                        message.fencing = $root.quorate.FencingEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.fencing);
-                        message.kind = "fencing";
-                        continue;
-                    }
-                case 9: {
-                        if (wireType !== 2)
-                            break;
-                        message.command = $root.quorate.CommandEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.command);
-                        message.kind = "command";
-                        continue;
-                    }
-                case 10: {
-                        if (wireType !== 2)
-                            break;
-                        message.stall = $root.quorate.StallEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.stall);
-                        message.kind = "stall";
-                        continue;
-                    }
-                case 11: {
-                        if (wireType !== 2)
-                            break;
-                        message.disk = $root.quorate.DiskEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.disk);
-                        message.kind = "disk";
-                        continue;
-                    }
-                case 12: {
-                        if (wireType !== 2)
-                            break;
-                        message.link = $root.quorate.LinkEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.link);
-                        message.kind = "link";
-                        continue;
-                    }
-                case 13: {
-                        if (wireType !== 2)
-                            break;
-                        message.stopping = $root.quorate.StoppingEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.stopping);
-                        message.kind = "stopping";
-                        continue;
-                    }
-                case 14: {
-                        if (wireType !== 2)
-                            break;
-                        message.awaited = $root.quorate.AwaitedEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.awaited);
-                        message.kind = "awaited";
-                        continue;
-                    }
-                case 15: {
-                        if (wireType !== 2)
-                            break;
-                        message.repair = $root.quorate.RepairEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.repair);
-                        message.kind = "repair";
-                        continue;
-                    }
-                case 26: {
-                        if (wireType !== 2)
-                            break;
-                        message.scheduler = $root.quorate.SchedulerHealth.decode(reader, reader.size(), $undefined, _depth + 1, message.scheduler);
-                        message.kind = "scheduler";
-                        continue;
-                    }
-                case 20: {
-                        if (wireType !== 2)
-                            break;
-                        message.fault = $root.quorate.FaultEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.fault);
-                        message.kind = "fault";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return JournalEvent;
-    })();
-
-    quorate.ViewEvent = (function() {
-
-        const ViewEvent = function (properties) {
-            this.members = [];
-            this.joined = [];
-            this.lost = [];
-            this.left = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        ViewEvent.prototype.members = $util.emptyArray;
-        ViewEvent.prototype.joined = $util.emptyArray;
-        ViewEvent.prototype.lost = $util.emptyArray;
-        ViewEvent.prototype.left = $util.emptyArray;
-
-        ViewEvent.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.members != null && message.members.length)
-                for (let i = 0; i < message.members.length; ++i)
-                    writer.uint32(10).string(message.members[i]);
-            if (message.joined != null && message.joined.length)
-                for (let i = 0; i < message.joined.length; ++i)
-                    writer.uint32(18).string(message.joined[i]);
-            if (message.lost != null && message.lost.length)
-                for (let i = 0; i < message.lost.length; ++i)
-                    writer.uint32(26).string(message.lost[i]);
-            if (message.left != null && message.left.length)
-                for (let i = 0; i < message.left.length; ++i)
-                    writer.uint32(34).string(message.left[i]);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        ViewEvent.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.ViewEvent();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.members && message.members.length))
-                            message.members = [];
-                        message.members.push(reader.stringVerify());
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.joined && message.joined.length))
-                            message.joined = [];
-                        message.joined.push(reader.stringVerify());
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.lost && message.lost.length))
-                            message.lost = [];
-                        message.lost.push(reader.stringVerify());
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.left && message.left.length))
-                            message.left = [];
-                        message.left.push(reader.stringVerify());
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return ViewEvent;
-    })();
-
-    quorate.QuorumEvent = (function() {
-
-        const QuorumEvent = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        QuorumEvent.prototype.quorate = false;
-        QuorumEvent.prototype.note = "";
-
-        QuorumEvent.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.quorate != null && $Object.hasOwnProperty.call(message, "quorate") && message.quorate !== false)
-                writer.uint32(8).bool(message.quorate);
-            if (message.note != null && $Object.hasOwnProperty.call(message, "note") && message.note !== "")
-                writer.uint32(18).string(message.note);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        QuorumEvent.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.QuorumEvent();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.bool())
-                            message.quorate = value;
-                        else
-                            delete message.quorate;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.note = value;
-                        else
-                            delete message.note;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return QuorumEvent;
-    })();
-
-    quorate.DecidedEvent = (function() {
-
-        const DecidedEvent = function (properties) {
-            this.summary = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        DecidedEvent.prototype.transition = 0;
-        DecidedEvent.prototype.why = "";
-        DecidedEvent.prototype.summary = $util.emptyArray;
-        DecidedEvent.prototype.more = 0;
-
-        DecidedEvent.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.transition != null && $Object.hasOwnProperty.call(message, "transition") && !$Object.is(message.transition, 0))
-                writer.uint32(9).double(message.transition);
-            if (message.why != null && $Object.hasOwnProperty.call(message, "why") && message.why !== "")
-                writer.uint32(18).string(message.why);
-            if (message.summary != null && message.summary.length)
-                for (let i = 0; i < message.summary.length; ++i)
-                    $root.quorate.SummaryLine.encode(message.summary[i], writer.uint32(26).fork(), _depth + 1).ldelim();
-            if (message.more != null && $Object.hasOwnProperty.call(message, "more") && !$Object.is(message.more, 0))
-                writer.uint32(33).double(message.more);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        DecidedEvent.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.DecidedEvent();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.transition = value;
-                        else
-                            delete message.transition;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.why = value;
-                        else
-                            delete message.why;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.summary && message.summary.length))
-                            message.summary = [];
-                        message.summary.push($root.quorate.SummaryLine.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.more = value;
-                        else
-                            delete message.more;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return DecidedEvent;
-    })();
-
-    quorate.Change = (function() {
-        const valuesById = $Object.create(null), values = $Object.create(valuesById);
-        values[valuesById[0] = "CHANGE_UNSPECIFIED"] = 0;
-        values[valuesById[1] = "CHANGE_FENCE"] = 1;
-        values[valuesById[2] = "CHANGE_START"] = 2;
-        values[valuesById[3] = "CHANGE_STOP"] = 3;
-        values[valuesById[4] = "CHANGE_MOVE"] = 4;
-        values[valuesById[5] = "CHANGE_RESTART"] = 5;
-        values[valuesById[6] = "CHANGE_RECOVER"] = 6;
-        values[valuesById[7] = "CHANGE_PROMOTE"] = 7;
-        values[valuesById[8] = "CHANGE_DEMOTE"] = 8;
-        values[valuesById[9] = "CHANGE_LEAVE"] = 9;
-        values[valuesById[10] = "CHANGE_MIGRATE"] = 10;
-        values[valuesById[11] = "CHANGE_RELOAD"] = 11;
-        values[valuesById[12] = "CHANGE_UNFENCE"] = 12;
-        return values;
-    })();
-
-    quorate.SummaryLine = (function() {
-
-        const SummaryLine = function (properties) {
-            this.because = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        SummaryLine.prototype.change = 0;
-        SummaryLine.prototype.subject = "";
-        SummaryLine.prototype.from = null;
-        SummaryLine.prototype.to = null;
-        SummaryLine.prototype.because = $util.emptyArray;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(SummaryLine.prototype, "_from", {
-            get: $util.oneOfGetter($oneOfFields = ["from"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(SummaryLine.prototype, "_to", {
-            get: $util.oneOfGetter($oneOfFields = ["to"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        SummaryLine.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.change != null && $Object.hasOwnProperty.call(message, "change") && message.change !== 0)
-                writer.uint32(8).int32(message.change);
-            if (message.subject != null && $Object.hasOwnProperty.call(message, "subject") && message.subject !== "")
-                writer.uint32(18).string(message.subject);
-            if (message.from != null && $Object.hasOwnProperty.call(message, "from"))
-                writer.uint32(26).string(message.from);
-            if (message.to != null && $Object.hasOwnProperty.call(message, "to"))
-                writer.uint32(34).string(message.to);
-            if (message.because != null && message.because.length)
-                for (let i = 0; i < message.because.length; ++i)
-                    $root.quorate.Reason.encode(message.because[i], writer.uint32(42).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        SummaryLine.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.SummaryLine();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.int32())
-                            message.change = value;
-                        else
-                            delete message.change;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.subject = value;
-                        else
-                            delete message.subject;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        message.from = reader.stringVerify();
-                        message._from = "from";
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        message.to = reader.stringVerify();
-                        message._to = "to";
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.because && message.because.length))
-                            message.because = [];
-                        message.because.push($root.quorate.Reason.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return SummaryLine;
-    })();
-
-    quorate.Reason = (function() {
-
-        const Reason = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        Reason.prototype.highestScore = null;
-        Reason.prototype.nodeUnavailable = null;
-        Reason.prototype.constraint = null;
-        Reason.prototype.stickiness = null;
-        Reason.prototype.failures = null;
-        Reason.prototype.noNode = null;
-        Reason.prototype.operationFailed = null;
-        Reason.prototype.unclean = null;
-        Reason.prototype.option = null;
-        Reason.prototype.requested = null;
-        Reason.prototype.follows = null;
-        Reason.prototype.followed = null;
-        Reason.prototype.handsOff = null;
-        Reason.prototype.orphan = null;
-        Reason.prototype.enoughCopies = null;
-        Reason.prototype.nodeFull = null;
-        Reason.prototype.copyStays = null;
-        Reason.prototype.order = null;
-        Reason.prototype.severalActive = null;
-        Reason.prototype.parametersChanged = null;
-        Reason.prototype.interrupted = null;
-        Reason.prototype.waitsForFencing = null;
-        Reason.prototype.waitsForNode = null;
-        Reason.prototype.noQuorum = null;
-        Reason.prototype.noFenceDevice = null;
-        Reason.prototype.unknown = null;
-        Reason.prototype.unwatched = null;
-        Reason.prototype.notWanted = null;
-        Reason.prototype.alike = null;
-        Reason.prototype.onlyNode = null;
-        Reason.prototype.ticket = null;
-        Reason.prototype.nodeHealth = null;
-        Reason.prototype.shutdownLock = null;
-        Reason.prototype.notExclusive = null;
-        Reason.prototype.remoteNode = null;
-        Reason.prototype.noCapacity = null;
-        Reason.prototype.promotionScore = null;
-        Reason.prototype.promoted = null;
-        Reason.prototype.wouldReturn = null;
-        Reason.prototype.waitsForLease = null;
-
-        let $oneOfFields;
-
-        $Object.defineProperty(Reason.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["highestScore", "nodeUnavailable", "constraint", "stickiness", "failures", "noNode", "operationFailed", "unclean", "option", "requested", "follows", "followed", "handsOff", "orphan", "enoughCopies", "nodeFull", "copyStays", "order", "severalActive", "parametersChanged", "interrupted", "waitsForFencing", "waitsForNode", "noQuorum", "noFenceDevice", "unknown", "unwatched", "notWanted", "alike", "onlyNode", "ticket", "nodeHealth", "shutdownLock", "notExclusive", "remoteNode", "noCapacity", "promotionScore", "promoted", "wouldReturn", "waitsForLease"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        Reason.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.highestScore != null && $Object.hasOwnProperty.call(message, "highestScore"))
-                $root.quorate.ReasonDetails.encode(message.highestScore, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.nodeUnavailable != null && $Object.hasOwnProperty.call(message, "nodeUnavailable"))
-                $root.quorate.ReasonDetails.encode(message.nodeUnavailable, writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.constraint != null && $Object.hasOwnProperty.call(message, "constraint"))
-                $root.quorate.ReasonDetails.encode(message.constraint, writer.uint32(26).fork(), _depth + 1).ldelim();
-            if (message.stickiness != null && $Object.hasOwnProperty.call(message, "stickiness"))
-                $root.quorate.ReasonDetails.encode(message.stickiness, writer.uint32(34).fork(), _depth + 1).ldelim();
-            if (message.failures != null && $Object.hasOwnProperty.call(message, "failures"))
-                $root.quorate.ReasonDetails.encode(message.failures, writer.uint32(42).fork(), _depth + 1).ldelim();
-            if (message.noNode != null && $Object.hasOwnProperty.call(message, "noNode"))
-                $root.quorate.ReasonDetails.encode(message.noNode, writer.uint32(50).fork(), _depth + 1).ldelim();
-            if (message.operationFailed != null && $Object.hasOwnProperty.call(message, "operationFailed"))
-                $root.quorate.ReasonDetails.encode(message.operationFailed, writer.uint32(58).fork(), _depth + 1).ldelim();
-            if (message.unclean != null && $Object.hasOwnProperty.call(message, "unclean"))
-                $root.quorate.ReasonDetails.encode(message.unclean, writer.uint32(66).fork(), _depth + 1).ldelim();
-            if (message.option != null && $Object.hasOwnProperty.call(message, "option"))
-                $root.quorate.ReasonDetails.encode(message.option, writer.uint32(74).fork(), _depth + 1).ldelim();
-            if (message.requested != null && $Object.hasOwnProperty.call(message, "requested"))
-                $root.quorate.ReasonDetails.encode(message.requested, writer.uint32(82).fork(), _depth + 1).ldelim();
-            if (message.follows != null && $Object.hasOwnProperty.call(message, "follows"))
-                $root.quorate.ReasonDetails.encode(message.follows, writer.uint32(90).fork(), _depth + 1).ldelim();
-            if (message.followed != null && $Object.hasOwnProperty.call(message, "followed"))
-                $root.quorate.ReasonDetails.encode(message.followed, writer.uint32(98).fork(), _depth + 1).ldelim();
-            if (message.handsOff != null && $Object.hasOwnProperty.call(message, "handsOff"))
-                $root.quorate.ReasonDetails.encode(message.handsOff, writer.uint32(106).fork(), _depth + 1).ldelim();
-            if (message.orphan != null && $Object.hasOwnProperty.call(message, "orphan"))
-                $root.quorate.ReasonDetails.encode(message.orphan, writer.uint32(114).fork(), _depth + 1).ldelim();
-            if (message.enoughCopies != null && $Object.hasOwnProperty.call(message, "enoughCopies"))
-                $root.quorate.ReasonDetails.encode(message.enoughCopies, writer.uint32(122).fork(), _depth + 1).ldelim();
-            if (message.nodeFull != null && $Object.hasOwnProperty.call(message, "nodeFull"))
-                $root.quorate.ReasonDetails.encode(message.nodeFull, writer.uint32(130).fork(), _depth + 1).ldelim();
-            if (message.copyStays != null && $Object.hasOwnProperty.call(message, "copyStays"))
-                $root.quorate.ReasonDetails.encode(message.copyStays, writer.uint32(138).fork(), _depth + 1).ldelim();
-            if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
-                $root.quorate.ReasonDetails.encode(message.order, writer.uint32(146).fork(), _depth + 1).ldelim();
-            if (message.severalActive != null && $Object.hasOwnProperty.call(message, "severalActive"))
-                $root.quorate.ReasonDetails.encode(message.severalActive, writer.uint32(154).fork(), _depth + 1).ldelim();
-            if (message.parametersChanged != null && $Object.hasOwnProperty.call(message, "parametersChanged"))
-                $root.quorate.ReasonDetails.encode(message.parametersChanged, writer.uint32(162).fork(), _depth + 1).ldelim();
-            if (message.interrupted != null && $Object.hasOwnProperty.call(message, "interrupted"))
-                $root.quorate.ReasonDetails.encode(message.interrupted, writer.uint32(170).fork(), _depth + 1).ldelim();
-            if (message.waitsForFencing != null && $Object.hasOwnProperty.call(message, "waitsForFencing"))
-                $root.quorate.ReasonDetails.encode(message.waitsForFencing, writer.uint32(178).fork(), _depth + 1).ldelim();
-            if (message.waitsForNode != null && $Object.hasOwnProperty.call(message, "waitsForNode"))
-                $root.quorate.ReasonDetails.encode(message.waitsForNode, writer.uint32(186).fork(), _depth + 1).ldelim();
-            if (message.noQuorum != null && $Object.hasOwnProperty.call(message, "noQuorum"))
-                $root.quorate.ReasonDetails.encode(message.noQuorum, writer.uint32(194).fork(), _depth + 1).ldelim();
-            if (message.noFenceDevice != null && $Object.hasOwnProperty.call(message, "noFenceDevice"))
-                $root.quorate.ReasonDetails.encode(message.noFenceDevice, writer.uint32(202).fork(), _depth + 1).ldelim();
-            if (message.unknown != null && $Object.hasOwnProperty.call(message, "unknown"))
-                $root.quorate.ReasonDetails.encode(message.unknown, writer.uint32(210).fork(), _depth + 1).ldelim();
-            if (message.unwatched != null && $Object.hasOwnProperty.call(message, "unwatched"))
-                $root.quorate.ReasonDetails.encode(message.unwatched, writer.uint32(218).fork(), _depth + 1).ldelim();
-            if (message.notWanted != null && $Object.hasOwnProperty.call(message, "notWanted"))
-                $root.quorate.ReasonDetails.encode(message.notWanted, writer.uint32(226).fork(), _depth + 1).ldelim();
-            if (message.alike != null && $Object.hasOwnProperty.call(message, "alike"))
-                $root.quorate.ReasonDetails.encode(message.alike, writer.uint32(234).fork(), _depth + 1).ldelim();
-            if (message.onlyNode != null && $Object.hasOwnProperty.call(message, "onlyNode"))
-                $root.quorate.ReasonDetails.encode(message.onlyNode, writer.uint32(242).fork(), _depth + 1).ldelim();
-            if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket"))
-                $root.quorate.ReasonDetails.encode(message.ticket, writer.uint32(250).fork(), _depth + 1).ldelim();
-            if (message.nodeHealth != null && $Object.hasOwnProperty.call(message, "nodeHealth"))
-                $root.quorate.ReasonDetails.encode(message.nodeHealth, writer.uint32(258).fork(), _depth + 1).ldelim();
-            if (message.shutdownLock != null && $Object.hasOwnProperty.call(message, "shutdownLock"))
-                $root.quorate.ReasonDetails.encode(message.shutdownLock, writer.uint32(266).fork(), _depth + 1).ldelim();
-            if (message.notExclusive != null && $Object.hasOwnProperty.call(message, "notExclusive"))
-                $root.quorate.ReasonDetails.encode(message.notExclusive, writer.uint32(274).fork(), _depth + 1).ldelim();
-            if (message.remoteNode != null && $Object.hasOwnProperty.call(message, "remoteNode"))
-                $root.quorate.ReasonDetails.encode(message.remoteNode, writer.uint32(282).fork(), _depth + 1).ldelim();
-            if (message.noCapacity != null && $Object.hasOwnProperty.call(message, "noCapacity"))
-                $root.quorate.ReasonDetails.encode(message.noCapacity, writer.uint32(290).fork(), _depth + 1).ldelim();
-            if (message.promotionScore != null && $Object.hasOwnProperty.call(message, "promotionScore"))
-                $root.quorate.ReasonDetails.encode(message.promotionScore, writer.uint32(298).fork(), _depth + 1).ldelim();
-            if (message.promoted != null && $Object.hasOwnProperty.call(message, "promoted"))
-                $root.quorate.ReasonDetails.encode(message.promoted, writer.uint32(306).fork(), _depth + 1).ldelim();
-            if (message.wouldReturn != null && $Object.hasOwnProperty.call(message, "wouldReturn"))
-                $root.quorate.ReasonDetails.encode(message.wouldReturn, writer.uint32(314).fork(), _depth + 1).ldelim();
-            if (message.waitsForLease != null && $Object.hasOwnProperty.call(message, "waitsForLease"))
-                $root.quorate.ReasonDetails.encode(message.waitsForLease, writer.uint32(322).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        Reason.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.Reason();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        message.highestScore = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.highestScore);
-                        message.kind = "highestScore";
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        message.nodeUnavailable = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.nodeUnavailable);
-                        message.kind = "nodeUnavailable";
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        message.constraint = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.constraint);
-                        message.kind = "constraint";
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        message.stickiness = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.stickiness);
-                        message.kind = "stickiness";
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 2)
-                            break;
-                        message.failures = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.failures);
-                        message.kind = "failures";
-                        continue;
-                    }
-                case 6: {
-                        if (wireType !== 2)
-                            break;
-                        message.noNode = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.noNode);
-                        message.kind = "noNode";
-                        continue;
-                    }
-                case 7: {
-                        if (wireType !== 2)
-                            break;
-                        message.operationFailed = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.operationFailed);
-                        message.kind = "operationFailed";
-                        continue;
-                    }
-                case 8: {
-                        if (wireType !== 2)
-                            break;
-                        message.unclean = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.unclean);
-                        message.kind = "unclean";
-                        continue;
-                    }
-                case 9: {
-                        if (wireType !== 2)
-                            break;
-                        message.option = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.option);
-                        message.kind = "option";
-                        continue;
-                    }
-                case 10: {
-                        if (wireType !== 2)
-                            break;
-                        message.requested = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.requested);
-                        message.kind = "requested";
-                        continue;
-                    }
-                case 11: {
-                        if (wireType !== 2)
-                            break;
-                        message.follows = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.follows);
-                        message.kind = "follows";
-                        continue;
-                    }
-                case 12: {
-                        if (wireType !== 2)
-                            break;
-                        message.followed = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.followed);
-                        message.kind = "followed";
-                        continue;
-                    }
-                case 13: {
-                        if (wireType !== 2)
-                            break;
-                        message.handsOff = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.handsOff);
-                        message.kind = "handsOff";
-                        continue;
-                    }
-                case 14: {
-                        if (wireType !== 2)
-                            break;
-                        message.orphan = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.orphan);
-                        message.kind = "orphan";
-                        continue;
-                    }
-                case 15: {
-                        if (wireType !== 2)
-                            break;
-                        message.enoughCopies = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.enoughCopies);
-                        message.kind = "enoughCopies";
-                        continue;
-                    }
-                case 16: {
-                        if (wireType !== 2)
-                            break;
-                        message.nodeFull = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.nodeFull);
-                        message.kind = "nodeFull";
-                        continue;
-                    }
-                case 17: {
-                        if (wireType !== 2)
-                            break;
-                        message.copyStays = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.copyStays);
-                        message.kind = "copyStays";
-                        continue;
-                    }
-                case 18: {
-                        if (wireType !== 2)
-                            break;
-                        message.order = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.order);
-                        message.kind = "order";
-                        continue;
-                    }
-                case 19: {
-                        if (wireType !== 2)
-                            break;
-                        message.severalActive = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.severalActive);
-                        message.kind = "severalActive";
-                        continue;
-                    }
-                case 20: {
-                        if (wireType !== 2)
-                            break;
-                        message.parametersChanged = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.parametersChanged);
-                        message.kind = "parametersChanged";
-                        continue;
-                    }
-                case 21: {
-                        if (wireType !== 2)
-                            break;
-                        message.interrupted = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.interrupted);
-                        message.kind = "interrupted";
-                        continue;
-                    }
-                case 22: {
-                        if (wireType !== 2)
-                            break;
-                        message.waitsForFencing = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.waitsForFencing);
-                        message.kind = "waitsForFencing";
-                        continue;
-                    }
-                case 23: {
-                        if (wireType !== 2)
-                            break;
-                        message.waitsForNode = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.waitsForNode);
-                        message.kind = "waitsForNode";
-                        continue;
-                    }
-                case 24: {
-                        if (wireType !== 2)
-                            break;
-                        message.noQuorum = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.noQuorum);
-                        message.kind = "noQuorum";
-                        continue;
-                    }
-                case 25: {
-                        if (wireType !== 2)
-                            break;
-                        message.noFenceDevice = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.noFenceDevice);
-                        message.kind = "noFenceDevice";
-                        continue;
-                    }
-                case 26: {
-                        if (wireType !== 2)
-                            break;
-                        message.unknown = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.unknown);
-                        message.kind = "unknown";
-                        continue;
-                    }
-                case 27: {
-                        if (wireType !== 2)
-                            break;
-                        message.unwatched = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.unwatched);
-                        message.kind = "unwatched";
-                        continue;
-                    }
-                case 28: {
-                        if (wireType !== 2)
-                            break;
-                        message.notWanted = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.notWanted);
-                        message.kind = "notWanted";
-                        continue;
-                    }
-                case 29: {
-                        if (wireType !== 2)
-                            break;
-                        message.alike = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.alike);
-                        message.kind = "alike";
-                        continue;
-                    }
-                case 30: {
-                        if (wireType !== 2)
-                            break;
-                        message.onlyNode = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.onlyNode);
-                        message.kind = "onlyNode";
-                        continue;
-                    }
-                case 31: {
-                        if (wireType !== 2)
-                            break;
-                        message.ticket = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.ticket);
-                        message.kind = "ticket";
-                        continue;
-                    }
-                case 32: {
-                        if (wireType !== 2)
-                            break;
-                        message.nodeHealth = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.nodeHealth);
-                        message.kind = "nodeHealth";
-                        continue;
-                    }
-                case 33: {
-                        if (wireType !== 2)
-                            break;
-                        message.shutdownLock = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.shutdownLock);
-                        message.kind = "shutdownLock";
-                        continue;
-                    }
-                case 34: {
-                        if (wireType !== 2)
-                            break;
-                        message.notExclusive = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.notExclusive);
-                        message.kind = "notExclusive";
-                        continue;
-                    }
-                case 35: {
-                        if (wireType !== 2)
-                            break;
-                        message.remoteNode = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.remoteNode);
-                        message.kind = "remoteNode";
-                        continue;
-                    }
-                case 36: {
-                        if (wireType !== 2)
-                            break;
-                        message.noCapacity = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.noCapacity);
-                        message.kind = "noCapacity";
-                        continue;
-                    }
-                case 37: {
-                        if (wireType !== 2)
-                            break;
-                        message.promotionScore = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.promotionScore);
-                        message.kind = "promotionScore";
-                        continue;
-                    }
-                case 38: {
-                        if (wireType !== 2)
-                            break;
-                        message.promoted = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.promoted);
-                        message.kind = "promoted";
-                        continue;
-                    }
-                case 39: {
-                        if (wireType !== 2)
-                            break;
-                        message.wouldReturn = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.wouldReturn);
-                        message.kind = "wouldReturn";
-                        continue;
-                    }
-                case 40: {
-                        if (wireType !== 2)
-                            break;
-                        message.waitsForLease = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.waitsForLease);
-                        message.kind = "waitsForLease";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return Reason;
-    })();
-
-    quorate.ReasonDetails = (function() {
-
-        const ReasonDetails = function (properties) {
-            this.nodes = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        ReasonDetails.prototype.node = "";
-        ReasonDetails.prototype.resource = "";
-        ReasonDetails.prototype.id = "";
-        ReasonDetails.prototype.why = "";
-        ReasonDetails.prototype.what = "";
-        ReasonDetails.prototype.operation = "";
-        ReasonDetails.prototype.word = "";
-        ReasonDetails.prototype.option = "";
-        ReasonDetails.prototype.value = "";
-        ReasonDetails.prototype.policy = "";
-        ReasonDetails.prototype.score = 0;
-        ReasonDetails.prototype.count = 0;
-        ReasonDetails.prototype.threshold = 0;
-        ReasonDetails.prototype.max = 0;
-        ReasonDetails.prototype.nodes = $util.emptyArray;
-        ReasonDetails.prototype.ticket = "";
-
-        ReasonDetails.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
-                writer.uint32(10).string(message.node);
-            if (message.resource != null && $Object.hasOwnProperty.call(message, "resource") && message.resource !== "")
-                writer.uint32(18).string(message.resource);
-            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
-                writer.uint32(26).string(message.id);
-            if (message.why != null && $Object.hasOwnProperty.call(message, "why") && message.why !== "")
-                writer.uint32(34).string(message.why);
-            if (message.what != null && $Object.hasOwnProperty.call(message, "what") && message.what !== "")
-                writer.uint32(42).string(message.what);
-            if (message.operation != null && $Object.hasOwnProperty.call(message, "operation") && message.operation !== "")
-                writer.uint32(50).string(message.operation);
-            if (message.word != null && $Object.hasOwnProperty.call(message, "word") && message.word !== "")
-                writer.uint32(58).string(message.word);
-            if (message.option != null && $Object.hasOwnProperty.call(message, "option") && message.option !== "")
-                writer.uint32(66).string(message.option);
-            if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value !== "")
-                writer.uint32(74).string(message.value);
-            if (message.policy != null && $Object.hasOwnProperty.call(message, "policy") && message.policy !== "")
-                writer.uint32(82).string(message.policy);
-            if (message.score != null && $Object.hasOwnProperty.call(message, "score") && !$Object.is(message.score, 0))
-                writer.uint32(89).double(message.score);
-            if (message.count != null && $Object.hasOwnProperty.call(message, "count") && !$Object.is(message.count, 0))
-                writer.uint32(97).double(message.count);
-            if (message.threshold != null && $Object.hasOwnProperty.call(message, "threshold") && !$Object.is(message.threshold, 0))
-                writer.uint32(105).double(message.threshold);
-            if (message.max != null && $Object.hasOwnProperty.call(message, "max") && !$Object.is(message.max, 0))
-                writer.uint32(113).double(message.max);
-            if (message.nodes != null && message.nodes.length)
-                for (let i = 0; i < message.nodes.length; ++i)
-                    writer.uint32(122).string(message.nodes[i]);
-            if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket") && message.ticket !== "")
-                writer.uint32(130).string(message.ticket);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        ReasonDetails.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.ReasonDetails();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.node = value;
-                        else
-                            delete message.node;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.resource = value;
-                        else
-                            delete message.resource;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.id = value;
-                        else
-                            delete message.id;
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.why = value;
-                        else
-                            delete message.why;
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.what = value;
-                        else
-                            delete message.what;
-                        continue;
-                    }
-                case 6: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.operation = value;
-                        else
-                            delete message.operation;
-                        continue;
-                    }
-                case 7: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.word = value;
-                        else
-                            delete message.word;
-                        continue;
-                    }
-                case 8: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.option = value;
-                        else
-                            delete message.option;
-                        continue;
-                    }
-                case 9: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.value = value;
-                        else
-                            delete message.value;
-                        continue;
-                    }
-                case 10: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.policy = value;
-                        else
-                            delete message.policy;
-                        continue;
-                    }
-                case 11: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.score = value;
-                        else
-                            delete message.score;
-                        continue;
-                    }
-                case 12: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.count = value;
-                        else
-                            delete message.count;
-                        continue;
-                    }
-                case 13: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.threshold = value;
-                        else
-                            delete message.threshold;
-                        continue;
-                    }
-                case 14: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.max = value;
-                        else
-                            delete message.max;
-                        continue;
-                    }
-                case 15: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.nodes && message.nodes.length))
-                            message.nodes = [];
-                        message.nodes.push(reader.stringVerify());
-                        continue;
-                    }
-                case 16: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.ticket = value;
-                        else
-                            delete message.ticket;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return ReasonDetails;
-    })();
-
-    quorate.OrderedEvent = (function() {
-
-        const OrderedEvent = function (properties) {
-            this.actions = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        OrderedEvent.prototype.actions = $util.emptyArray;
-
-        OrderedEvent.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.actions != null && message.actions.length)
-                for (let i = 0; i < message.actions.length; ++i)
-                    $root.quorate.DispatchedAction.encode(message.actions[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        OrderedEvent.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.OrderedEvent();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.actions && message.actions.length))
-                            message.actions = [];
-                        message.actions.push($root.quorate.DispatchedAction.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return OrderedEvent;
-    })();
-
-    quorate.DispatchedAction = (function() {
-
-        const DispatchedAction = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        DispatchedAction.prototype.resource = "";
-        DispatchedAction.prototype.operation = "";
-        DispatchedAction.prototype.interval = 0;
-        DispatchedAction.prototype.node = "";
-
-        DispatchedAction.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.resource != null && $Object.hasOwnProperty.call(message, "resource") && message.resource !== "")
-                writer.uint32(10).string(message.resource);
-            if (message.operation != null && $Object.hasOwnProperty.call(message, "operation") && message.operation !== "")
-                writer.uint32(18).string(message.operation);
-            if (message.interval != null && $Object.hasOwnProperty.call(message, "interval") && !$Object.is(message.interval, 0))
-                writer.uint32(25).double(message.interval);
-            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
-                writer.uint32(34).string(message.node);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        DispatchedAction.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.DispatchedAction();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.resource = value;
-                        else
-                            delete message.resource;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.operation = value;
-                        else
-                            delete message.operation;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.interval = value;
-                        else
-                            delete message.interval;
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.node = value;
-                        else
-                            delete message.node;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return DispatchedAction;
-    })();
-
-    quorate.OperationEvent = (function() {
-
-        const OperationEvent = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        OperationEvent.prototype.resource = "";
-        OperationEvent.prototype.operation = "";
-        OperationEvent.prototype.interval = 0;
-        OperationEvent.prototype.node = "";
-        OperationEvent.prototype.outcome = 0;
-        OperationEvent.prototype.rc = 0;
-        OperationEvent.prototype.expectedRc = 0;
-        OperationEvent.prototype.exitReason = "";
-        OperationEvent.prototype.execMs = 0;
-        OperationEvent.prototype.queueMs = 0;
-
-        OperationEvent.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.resource != null && $Object.hasOwnProperty.call(message, "resource") && message.resource !== "")
-                writer.uint32(10).string(message.resource);
-            if (message.operation != null && $Object.hasOwnProperty.call(message, "operation") && message.operation !== "")
-                writer.uint32(18).string(message.operation);
-            if (message.interval != null && $Object.hasOwnProperty.call(message, "interval") && !$Object.is(message.interval, 0))
-                writer.uint32(25).double(message.interval);
-            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
-                writer.uint32(34).string(message.node);
-            if (message.outcome != null && $Object.hasOwnProperty.call(message, "outcome") && message.outcome !== 0)
-                writer.uint32(40).int32(message.outcome);
-            if (message.rc != null && $Object.hasOwnProperty.call(message, "rc") && !$Object.is(message.rc, 0))
-                writer.uint32(49).double(message.rc);
-            if (message.expectedRc != null && $Object.hasOwnProperty.call(message, "expectedRc") && !$Object.is(message.expectedRc, 0))
-                writer.uint32(57).double(message.expectedRc);
-            if (message.exitReason != null && $Object.hasOwnProperty.call(message, "exitReason") && message.exitReason !== "")
-                writer.uint32(66).string(message.exitReason);
-            if (message.execMs != null && $Object.hasOwnProperty.call(message, "execMs") && !$Object.is(message.execMs, 0))
-                writer.uint32(73).double(message.execMs);
-            if (message.queueMs != null && $Object.hasOwnProperty.call(message, "queueMs") && !$Object.is(message.queueMs, 0))
-                writer.uint32(81).double(message.queueMs);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        OperationEvent.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.OperationEvent();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.resource = value;
-                        else
-                            delete message.resource;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.operation = value;
-                        else
-                            delete message.operation;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.interval = value;
-                        else
-                            delete message.interval;
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.node = value;
-                        else
-                            delete message.node;
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.int32())
-                            message.outcome = value;
-                        else
-                            delete message.outcome;
-                        continue;
-                    }
-                case 6: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.rc = value;
-                        else
-                            delete message.rc;
-                        continue;
-                    }
-                case 7: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.expectedRc = value;
-                        else
-                            delete message.expectedRc;
-                        continue;
-                    }
-                case 8: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.exitReason = value;
-                        else
-                            delete message.exitReason;
-                        continue;
-                    }
-                case 9: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.execMs = value;
-                        else
-                            delete message.execMs;
-                        continue;
-                    }
-                case 10: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.queueMs = value;
-                        else
-                            delete message.queueMs;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return OperationEvent;
-    })();
-
-    quorate.TransitionEnd = (function() {
-        const valuesById = $Object.create(null), values = $Object.create(valuesById);
-        values[valuesById[0] = "TRANSITION_END_UNSPECIFIED"] = 0;
-        values[valuesById[1] = "TRANSITION_END_COMPLETE"] = 1;
-        values[valuesById[2] = "TRANSITION_END_FAILED"] = 2;
-        values[valuesById[3] = "TRANSITION_END_STOPPED"] = 3;
-        return values;
-    })();
-
-    quorate.TransitionEndedEvent = (function() {
-
-        const TransitionEndedEvent = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        TransitionEndedEvent.prototype.transition = 0;
-        TransitionEndedEvent.prototype.how = 0;
-        TransitionEndedEvent.prototype.why = "";
-        TransitionEndedEvent.prototype.looks = 0;
-
-        TransitionEndedEvent.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.transition != null && $Object.hasOwnProperty.call(message, "transition") && !$Object.is(message.transition, 0))
-                writer.uint32(9).double(message.transition);
-            if (message.how != null && $Object.hasOwnProperty.call(message, "how") && message.how !== 0)
-                writer.uint32(16).int32(message.how);
-            if (message.why != null && $Object.hasOwnProperty.call(message, "why") && message.why !== "")
-                writer.uint32(26).string(message.why);
-            if (message.looks != null && $Object.hasOwnProperty.call(message, "looks") && !$Object.is(message.looks, 0))
-                writer.uint32(33).double(message.looks);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        TransitionEndedEvent.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.TransitionEndedEvent();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.transition = value;
-                        else
-                            delete message.transition;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.int32())
-                            message.how = value;
-                        else
-                            delete message.how;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.why = value;
-                        else
-                            delete message.why;
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.looks = value;
-                        else
-                            delete message.looks;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return TransitionEndedEvent;
-    })();
-
-    quorate.RevisionEvent = (function() {
-
-        const RevisionEvent = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        RevisionEvent.prototype.version = null;
-        RevisionEvent.prototype.author = "";
-        RevisionEvent.prototype.comment = "";
-        RevisionEvent.prototype.time = 0;
-        RevisionEvent.prototype.orphaned = false;
-
-        RevisionEvent.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
-                $root.quorate.RevisionVersion.encode(message.version, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.author != null && $Object.hasOwnProperty.call(message, "author") && message.author !== "")
-                writer.uint32(18).string(message.author);
-            if (message.comment != null && $Object.hasOwnProperty.call(message, "comment") && message.comment !== "")
-                writer.uint32(26).string(message.comment);
-            if (message.time != null && $Object.hasOwnProperty.call(message, "time") && !$Object.is(message.time, 0))
-                writer.uint32(33).double(message.time);
-            if (message.orphaned != null && $Object.hasOwnProperty.call(message, "orphaned") && message.orphaned !== false)
-                writer.uint32(40).bool(message.orphaned);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        RevisionEvent.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.RevisionEvent();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        message.version = $root.quorate.RevisionVersion.decode(reader, reader.size(), $undefined, _depth + 1, message.version);
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.author = value;
-                        else
-                            delete message.author;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.comment = value;
-                        else
-                            delete message.comment;
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.time = value;
-                        else
-                            delete message.time;
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.bool())
-                            message.orphaned = value;
-                        else
-                            delete message.orphaned;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return RevisionEvent;
-    })();
-
-    quorate.FencingEvent = (function() {
-
-        const FencingEvent = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        FencingEvent.prototype.record = null;
-
-        FencingEvent.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.record != null && $Object.hasOwnProperty.call(message, "record"))
-                $root.quorate.FencingRecord.encode(message.record, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        FencingEvent.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.FencingEvent();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        message.record = $root.quorate.FencingRecord.decode(reader, reader.size(), $undefined, _depth + 1, message.record);
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return FencingEvent;
-    })();
-
-    quorate.CommandEvent = (function() {
-
-        const CommandEvent = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        CommandEvent.prototype.author = "";
-        CommandEvent.prototype.command = null;
-        CommandEvent.prototype.refused = null;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(CommandEvent.prototype, "_refused", {
-            get: $util.oneOfGetter($oneOfFields = ["refused"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        CommandEvent.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.author != null && $Object.hasOwnProperty.call(message, "author") && message.author !== "")
-                writer.uint32(10).string(message.author);
-            if (message.command != null && $Object.hasOwnProperty.call(message, "command"))
-                $root.quorate.CommandSummary.encode(message.command, writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.refused != null && $Object.hasOwnProperty.call(message, "refused"))
-                $root.quorate.Refused.encode(message.refused, writer.uint32(26).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        CommandEvent.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.CommandEvent();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.author = value;
-                        else
-                            delete message.author;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        message.command = $root.quorate.CommandSummary.decode(reader, reader.size(), $undefined, _depth + 1, message.command);
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        message.refused = $root.quorate.Refused.decode(reader, reader.size(), $undefined, _depth + 1, message.refused);
-                        message._refused = "refused";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return CommandEvent;
-    })();
-
-    quorate.CommandSummary = (function() {
-
-        const CommandSummary = function (properties) {
-            this.names = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        CommandSummary.prototype.request = "";
-        CommandSummary.prototype.resource = null;
-        CommandSummary.prototype.node = null;
-        CommandSummary.prototype.to = null;
-        CommandSummary.prototype.from = null;
-        CommandSummary.prototype.names = $util.emptyArray;
-        CommandSummary.prototype.comment = "";
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(CommandSummary.prototype, "_resource", {
-            get: $util.oneOfGetter($oneOfFields = ["resource"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(CommandSummary.prototype, "_node", {
-            get: $util.oneOfGetter($oneOfFields = ["node"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(CommandSummary.prototype, "_to", {
-            get: $util.oneOfGetter($oneOfFields = ["to"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(CommandSummary.prototype, "_from", {
-            get: $util.oneOfGetter($oneOfFields = ["from"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        CommandSummary.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.request != null && $Object.hasOwnProperty.call(message, "request") && message.request !== "")
-                writer.uint32(10).string(message.request);
-            if (message.resource != null && $Object.hasOwnProperty.call(message, "resource"))
-                writer.uint32(18).string(message.resource);
-            if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
-                writer.uint32(26).string(message.node);
-            if (message.to != null && $Object.hasOwnProperty.call(message, "to"))
-                writer.uint32(34).string(message.to);
-            if (message.from != null && $Object.hasOwnProperty.call(message, "from"))
-                writer.uint32(42).string(message.from);
-            if (message.names != null && message.names.length)
-                for (let i = 0; i < message.names.length; ++i)
-                    writer.uint32(50).string(message.names[i]);
-            if (message.comment != null && $Object.hasOwnProperty.call(message, "comment") && message.comment !== "")
-                writer.uint32(58).string(message.comment);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        CommandSummary.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.CommandSummary();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.request = value;
-                        else
-                            delete message.request;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        message.resource = reader.stringVerify();
-                        message._resource = "resource";
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        message.node = reader.stringVerify();
-                        message._node = "node";
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        message.to = reader.stringVerify();
-                        message._to = "to";
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 2)
-                            break;
-                        message.from = reader.stringVerify();
-                        message._from = "from";
-                        continue;
-                    }
-                case 6: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.names && message.names.length))
-                            message.names = [];
-                        message.names.push(reader.stringVerify());
-                        continue;
-                    }
-                case 7: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.comment = value;
-                        else
-                            delete message.comment;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return CommandSummary;
-    })();
-
-    quorate.StallEvent = (function() {
-
-        const StallEvent = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        StallEvent.prototype.lateMs = 0;
-        StallEvent.prototype.tokenMs = 0;
-        StallEvent.prototype.suggestedTokenMs = 0;
-
-        StallEvent.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.lateMs != null && $Object.hasOwnProperty.call(message, "lateMs") && !$Object.is(message.lateMs, 0))
-                writer.uint32(9).double(message.lateMs);
-            if (message.tokenMs != null && $Object.hasOwnProperty.call(message, "tokenMs") && !$Object.is(message.tokenMs, 0))
-                writer.uint32(17).double(message.tokenMs);
-            if (message.suggestedTokenMs != null && $Object.hasOwnProperty.call(message, "suggestedTokenMs") && !$Object.is(message.suggestedTokenMs, 0))
-                writer.uint32(25).double(message.suggestedTokenMs);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        StallEvent.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.StallEvent();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.lateMs = value;
-                        else
-                            delete message.lateMs;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.tokenMs = value;
-                        else
-                            delete message.tokenMs;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.suggestedTokenMs = value;
-                        else
-                            delete message.suggestedTokenMs;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return StallEvent;
-    })();
-
-    quorate.DiskComponent = (function() {
-        const valuesById = $Object.create(null), values = $Object.create(valuesById);
-        values[valuesById[0] = "DISK_COMPONENT_UNSPECIFIED"] = 0;
-        values[valuesById[1] = "DISK_COMPONENT_EPOCH"] = 1;
-        values[valuesById[2] = "DISK_COMPONENT_CONFIGURATION"] = 2;
-        values[valuesById[3] = "DISK_COMPONENT_JOURNAL"] = 3;
-        values[valuesById[4] = "DISK_COMPONENT_STATE"] = 4;
-        return values;
-    })();
-
-    quorate.DiskCondition = (function() {
-        const valuesById = $Object.create(null), values = $Object.create(valuesById);
-        values[valuesById[0] = "DISK_CONDITION_UNSPECIFIED"] = 0;
-        values[valuesById[1] = "DISK_CONDITION_DAMAGED"] = 1;
-        values[valuesById[2] = "DISK_CONDITION_REFUSES"] = 2;
-        values[valuesById[3] = "DISK_CONDITION_WORKS"] = 3;
-        return values;
-    })();
-
-    quorate.DiskEvent = (function() {
-
-        const DiskEvent = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        DiskEvent.prototype.what = 0;
-        DiskEvent.prototype.condition = 0;
-        DiskEvent.prototype.detail = "";
-
-        DiskEvent.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.what != null && $Object.hasOwnProperty.call(message, "what") && message.what !== 0)
-                writer.uint32(8).int32(message.what);
-            if (message.condition != null && $Object.hasOwnProperty.call(message, "condition") && message.condition !== 0)
-                writer.uint32(16).int32(message.condition);
-            if (message.detail != null && $Object.hasOwnProperty.call(message, "detail") && message.detail !== "")
-                writer.uint32(26).string(message.detail);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        DiskEvent.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.DiskEvent();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.int32())
-                            message.what = value;
-                        else
-                            delete message.what;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.int32())
-                            message.condition = value;
-                        else
-                            delete message.condition;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.detail = value;
-                        else
-                            delete message.detail;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return DiskEvent;
-    })();
-
-    quorate.LinkEvent = (function() {
-
-        const LinkEvent = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        LinkEvent.prototype.peer = "";
-        LinkEvent.prototype.link = 0;
-        LinkEvent.prototype.up = false;
-
-        LinkEvent.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.peer != null && $Object.hasOwnProperty.call(message, "peer") && message.peer !== "")
-                writer.uint32(10).string(message.peer);
-            if (message.link != null && $Object.hasOwnProperty.call(message, "link") && !$Object.is(message.link, 0))
-                writer.uint32(17).double(message.link);
-            if (message.up != null && $Object.hasOwnProperty.call(message, "up") && message.up !== false)
-                writer.uint32(24).bool(message.up);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        LinkEvent.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.LinkEvent();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.peer = value;
-                        else
-                            delete message.peer;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.link = value;
-                        else
-                            delete message.link;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.bool())
-                            message.up = value;
-                        else
-                            delete message.up;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return LinkEvent;
-    })();
-
-    quorate.StoppingEvent = (function() {
-
-        const StoppingEvent = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        StoppingEvent.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        StoppingEvent.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.StoppingEvent();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                reader.skipType(tag & 7, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return StoppingEvent;
-    })();
-
-    quorate.FaultEvent = (function() {
-
-        const FaultEvent = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        FaultEvent.prototype.peer = "";
-        FaultEvent.prototype.message = "";
-
-        FaultEvent.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.peer != null && $Object.hasOwnProperty.call(message, "peer") && message.peer !== "")
-                writer.uint32(10).string(message.peer);
-            if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
-                writer.uint32(18).string(message.message);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        FaultEvent.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.FaultEvent();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.peer = value;
-                        else
-                            delete message.peer;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.message = value;
-                        else
-                            delete message.message;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return FaultEvent;
-    })();
-
-    quorate.AwaitedEvent = (function() {
-
-        const AwaitedEvent = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        AwaitedEvent.prototype.peer = "";
-        AwaitedEvent.prototype.forMs = 0;
-
-        AwaitedEvent.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.peer != null && $Object.hasOwnProperty.call(message, "peer") && message.peer !== "")
-                writer.uint32(10).string(message.peer);
-            if (message.forMs != null && $Object.hasOwnProperty.call(message, "forMs") && !$Object.is(message.forMs, 0))
-                writer.uint32(17).double(message.forMs);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        AwaitedEvent.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.AwaitedEvent();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.peer = value;
-                        else
-                            delete message.peer;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.forMs = value;
-                        else
-                            delete message.forMs;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return AwaitedEvent;
-    })();
-
-    quorate.RepairEvent = (function() {
-
-        const RepairEvent = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        RepairEvent.prototype.resource = "";
-        RepairEvent.prototype.what = "";
-        RepairEvent.prototype.how = 0;
-        RepairEvent.prototype.why = "";
-        RepairEvent.prototype.tookMs = 0;
-
-        RepairEvent.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.resource != null && $Object.hasOwnProperty.call(message, "resource") && message.resource !== "")
-                writer.uint32(10).string(message.resource);
-            if (message.what != null && $Object.hasOwnProperty.call(message, "what") && message.what !== "")
-                writer.uint32(18).string(message.what);
-            if (message.how != null && $Object.hasOwnProperty.call(message, "how") && message.how !== 0)
-                writer.uint32(24).int32(message.how);
-            if (message.why != null && $Object.hasOwnProperty.call(message, "why") && message.why !== "")
-                writer.uint32(34).string(message.why);
-            if (message.tookMs != null && $Object.hasOwnProperty.call(message, "tookMs") && !$Object.is(message.tookMs, 0))
-                writer.uint32(41).double(message.tookMs);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        RepairEvent.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.RepairEvent();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.resource = value;
-                        else
-                            delete message.resource;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.what = value;
-                        else
-                            delete message.what;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.int32())
-                            message.how = value;
-                        else
-                            delete message.how;
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.why = value;
-                        else
-                            delete message.why;
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.tookMs = value;
-                        else
-                            delete message.tookMs;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return RepairEvent;
-    })();
-
-    quorate.RepairOutcome = (function() {
-        const valuesById = $Object.create(null), values = $Object.create(valuesById);
-        values[valuesById[0] = "REPAIR_OUTCOME_UNSPECIFIED"] = 0;
-        values[valuesById[1] = "REPAIR_OUTCOME_REPAIRED"] = 1;
-        values[valuesById[2] = "REPAIR_OUTCOME_FAILED"] = 2;
-        values[valuesById[3] = "REPAIR_OUTCOME_LEFT"] = 3;
-        return values;
-    })();
-
-    quorate.ClusterStatus = (function() {
-
-        const ClusterStatus = function (properties) {
-            this.nodes = [];
-            this.fencing = [];
-            this.wishes = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        ClusterStatus.prototype.nodes = $util.emptyArray;
-        ClusterStatus.prototype.fencing = $util.emptyArray;
-        ClusterStatus.prototype.wishes = $util.emptyArray;
-        ClusterStatus.prototype.requestIds = null;
-        ClusterStatus.prototype.quorum = null;
-        ClusterStatus.prototype.leases = null;
-        ClusterStatus.prototype.schedulerError = null;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(ClusterStatus.prototype, "_requestIds", {
-            get: $util.oneOfGetter($oneOfFields = ["requestIds"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(ClusterStatus.prototype, "_quorum", {
-            get: $util.oneOfGetter($oneOfFields = ["quorum"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(ClusterStatus.prototype, "_leases", {
-            get: $util.oneOfGetter($oneOfFields = ["leases"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(ClusterStatus.prototype, "_schedulerError", {
-            get: $util.oneOfGetter($oneOfFields = ["schedulerError"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        ClusterStatus.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.nodes != null && message.nodes.length)
-                for (let i = 0; i < message.nodes.length; ++i)
-                    $root.quorate.NodeStatusEntry.encode(message.nodes[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.fencing != null && message.fencing.length)
-                for (let i = 0; i < message.fencing.length; ++i)
-                    $root.quorate.FencingRecord.encode(message.fencing[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.wishes != null && message.wishes.length)
-                for (let i = 0; i < message.wishes.length; ++i)
-                    $root.quorate.OneShotRequest.encode(message.wishes[i], writer.uint32(26).fork(), _depth + 1).ldelim();
-            if (message.quorum != null && $Object.hasOwnProperty.call(message, "quorum"))
-                $root.quorate.QuorumStatus.encode(message.quorum, writer.uint32(34).fork(), _depth + 1).ldelim();
-            if (message.leases != null && $Object.hasOwnProperty.call(message, "leases"))
-                $root.quorate.LeaseStatus.encode(message.leases, writer.uint32(42).fork(), _depth + 1).ldelim();
-            if (message.schedulerError != null && $Object.hasOwnProperty.call(message, "schedulerError"))
-                writer.uint32(82).string(message.schedulerError);
-            if (message.requestIds != null && $Object.hasOwnProperty.call(message, "requestIds"))
-                $root.quorate.RequestIds.encode(message.requestIds, writer.uint32(242).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        ClusterStatus.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.ClusterStatus();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.nodes && message.nodes.length))
-                            message.nodes = [];
-                        message.nodes.push($root.quorate.NodeStatusEntry.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.fencing && message.fencing.length))
-                            message.fencing = [];
-                        message.fencing.push($root.quorate.FencingRecord.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.wishes && message.wishes.length))
-                            message.wishes = [];
-                        message.wishes.push($root.quorate.OneShotRequest.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                case 30: {
-                        if (wireType !== 2)
-                            break;
-                        message.requestIds = $root.quorate.RequestIds.decode(reader, reader.size(), $undefined, _depth + 1, message.requestIds);
-                        message._requestIds = "requestIds";
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        message.quorum = $root.quorate.QuorumStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.quorum);
-                        message._quorum = "quorum";
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 2)
-                            break;
-                        message.leases = $root.quorate.LeaseStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.leases);
-                        message._leases = "leases";
-                        continue;
-                    }
-                case 10: {
-                        if (wireType !== 2)
-                            break;
-                        message.schedulerError = reader.stringVerify();
-                        message._schedulerError = "schedulerError";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return ClusterStatus;
-    })();
-
-    quorate.SchedulerHealth = (function() {
-
-        const SchedulerHealth = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        SchedulerHealth.prototype.error = null;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(SchedulerHealth.prototype, "_error", {
-            get: $util.oneOfGetter($oneOfFields = ["error"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        SchedulerHealth.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.error != null && $Object.hasOwnProperty.call(message, "error"))
-                writer.uint32(10).string(message.error);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        SchedulerHealth.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.SchedulerHealth();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        message.error = reader.stringVerify();
-                        message._error = "error";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return SchedulerHealth;
-    })();
-
-    quorate.LeaseStatus = (function() {
-
-        const LeaseStatus = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        LeaseStatus.prototype.over = false;
-        LeaseStatus.prototype.until = 0;
-
-        LeaseStatus.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.over != null && $Object.hasOwnProperty.call(message, "over") && message.over !== false)
-                writer.uint32(8).bool(message.over);
-            if (message.until != null && $Object.hasOwnProperty.call(message, "until") && !$Object.is(message.until, 0))
-                writer.uint32(17).double(message.until);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        LeaseStatus.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.LeaseStatus();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.bool())
-                            message.over = value;
-                        else
-                            delete message.over;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.until = value;
-                        else
-                            delete message.until;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return LeaseStatus;
-    })();
-
-    quorate.QuorumStatus = (function() {
-
-        const QuorumStatus = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        QuorumStatus.prototype.view = null;
-        QuorumStatus.prototype.quorate = false;
-        QuorumStatus.prototype.votes = 0;
-        QuorumStatus.prototype.expected = 0;
-        QuorumStatus.prototype.need = 0;
-        QuorumStatus.prototype.note = "";
-
-        QuorumStatus.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
-                $root.quorate.ViewId.encode(message.view, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.quorate != null && $Object.hasOwnProperty.call(message, "quorate") && message.quorate !== false)
-                writer.uint32(16).bool(message.quorate);
-            if (message.votes != null && $Object.hasOwnProperty.call(message, "votes") && !$Object.is(message.votes, 0))
-                writer.uint32(25).double(message.votes);
-            if (message.expected != null && $Object.hasOwnProperty.call(message, "expected") && !$Object.is(message.expected, 0))
-                writer.uint32(33).double(message.expected);
-            if (message.need != null && $Object.hasOwnProperty.call(message, "need") && !$Object.is(message.need, 0))
-                writer.uint32(41).double(message.need);
-            if (message.note != null && $Object.hasOwnProperty.call(message, "note") && message.note !== "")
-                writer.uint32(50).string(message.note);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        QuorumStatus.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.QuorumStatus();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        message.view = $root.quorate.ViewId.decode(reader, reader.size(), $undefined, _depth + 1, message.view);
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.bool())
-                            message.quorate = value;
-                        else
-                            delete message.quorate;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.votes = value;
-                        else
-                            delete message.votes;
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.expected = value;
-                        else
-                            delete message.expected;
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.need = value;
-                        else
-                            delete message.need;
-                        continue;
-                    }
-                case 6: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.note = value;
-                        else
-                            delete message.note;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return QuorumStatus;
-    })();
-
-    quorate.NodeStatusEntry = (function() {
-
-        const NodeStatusEntry = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        NodeStatusEntry.prototype.name = "";
-        NodeStatusEntry.prototype.value = null;
-
-        NodeStatusEntry.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
-                writer.uint32(10).string(message.name);
-            if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
-                $root.quorate.NodeStatus.encode(message.value, writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        NodeStatusEntry.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.NodeStatusEntry();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.name = value;
-                        else
-                            delete message.name;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        message.value = $root.quorate.NodeStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.value);
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return NodeStatusEntry;
-    })();
-
-    quorate.NodeState = (function() {
-        const valuesById = $Object.create(null), values = $Object.create(valuesById);
-        values[valuesById[0] = "NODE_STATE_UNSPECIFIED"] = 0;
-        values[valuesById[1] = "NODE_STATE_UNSEEN"] = 1;
-        values[valuesById[2] = "NODE_STATE_JOINING"] = 2;
-        values[valuesById[3] = "NODE_STATE_MEMBER"] = 3;
-        values[valuesById[4] = "NODE_STATE_LOST"] = 4;
-        values[valuesById[5] = "NODE_STATE_FENCED"] = 5;
-        values[valuesById[6] = "NODE_STATE_LEFT"] = 6;
-        return values;
-    })();
-
-    quorate.NodeStatus = (function() {
-
-        const NodeStatus = function (properties) {
-            this.attributes = [];
-            this.operations = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        NodeStatus.prototype.state = 0;
-        NodeStatus.prototype.incarnation = 0;
-        NodeStatus.prototype.epoch = 0;
-        NodeStatus.prototype.attributes = $util.emptyArray;
-        NodeStatus.prototype.operations = $util.emptyArray;
-        NodeStatus.prototype.wasQuorate = null;
-        NodeStatus.prototype.requestIds = null;
-        NodeStatus.prototype.awaited = null;
-        NodeStatus.prototype.watchdogMs = null;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(NodeStatus.prototype, "_wasQuorate", {
-            get: $util.oneOfGetter($oneOfFields = ["wasQuorate"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(NodeStatus.prototype, "_requestIds", {
-            get: $util.oneOfGetter($oneOfFields = ["requestIds"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(NodeStatus.prototype, "_awaited", {
-            get: $util.oneOfGetter($oneOfFields = ["awaited"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(NodeStatus.prototype, "_watchdogMs", {
-            get: $util.oneOfGetter($oneOfFields = ["watchdogMs"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        NodeStatus.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== 0)
-                writer.uint32(8).int32(message.state);
-            if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && !$Object.is(message.incarnation, 0))
-                writer.uint32(17).double(message.incarnation);
-            if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch") && !$Object.is(message.epoch, 0))
-                writer.uint32(25).double(message.epoch);
-            if (message.attributes != null && message.attributes.length)
-                for (let i = 0; i < message.attributes.length; ++i)
-                    $root.quorate.StringEntry.encode(message.attributes[i], writer.uint32(34).fork(), _depth + 1).ldelim();
-            if (message.operations != null && message.operations.length)
-                for (let i = 0; i < message.operations.length; ++i)
-                    $root.quorate.OperationRecordEntry.encode(message.operations[i], writer.uint32(42).fork(), _depth + 1).ldelim();
-            if (message.wasQuorate != null && $Object.hasOwnProperty.call(message, "wasQuorate"))
-                writer.uint32(48).bool(message.wasQuorate);
-            if (message.awaited != null && $Object.hasOwnProperty.call(message, "awaited"))
-                $root.quorate.RestartGrace.encode(message.awaited, writer.uint32(58).fork(), _depth + 1).ldelim();
-            if (message.watchdogMs != null && $Object.hasOwnProperty.call(message, "watchdogMs"))
-                writer.uint32(65).double(message.watchdogMs);
-            if (message.requestIds != null && $Object.hasOwnProperty.call(message, "requestIds"))
-                $root.quorate.RequestIds.encode(message.requestIds, writer.uint32(242).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        NodeStatus.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.NodeStatus();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.int32())
-                            message.state = value;
-                        else
-                            delete message.state;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.incarnation = value;
-                        else
-                            delete message.incarnation;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.epoch = value;
-                        else
-                            delete message.epoch;
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.attributes && message.attributes.length))
-                            message.attributes = [];
-                        message.attributes.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.operations && message.operations.length))
-                            message.operations = [];
-                        message.operations.push($root.quorate.OperationRecordEntry.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                case 6: {
-                        if (wireType !== 0)
-                            break;
-                        message.wasQuorate = reader.bool();
-                        message._wasQuorate = "wasQuorate";
-                        continue;
-                    }
-                case 30: {
-                        if (wireType !== 2)
-                            break;
-                        message.requestIds = $root.quorate.RequestIds.decode(reader, reader.size(), $undefined, _depth + 1, message.requestIds);
-                        message._requestIds = "requestIds";
-                        continue;
-                    }
-                case 7: {
-                        if (wireType !== 2)
-                            break;
-                        message.awaited = $root.quorate.RestartGrace.decode(reader, reader.size(), $undefined, _depth + 1, message.awaited);
-                        message._awaited = "awaited";
-                        continue;
-                    }
-                case 8: {
-                        if (wireType !== 1)
-                            break;
-                        message.watchdogMs = reader.double();
-                        message._watchdogMs = "watchdogMs";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return NodeStatus;
-    })();
-
-    quorate.RestartGrace = (function() {
-
-        const RestartGrace = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        RestartGrace.prototype.since = 0;
-        RestartGrace.prototype.until = 0;
-
-        RestartGrace.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.since != null && $Object.hasOwnProperty.call(message, "since") && !$Object.is(message.since, 0))
-                writer.uint32(9).double(message.since);
-            if (message.until != null && $Object.hasOwnProperty.call(message, "until") && !$Object.is(message.until, 0))
-                writer.uint32(17).double(message.until);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        RestartGrace.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.RestartGrace();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.since = value;
-                        else
-                            delete message.since;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.until = value;
-                        else
-                            delete message.until;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return RestartGrace;
-    })();
-
-    quorate.OperationRecordEntry = (function() {
-
-        const OperationRecordEntry = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        OperationRecordEntry.prototype.name = "";
-        OperationRecordEntry.prototype.value = null;
-
-        OperationRecordEntry.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
-                writer.uint32(10).string(message.name);
-            if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
-                $root.quorate.OperationRecord.encode(message.value, writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        OperationRecordEntry.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.OperationRecordEntry();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.name = value;
-                        else
-                            delete message.name;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        message.value = $root.quorate.OperationRecord.decode(reader, reader.size(), $undefined, _depth + 1, message.value);
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return OperationRecordEntry;
-    })();
-
-    quorate.OperationOutcome = (function() {
-        const valuesById = $Object.create(null), values = $Object.create(valuesById);
-        values[valuesById[0] = "OPERATION_OUTCOME_UNSPECIFIED"] = 0;
-        values[valuesById[1] = "OPERATION_OUTCOME_PENDING"] = 1;
-        values[valuesById[2] = "OPERATION_OUTCOME_COMPLETE"] = 2;
-        values[valuesById[3] = "OPERATION_OUTCOME_TIMED_OUT"] = 3;
-        values[valuesById[4] = "OPERATION_OUTCOME_NOT_RUN"] = 4;
-        return values;
-    })();
-
-    quorate.OperationRecord = (function() {
-
-        const OperationRecord = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        OperationRecord.prototype.resource = "";
-        OperationRecord.prototype.agent = null;
-        OperationRecord.prototype.operation = "";
-        OperationRecord.prototype.interval = 0;
-        OperationRecord.prototype.callId = 0;
-        OperationRecord.prototype.outcome = 0;
-        OperationRecord.prototype.rc = 0;
-        OperationRecord.prototype.expectedRc = 0;
-        OperationRecord.prototype.exitReason = "";
-        OperationRecord.prototype.lastRcChange = 0;
-        OperationRecord.prototype.execMs = 0;
-        OperationRecord.prototype.queueMs = 0;
-        OperationRecord.prototype.digest = "";
-        OperationRecord.prototype.restartDigest = null;
-        OperationRecord.prototype.restartNames = null;
-        OperationRecord.prototype.migrateSource = null;
-        OperationRecord.prototype.migrateTarget = null;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(OperationRecord.prototype, "_restartDigest", {
-            get: $util.oneOfGetter($oneOfFields = ["restartDigest"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(OperationRecord.prototype, "_restartNames", {
-            get: $util.oneOfGetter($oneOfFields = ["restartNames"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(OperationRecord.prototype, "_migrateSource", {
-            get: $util.oneOfGetter($oneOfFields = ["migrateSource"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(OperationRecord.prototype, "_migrateTarget", {
-            get: $util.oneOfGetter($oneOfFields = ["migrateTarget"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        OperationRecord.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.resource != null && $Object.hasOwnProperty.call(message, "resource") && message.resource !== "")
-                writer.uint32(10).string(message.resource);
-            if (message.agent != null && $Object.hasOwnProperty.call(message, "agent"))
-                $root.quorate.AgentName.encode(message.agent, writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.operation != null && $Object.hasOwnProperty.call(message, "operation") && message.operation !== "")
-                writer.uint32(26).string(message.operation);
-            if (message.interval != null && $Object.hasOwnProperty.call(message, "interval") && !$Object.is(message.interval, 0))
-                writer.uint32(33).double(message.interval);
-            if (message.callId != null && $Object.hasOwnProperty.call(message, "callId") && !$Object.is(message.callId, 0))
-                writer.uint32(41).double(message.callId);
-            if (message.outcome != null && $Object.hasOwnProperty.call(message, "outcome") && message.outcome !== 0)
-                writer.uint32(48).int32(message.outcome);
-            if (message.rc != null && $Object.hasOwnProperty.call(message, "rc") && !$Object.is(message.rc, 0))
-                writer.uint32(57).double(message.rc);
-            if (message.expectedRc != null && $Object.hasOwnProperty.call(message, "expectedRc") && !$Object.is(message.expectedRc, 0))
-                writer.uint32(65).double(message.expectedRc);
-            if (message.exitReason != null && $Object.hasOwnProperty.call(message, "exitReason") && message.exitReason !== "")
-                writer.uint32(74).string(message.exitReason);
-            if (message.lastRcChange != null && $Object.hasOwnProperty.call(message, "lastRcChange") && !$Object.is(message.lastRcChange, 0))
-                writer.uint32(81).double(message.lastRcChange);
-            if (message.execMs != null && $Object.hasOwnProperty.call(message, "execMs") && !$Object.is(message.execMs, 0))
-                writer.uint32(89).double(message.execMs);
-            if (message.queueMs != null && $Object.hasOwnProperty.call(message, "queueMs") && !$Object.is(message.queueMs, 0))
-                writer.uint32(97).double(message.queueMs);
-            if (message.digest != null && $Object.hasOwnProperty.call(message, "digest") && message.digest !== "")
-                writer.uint32(106).string(message.digest);
-            if (message.restartDigest != null && $Object.hasOwnProperty.call(message, "restartDigest"))
-                writer.uint32(114).string(message.restartDigest);
-            if (message.restartNames != null && $Object.hasOwnProperty.call(message, "restartNames"))
-                $root.quorate.NameList.encode(message.restartNames, writer.uint32(122).fork(), _depth + 1).ldelim();
-            if (message.migrateSource != null && $Object.hasOwnProperty.call(message, "migrateSource"))
-                writer.uint32(130).string(message.migrateSource);
-            if (message.migrateTarget != null && $Object.hasOwnProperty.call(message, "migrateTarget"))
-                writer.uint32(138).string(message.migrateTarget);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        OperationRecord.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.OperationRecord();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.resource = value;
-                        else
-                            delete message.resource;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        message.agent = $root.quorate.AgentName.decode(reader, reader.size(), $undefined, _depth + 1, message.agent);
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.operation = value;
-                        else
-                            delete message.operation;
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.interval = value;
-                        else
-                            delete message.interval;
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.callId = value;
-                        else
-                            delete message.callId;
-                        continue;
-                    }
-                case 6: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.int32())
-                            message.outcome = value;
-                        else
-                            delete message.outcome;
-                        continue;
-                    }
-                case 7: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.rc = value;
-                        else
-                            delete message.rc;
-                        continue;
-                    }
-                case 8: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.expectedRc = value;
-                        else
-                            delete message.expectedRc;
-                        continue;
-                    }
-                case 9: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.exitReason = value;
-                        else
-                            delete message.exitReason;
-                        continue;
-                    }
-                case 10: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.lastRcChange = value;
-                        else
-                            delete message.lastRcChange;
-                        continue;
-                    }
-                case 11: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.execMs = value;
-                        else
-                            delete message.execMs;
-                        continue;
-                    }
-                case 12: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.queueMs = value;
-                        else
-                            delete message.queueMs;
-                        continue;
-                    }
-                case 13: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.digest = value;
-                        else
-                            delete message.digest;
-                        continue;
-                    }
-                case 14: {
-                        if (wireType !== 2)
-                            break;
-                        message.restartDigest = reader.stringVerify();
-                        message._restartDigest = "restartDigest";
-                        continue;
-                    }
-                case 15: {
-                        if (wireType !== 2)
-                            break;
-                        message.restartNames = $root.quorate.NameList.decode(reader, reader.size(), $undefined, _depth + 1, message.restartNames);
-                        message._restartNames = "restartNames";
-                        continue;
-                    }
-                case 16: {
-                        if (wireType !== 2)
-                            break;
-                        message.migrateSource = reader.stringVerify();
-                        message._migrateSource = "migrateSource";
-                        continue;
-                    }
-                case 17: {
-                        if (wireType !== 2)
-                            break;
-                        message.migrateTarget = reader.stringVerify();
-                        message._migrateTarget = "migrateTarget";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return OperationRecord;
-    })();
-
-    quorate.FencingAction = (function() {
-        const valuesById = $Object.create(null), values = $Object.create(valuesById);
-        values[valuesById[0] = "FENCING_ACTION_UNSPECIFIED"] = 0;
-        values[valuesById[1] = "FENCING_ACTION_REBOOT"] = 1;
-        values[valuesById[2] = "FENCING_ACTION_OFF"] = 2;
-        values[valuesById[3] = "FENCING_ACTION_ON"] = 3;
-        return values;
-    })();
-
-    quorate.FencingState = (function() {
-        const valuesById = $Object.create(null), values = $Object.create(valuesById);
-        values[valuesById[0] = "FENCING_STATE_UNSPECIFIED"] = 0;
-        values[valuesById[1] = "FENCING_STATE_PENDING"] = 1;
-        values[valuesById[2] = "FENCING_STATE_SUCCEEDED"] = 2;
-        values[valuesById[3] = "FENCING_STATE_FAILED"] = 3;
-        return values;
-    })();
-
-    quorate.FencingRecord = (function() {
-
-        const FencingRecord = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        FencingRecord.prototype.id = "";
-        FencingRecord.prototype.target = "";
-        FencingRecord.prototype.action = 0;
-        FencingRecord.prototype.origin = "";
-        FencingRecord.prototype.delegate = "";
-        FencingRecord.prototype.device = "";
-        FencingRecord.prototype.state = 0;
-        FencingRecord.prototype.reason = "";
-        FencingRecord.prototype.time = 0;
-        FencingRecord.prototype.progress = "";
-        FencingRecord.prototype.until = null;
-        FencingRecord.prototype.seen = null;
-        FencingRecord.prototype.tookMs = null;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(FencingRecord.prototype, "_until", {
-            get: $util.oneOfGetter($oneOfFields = ["until"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(FencingRecord.prototype, "_seen", {
-            get: $util.oneOfGetter($oneOfFields = ["seen"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(FencingRecord.prototype, "_tookMs", {
-            get: $util.oneOfGetter($oneOfFields = ["tookMs"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        FencingRecord.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
-                writer.uint32(10).string(message.id);
-            if (message.target != null && $Object.hasOwnProperty.call(message, "target") && message.target !== "")
-                writer.uint32(18).string(message.target);
-            if (message.action != null && $Object.hasOwnProperty.call(message, "action") && message.action !== 0)
-                writer.uint32(24).int32(message.action);
-            if (message.origin != null && $Object.hasOwnProperty.call(message, "origin") && message.origin !== "")
-                writer.uint32(34).string(message.origin);
-            if (message.delegate != null && $Object.hasOwnProperty.call(message, "delegate") && message.delegate !== "")
-                writer.uint32(42).string(message.delegate);
-            if (message.device != null && $Object.hasOwnProperty.call(message, "device") && message.device !== "")
-                writer.uint32(50).string(message.device);
-            if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== 0)
-                writer.uint32(56).int32(message.state);
-            if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
-                writer.uint32(66).string(message.reason);
-            if (message.time != null && $Object.hasOwnProperty.call(message, "time") && !$Object.is(message.time, 0))
-                writer.uint32(73).double(message.time);
-            if (message.progress != null && $Object.hasOwnProperty.call(message, "progress") && message.progress !== "")
-                writer.uint32(82).string(message.progress);
-            if (message.until != null && $Object.hasOwnProperty.call(message, "until"))
-                writer.uint32(89).double(message.until);
-            if (message.seen != null && $Object.hasOwnProperty.call(message, "seen"))
-                writer.uint32(96).bool(message.seen);
-            if (message.tookMs != null && $Object.hasOwnProperty.call(message, "tookMs"))
-                writer.uint32(105).double(message.tookMs);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        FencingRecord.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.FencingRecord();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.id = value;
-                        else
-                            delete message.id;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.target = value;
-                        else
-                            delete message.target;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.int32())
-                            message.action = value;
-                        else
-                            delete message.action;
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.origin = value;
-                        else
-                            delete message.origin;
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.delegate = value;
-                        else
-                            delete message.delegate;
-                        continue;
-                    }
-                case 6: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.device = value;
-                        else
-                            delete message.device;
-                        continue;
-                    }
-                case 7: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.int32())
-                            message.state = value;
-                        else
-                            delete message.state;
-                        continue;
-                    }
-                case 8: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.reason = value;
-                        else
-                            delete message.reason;
-                        continue;
-                    }
-                case 9: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.time = value;
-                        else
-                            delete message.time;
-                        continue;
-                    }
-                case 10: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.progress = value;
-                        else
-                            delete message.progress;
-                        continue;
-                    }
-                case 11: {
-                        if (wireType !== 1)
-                            break;
-                        message.until = reader.double();
-                        message._until = "until";
-                        continue;
-                    }
-                case 12: {
-                        if (wireType !== 0)
-                            break;
-                        message.seen = reader.bool();
-                        message._seen = "seen";
-                        continue;
-                    }
-                case 13: {
-                        if (wireType !== 1)
-                            break;
-                        message.tookMs = reader.double();
-                        message._tookMs = "tookMs";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return FencingRecord;
-    })();
-
-    quorate.OneShotRequest = (function() {
-
-        const OneShotRequest = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        OneShotRequest.prototype.move = null;
-        OneShotRequest.prototype.restart = null;
-        OneShotRequest.prototype.fence = null;
-
-        let $oneOfFields;
-
-        $Object.defineProperty(OneShotRequest.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["move", "restart", "fence"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        OneShotRequest.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.move != null && $Object.hasOwnProperty.call(message, "move"))
-                $root.quorate.OneShotMove.encode(message.move, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.restart != null && $Object.hasOwnProperty.call(message, "restart"))
-                $root.quorate.OneShotRestart.encode(message.restart, writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.fence != null && $Object.hasOwnProperty.call(message, "fence"))
-                $root.quorate.OneShotFence.encode(message.fence, writer.uint32(26).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        OneShotRequest.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.OneShotRequest();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        message.move = $root.quorate.OneShotMove.decode(reader, reader.size(), $undefined, _depth + 1, message.move);
-                        message.kind = "move";
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        message.restart = $root.quorate.OneShotRestart.decode(reader, reader.size(), $undefined, _depth + 1, message.restart);
-                        message.kind = "restart";
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        message.fence = $root.quorate.OneShotFence.decode(reader, reader.size(), $undefined, _depth + 1, message.fence);
-                        message.kind = "fence";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return OneShotRequest;
-    })();
-
-    quorate.OneShotMove = (function() {
-
-        const OneShotMove = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        OneShotMove.prototype.resource = "";
-        OneShotMove.prototype.to = null;
-        OneShotMove.prototype.from = null;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(OneShotMove.prototype, "_to", {
-            get: $util.oneOfGetter($oneOfFields = ["to"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(OneShotMove.prototype, "_from", {
-            get: $util.oneOfGetter($oneOfFields = ["from"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        OneShotMove.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.resource != null && $Object.hasOwnProperty.call(message, "resource") && message.resource !== "")
-                writer.uint32(10).string(message.resource);
-            if (message.to != null && $Object.hasOwnProperty.call(message, "to"))
-                writer.uint32(18).string(message.to);
-            if (message.from != null && $Object.hasOwnProperty.call(message, "from"))
-                writer.uint32(26).string(message.from);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        OneShotMove.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.OneShotMove();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.resource = value;
-                        else
-                            delete message.resource;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        message.to = reader.stringVerify();
-                        message._to = "to";
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        message.from = reader.stringVerify();
-                        message._from = "from";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return OneShotMove;
-    })();
-
-    quorate.OneShotRestart = (function() {
-
-        const OneShotRestart = function (properties) {
-            this.after = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        OneShotRestart.prototype.resource = "";
-        OneShotRestart.prototype.after = $util.emptyArray;
-
-        OneShotRestart.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.resource != null && $Object.hasOwnProperty.call(message, "resource") && message.resource !== "")
-                writer.uint32(10).string(message.resource);
-            if (message.after != null && message.after.length)
-                for (let i = 0; i < message.after.length; ++i)
-                    $root.quorate.NumberEntry.encode(message.after[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        OneShotRestart.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.OneShotRestart();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.resource = value;
-                        else
-                            delete message.resource;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.after && message.after.length))
-                            message.after = [];
-                        message.after.push($root.quorate.NumberEntry.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return OneShotRestart;
-    })();
-
-    quorate.OneShotFence = (function() {
-
-        const OneShotFence = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        OneShotFence.prototype.node = "";
-        OneShotFence.prototype.action = null;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(OneShotFence.prototype, "_action", {
-            get: $util.oneOfGetter($oneOfFields = ["action"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        OneShotFence.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
-                writer.uint32(10).string(message.node);
-            if (message.action != null && $Object.hasOwnProperty.call(message, "action"))
-                writer.uint32(16).int32(message.action);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        OneShotFence.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.OneShotFence();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.node = value;
-                        else
-                            delete message.node;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 0)
-                            break;
-                        message.action = reader.int32();
-                        message._action = "action";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return OneShotFence;
-    })();
-
-    quorate.RequestIds = (function() {
-
-        const RequestIds = function (properties) {
-            this.items = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        RequestIds.prototype.items = $util.emptyArray;
-
-        RequestIds.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.items != null && message.items.length)
-                for (let i = 0; i < message.items.length; ++i)
-                    writer.uint32(10).string(message.items[i]);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        RequestIds.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.RequestIds();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.items && message.items.length))
-                            message.items = [];
-                        message.items.push(reader.stringVerify());
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return RequestIds;
-    })();
-
-    quorate.AgentClass = (function() {
-        const valuesById = $Object.create(null), values = $Object.create(valuesById);
-        values[valuesById[0] = "AGENT_CLASS_UNSPECIFIED"] = 0;
-        values[valuesById[1] = "AGENT_CLASS_OCF"] = 1;
-        values[valuesById[2] = "AGENT_CLASS_STONITH"] = 2;
-        values[valuesById[3] = "AGENT_CLASS_SYSTEMD"] = 3;
-        values[valuesById[4] = "AGENT_CLASS_LSB"] = 4;
-        values[valuesById[5] = "AGENT_CLASS_SERVICE"] = 5;
-        return values;
-    })();
-
-    quorate.AgentName = (function() {
-
-        const AgentName = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        AgentName.prototype["class"] = 0;
-        AgentName.prototype.provider = null;
-        AgentName.prototype.type = "";
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(AgentName.prototype, "_provider", {
-            get: $util.oneOfGetter($oneOfFields = ["provider"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        AgentName.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message["class"] != null && $Object.hasOwnProperty.call(message, "class") && message["class"] !== 0)
-                writer.uint32(8).int32(message["class"]);
-            if (message.provider != null && $Object.hasOwnProperty.call(message, "provider"))
-                writer.uint32(18).string(message.provider);
-            if (message.type != null && $Object.hasOwnProperty.call(message, "type") && message.type !== "")
-                writer.uint32(26).string(message.type);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        AgentName.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.AgentName();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.int32())
-                            message["class"] = value;
-                        else
-                            delete message["class"];
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        message.provider = reader.stringVerify();
-                        message._provider = "provider";
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.type = value;
-                        else
-                            delete message.type;
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return AgentName;
-    })();
-
-    quorate.OperationConfig = (function() {
-
-        const OperationConfig = function (properties) {
-            this.options = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        OperationConfig.prototype.name = "";
-        OperationConfig.prototype.interval = 0;
-        OperationConfig.prototype.options = $util.emptyArray;
-        OperationConfig.prototype.id = null;
-        OperationConfig.prototype.paramSets = null;
-        OperationConfig.prototype.metaSets = null;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(OperationConfig.prototype, "_id", {
-            get: $util.oneOfGetter($oneOfFields = ["id"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(OperationConfig.prototype, "_paramSets", {
-            get: $util.oneOfGetter($oneOfFields = ["paramSets"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(OperationConfig.prototype, "_metaSets", {
-            get: $util.oneOfGetter($oneOfFields = ["metaSets"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        OperationConfig.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
-                writer.uint32(10).string(message.name);
-            if (message.interval != null && $Object.hasOwnProperty.call(message, "interval") && !$Object.is(message.interval, 0))
-                writer.uint32(17).double(message.interval);
-            if (message.options != null && message.options.length)
-                for (let i = 0; i < message.options.length; ++i)
-                    $root.quorate.StringEntry.encode(message.options[i], writer.uint32(26).fork(), _depth + 1).ldelim();
-            if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                writer.uint32(34).string(message.id);
-            if (message.paramSets != null && $Object.hasOwnProperty.call(message, "paramSets"))
-                $root.quorate.AttributeSets.encode(message.paramSets, writer.uint32(42).fork(), _depth + 1).ldelim();
-            if (message.metaSets != null && $Object.hasOwnProperty.call(message, "metaSets"))
-                $root.quorate.AttributeSets.encode(message.metaSets, writer.uint32(50).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        OperationConfig.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.OperationConfig();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.name = value;
-                        else
-                            delete message.name;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.interval = value;
-                        else
-                            delete message.interval;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.options && message.options.length))
-                            message.options = [];
-                        message.options.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        message.id = reader.stringVerify();
-                        message._id = "id";
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 2)
-                            break;
-                        message.paramSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.paramSets);
-                        message._paramSets = "paramSets";
-                        continue;
-                    }
-                case 6: {
-                        if (wireType !== 2)
-                            break;
-                        message.metaSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.metaSets);
-                        message._metaSets = "metaSets";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return OperationConfig;
-    })();
-
-    quorate.Resource = (function() {
-
-        const Resource = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        Resource.prototype.primitive = null;
-        Resource.prototype.group = null;
-        Resource.prototype.clone = null;
-
-        let $oneOfFields;
-
-        $Object.defineProperty(Resource.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["primitive", "group", "clone"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        Resource.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.primitive != null && $Object.hasOwnProperty.call(message, "primitive"))
-                $root.quorate.Primitive.encode(message.primitive, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.group != null && $Object.hasOwnProperty.call(message, "group"))
-                $root.quorate.Group.encode(message.group, writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.clone != null && $Object.hasOwnProperty.call(message, "clone"))
-                $root.quorate.Clone.encode(message.clone, writer.uint32(26).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        Resource.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.Resource();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        message.primitive = $root.quorate.Primitive.decode(reader, reader.size(), $undefined, _depth + 1, message.primitive);
-                        message.kind = "primitive";
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        message.group = $root.quorate.Group.decode(reader, reader.size(), $undefined, _depth + 1, message.group);
-                        message.kind = "group";
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        message.clone = $root.quorate.Clone.decode(reader, reader.size(), $undefined, _depth + 1, message.clone);
-                        message.kind = "clone";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return Resource;
-    })();
-
-    quorate.Primitive = (function() {
-
-        const Primitive = function (properties) {
-            this.params = [];
-            this.meta = [];
-            this.operations = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        Primitive.prototype.id = "";
-        Primitive.prototype.agent = null;
-        Primitive.prototype.params = $util.emptyArray;
-        Primitive.prototype.meta = $util.emptyArray;
-        Primitive.prototype.operations = $util.emptyArray;
-        Primitive.prototype.description = null;
-        Primitive.prototype.template = null;
-        Primitive.prototype.paramSets = null;
-        Primitive.prototype.metaSets = null;
-        Primitive.prototype.utilization = null;
-        Primitive.prototype.utilizationSets = null;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Primitive.prototype, "_description", {
-            get: $util.oneOfGetter($oneOfFields = ["description"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Primitive.prototype, "_template", {
-            get: $util.oneOfGetter($oneOfFields = ["template"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Primitive.prototype, "_paramSets", {
-            get: $util.oneOfGetter($oneOfFields = ["paramSets"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Primitive.prototype, "_metaSets", {
-            get: $util.oneOfGetter($oneOfFields = ["metaSets"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Primitive.prototype, "_utilization", {
-            get: $util.oneOfGetter($oneOfFields = ["utilization"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Primitive.prototype, "_utilizationSets", {
-            get: $util.oneOfGetter($oneOfFields = ["utilizationSets"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        Primitive.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
-                writer.uint32(10).string(message.id);
-            if (message.agent != null && $Object.hasOwnProperty.call(message, "agent"))
-                $root.quorate.AgentName.encode(message.agent, writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.params != null && message.params.length)
-                for (let i = 0; i < message.params.length; ++i)
-                    $root.quorate.StringEntry.encode(message.params[i], writer.uint32(26).fork(), _depth + 1).ldelim();
-            if (message.meta != null && message.meta.length)
-                for (let i = 0; i < message.meta.length; ++i)
-                    $root.quorate.StringEntry.encode(message.meta[i], writer.uint32(34).fork(), _depth + 1).ldelim();
-            if (message.operations != null && message.operations.length)
-                for (let i = 0; i < message.operations.length; ++i)
-                    $root.quorate.OperationConfig.encode(message.operations[i], writer.uint32(42).fork(), _depth + 1).ldelim();
-            if (message.description != null && $Object.hasOwnProperty.call(message, "description"))
-                writer.uint32(50).string(message.description);
-            if (message.template != null && $Object.hasOwnProperty.call(message, "template"))
-                writer.uint32(58).string(message.template);
-            if (message.paramSets != null && $Object.hasOwnProperty.call(message, "paramSets"))
-                $root.quorate.AttributeSets.encode(message.paramSets, writer.uint32(66).fork(), _depth + 1).ldelim();
-            if (message.metaSets != null && $Object.hasOwnProperty.call(message, "metaSets"))
-                $root.quorate.AttributeSets.encode(message.metaSets, writer.uint32(74).fork(), _depth + 1).ldelim();
-            if (message.utilization != null && $Object.hasOwnProperty.call(message, "utilization"))
-                $root.quorate.StringMap.encode(message.utilization, writer.uint32(82).fork(), _depth + 1).ldelim();
-            if (message.utilizationSets != null && $Object.hasOwnProperty.call(message, "utilizationSets"))
-                $root.quorate.AttributeSets.encode(message.utilizationSets, writer.uint32(90).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        Primitive.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.Primitive();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.id = value;
-                        else
-                            delete message.id;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        message.agent = $root.quorate.AgentName.decode(reader, reader.size(), $undefined, _depth + 1, message.agent);
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.params && message.params.length))
-                            message.params = [];
-                        message.params.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.meta && message.meta.length))
-                            message.meta = [];
-                        message.meta.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.operations && message.operations.length))
-                            message.operations = [];
-                        message.operations.push($root.quorate.OperationConfig.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                case 6: {
-                        if (wireType !== 2)
-                            break;
-                        message.description = reader.stringVerify();
-                        message._description = "description";
-                        continue;
-                    }
-                case 7: {
-                        if (wireType !== 2)
-                            break;
-                        message.template = reader.stringVerify();
-                        message._template = "template";
-                        continue;
-                    }
-                case 8: {
-                        if (wireType !== 2)
-                            break;
-                        message.paramSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.paramSets);
-                        message._paramSets = "paramSets";
-                        continue;
-                    }
-                case 9: {
-                        if (wireType !== 2)
-                            break;
-                        message.metaSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.metaSets);
-                        message._metaSets = "metaSets";
-                        continue;
-                    }
-                case 10: {
-                        if (wireType !== 2)
-                            break;
-                        message.utilization = $root.quorate.StringMap.decode(reader, reader.size(), $undefined, _depth + 1, message.utilization);
-                        message._utilization = "utilization";
-                        continue;
-                    }
-                case 11: {
-                        if (wireType !== 2)
-                            break;
-                        message.utilizationSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.utilizationSets);
-                        message._utilizationSets = "utilizationSets";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return Primitive;
-    })();
-
-    quorate.Group = (function() {
-
-        const Group = function (properties) {
-            this.members = [];
-            this.meta = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        Group.prototype.id = "";
-        Group.prototype.members = $util.emptyArray;
-        Group.prototype.meta = $util.emptyArray;
-        Group.prototype.description = null;
-        Group.prototype.params = null;
-        Group.prototype.paramSets = null;
-        Group.prototype.metaSets = null;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Group.prototype, "_description", {
-            get: $util.oneOfGetter($oneOfFields = ["description"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Group.prototype, "_params", {
-            get: $util.oneOfGetter($oneOfFields = ["params"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Group.prototype, "_paramSets", {
-            get: $util.oneOfGetter($oneOfFields = ["paramSets"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Group.prototype, "_metaSets", {
-            get: $util.oneOfGetter($oneOfFields = ["metaSets"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        Group.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
-                writer.uint32(10).string(message.id);
-            if (message.members != null && message.members.length)
-                for (let i = 0; i < message.members.length; ++i)
-                    $root.quorate.Primitive.encode(message.members[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.meta != null && message.meta.length)
-                for (let i = 0; i < message.meta.length; ++i)
-                    $root.quorate.StringEntry.encode(message.meta[i], writer.uint32(26).fork(), _depth + 1).ldelim();
-            if (message.description != null && $Object.hasOwnProperty.call(message, "description"))
-                writer.uint32(34).string(message.description);
-            if (message.params != null && $Object.hasOwnProperty.call(message, "params"))
-                $root.quorate.StringMap.encode(message.params, writer.uint32(42).fork(), _depth + 1).ldelim();
-            if (message.paramSets != null && $Object.hasOwnProperty.call(message, "paramSets"))
-                $root.quorate.AttributeSets.encode(message.paramSets, writer.uint32(50).fork(), _depth + 1).ldelim();
-            if (message.metaSets != null && $Object.hasOwnProperty.call(message, "metaSets"))
-                $root.quorate.AttributeSets.encode(message.metaSets, writer.uint32(58).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        Group.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.Group();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.id = value;
-                        else
-                            delete message.id;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.members && message.members.length))
-                            message.members = [];
-                        message.members.push($root.quorate.Primitive.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.meta && message.meta.length))
-                            message.meta = [];
-                        message.meta.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        message.description = reader.stringVerify();
-                        message._description = "description";
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 2)
-                            break;
-                        message.params = $root.quorate.StringMap.decode(reader, reader.size(), $undefined, _depth + 1, message.params);
-                        message._params = "params";
-                        continue;
-                    }
-                case 6: {
-                        if (wireType !== 2)
-                            break;
-                        message.paramSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.paramSets);
-                        message._paramSets = "paramSets";
-                        continue;
-                    }
-                case 7: {
-                        if (wireType !== 2)
-                            break;
-                        message.metaSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.metaSets);
-                        message._metaSets = "metaSets";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return Group;
-    })();
-
-    quorate.Clone = (function() {
-
-        const Clone = function (properties) {
-            this.meta = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        Clone.prototype.id = "";
-        Clone.prototype.child = null;
-        Clone.prototype.meta = $util.emptyArray;
-        Clone.prototype.description = null;
-        Clone.prototype.params = null;
-        Clone.prototype.paramSets = null;
-        Clone.prototype.metaSets = null;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Clone.prototype, "_description", {
-            get: $util.oneOfGetter($oneOfFields = ["description"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Clone.prototype, "_params", {
-            get: $util.oneOfGetter($oneOfFields = ["params"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Clone.prototype, "_paramSets", {
-            get: $util.oneOfGetter($oneOfFields = ["paramSets"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Clone.prototype, "_metaSets", {
-            get: $util.oneOfGetter($oneOfFields = ["metaSets"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        Clone.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
-                writer.uint32(10).string(message.id);
-            if (message.child != null && $Object.hasOwnProperty.call(message, "child"))
-                $root.quorate.CloneChild.encode(message.child, writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.meta != null && message.meta.length)
-                for (let i = 0; i < message.meta.length; ++i)
-                    $root.quorate.StringEntry.encode(message.meta[i], writer.uint32(26).fork(), _depth + 1).ldelim();
-            if (message.description != null && $Object.hasOwnProperty.call(message, "description"))
-                writer.uint32(34).string(message.description);
-            if (message.params != null && $Object.hasOwnProperty.call(message, "params"))
-                $root.quorate.StringMap.encode(message.params, writer.uint32(42).fork(), _depth + 1).ldelim();
-            if (message.paramSets != null && $Object.hasOwnProperty.call(message, "paramSets"))
-                $root.quorate.AttributeSets.encode(message.paramSets, writer.uint32(50).fork(), _depth + 1).ldelim();
-            if (message.metaSets != null && $Object.hasOwnProperty.call(message, "metaSets"))
-                $root.quorate.AttributeSets.encode(message.metaSets, writer.uint32(58).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        Clone.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.Clone();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.id = value;
-                        else
-                            delete message.id;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        message.child = $root.quorate.CloneChild.decode(reader, reader.size(), $undefined, _depth + 1, message.child);
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.meta && message.meta.length))
-                            message.meta = [];
-                        message.meta.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        message.description = reader.stringVerify();
-                        message._description = "description";
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 2)
-                            break;
-                        message.params = $root.quorate.StringMap.decode(reader, reader.size(), $undefined, _depth + 1, message.params);
-                        message._params = "params";
-                        continue;
-                    }
-                case 6: {
-                        if (wireType !== 2)
-                            break;
-                        message.paramSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.paramSets);
-                        message._paramSets = "paramSets";
-                        continue;
-                    }
-                case 7: {
-                        if (wireType !== 2)
-                            break;
-                        message.metaSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.metaSets);
-                        message._metaSets = "metaSets";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return Clone;
-    })();
-
-    quorate.CloneChild = (function() {
-
-        const CloneChild = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        CloneChild.prototype.primitive = null;
-        CloneChild.prototype.group = null;
-
-        let $oneOfFields;
-
-        $Object.defineProperty(CloneChild.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["primitive", "group"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        CloneChild.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.primitive != null && $Object.hasOwnProperty.call(message, "primitive"))
-                $root.quorate.Primitive.encode(message.primitive, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.group != null && $Object.hasOwnProperty.call(message, "group"))
-                $root.quorate.Group.encode(message.group, writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        CloneChild.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.CloneChild();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        message.primitive = $root.quorate.Primitive.decode(reader, reader.size(), $undefined, _depth + 1, message.primitive);
-                        message.kind = "primitive";
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        message.group = $root.quorate.Group.decode(reader, reader.size(), $undefined, _depth + 1, message.group);
-                        message.kind = "group";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return CloneChild;
-    })();
-
-    quorate.Template = (function() {
-
-        const Template = function (properties) {
-            this.params = [];
-            this.meta = [];
-            this.operations = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        Template.prototype.id = "";
-        Template.prototype.agent = null;
-        Template.prototype.params = $util.emptyArray;
-        Template.prototype.meta = $util.emptyArray;
-        Template.prototype.operations = $util.emptyArray;
-        Template.prototype.description = null;
-        Template.prototype.paramSets = null;
-        Template.prototype.metaSets = null;
-        Template.prototype.utilization = null;
-        Template.prototype.utilizationSets = null;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Template.prototype, "_description", {
-            get: $util.oneOfGetter($oneOfFields = ["description"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Template.prototype, "_paramSets", {
-            get: $util.oneOfGetter($oneOfFields = ["paramSets"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Template.prototype, "_metaSets", {
-            get: $util.oneOfGetter($oneOfFields = ["metaSets"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Template.prototype, "_utilization", {
-            get: $util.oneOfGetter($oneOfFields = ["utilization"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Template.prototype, "_utilizationSets", {
-            get: $util.oneOfGetter($oneOfFields = ["utilizationSets"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        Template.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
-                writer.uint32(10).string(message.id);
-            if (message.agent != null && $Object.hasOwnProperty.call(message, "agent"))
-                $root.quorate.AgentName.encode(message.agent, writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.params != null && message.params.length)
-                for (let i = 0; i < message.params.length; ++i)
-                    $root.quorate.StringEntry.encode(message.params[i], writer.uint32(26).fork(), _depth + 1).ldelim();
-            if (message.meta != null && message.meta.length)
-                for (let i = 0; i < message.meta.length; ++i)
-                    $root.quorate.StringEntry.encode(message.meta[i], writer.uint32(34).fork(), _depth + 1).ldelim();
-            if (message.operations != null && message.operations.length)
-                for (let i = 0; i < message.operations.length; ++i)
-                    $root.quorate.OperationConfig.encode(message.operations[i], writer.uint32(42).fork(), _depth + 1).ldelim();
-            if (message.description != null && $Object.hasOwnProperty.call(message, "description"))
-                writer.uint32(50).string(message.description);
-            if (message.paramSets != null && $Object.hasOwnProperty.call(message, "paramSets"))
-                $root.quorate.AttributeSets.encode(message.paramSets, writer.uint32(58).fork(), _depth + 1).ldelim();
-            if (message.metaSets != null && $Object.hasOwnProperty.call(message, "metaSets"))
-                $root.quorate.AttributeSets.encode(message.metaSets, writer.uint32(66).fork(), _depth + 1).ldelim();
-            if (message.utilization != null && $Object.hasOwnProperty.call(message, "utilization"))
-                $root.quorate.StringMap.encode(message.utilization, writer.uint32(74).fork(), _depth + 1).ldelim();
-            if (message.utilizationSets != null && $Object.hasOwnProperty.call(message, "utilizationSets"))
-                $root.quorate.AttributeSets.encode(message.utilizationSets, writer.uint32(82).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        Template.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.Template();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.id = value;
-                        else
-                            delete message.id;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        message.agent = $root.quorate.AgentName.decode(reader, reader.size(), $undefined, _depth + 1, message.agent);
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.params && message.params.length))
-                            message.params = [];
-                        message.params.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.meta && message.meta.length))
-                            message.meta = [];
-                        message.meta.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.operations && message.operations.length))
-                            message.operations = [];
-                        message.operations.push($root.quorate.OperationConfig.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                case 6: {
-                        if (wireType !== 2)
-                            break;
-                        message.description = reader.stringVerify();
-                        message._description = "description";
-                        continue;
-                    }
-                case 7: {
-                        if (wireType !== 2)
-                            break;
-                        message.paramSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.paramSets);
-                        message._paramSets = "paramSets";
-                        continue;
-                    }
-                case 8: {
-                        if (wireType !== 2)
-                            break;
-                        message.metaSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.metaSets);
-                        message._metaSets = "metaSets";
-                        continue;
-                    }
-                case 9: {
-                        if (wireType !== 2)
-                            break;
-                        message.utilization = $root.quorate.StringMap.decode(reader, reader.size(), $undefined, _depth + 1, message.utilization);
-                        message._utilization = "utilization";
-                        continue;
-                    }
-                case 10: {
-                        if (wireType !== 2)
-                            break;
-                        message.utilizationSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.utilizationSets);
-                        message._utilizationSets = "utilizationSets";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return Template;
-    })();
-
-    quorate.Templates = (function() {
-
-        const Templates = function (properties) {
-            this.items = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        Templates.prototype.items = $util.emptyArray;
-
-        Templates.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.items != null && message.items.length)
-                for (let i = 0; i < message.items.length; ++i)
-                    $root.quorate.Template.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        Templates.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.Templates();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.items && message.items.length))
-                            message.items = [];
-                        message.items.push($root.quorate.Template.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return Templates;
-    })();
-
-    quorate.Revision = (function() {
-
-        const Revision = function (properties) {
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        Revision.prototype.version = null;
-        Revision.prototype.author = "";
-        Revision.prototype.time = 0;
-        Revision.prototype.comment = "";
-        Revision.prototype.configuration = null;
-        Revision.prototype.featureLevel = null;
-        Revision.prototype.parent = null;
-        Revision.prototype.layout = null;
-        Revision.prototype.layoutBefore = null;
-        Revision.prototype.secrets = null;
-        Revision.prototype.credentials = null;
-        Revision.prototype.requestId = null;
-        Revision.prototype.revertsParent = null;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Revision.prototype, "_featureLevel", {
-            get: $util.oneOfGetter($oneOfFields = ["featureLevel"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Revision.prototype, "_parent", {
-            get: $util.oneOfGetter($oneOfFields = ["parent"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Revision.prototype, "_layout", {
-            get: $util.oneOfGetter($oneOfFields = ["layout"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Revision.prototype, "_layoutBefore", {
-            get: $util.oneOfGetter($oneOfFields = ["layoutBefore"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Revision.prototype, "_secrets", {
-            get: $util.oneOfGetter($oneOfFields = ["secrets"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Revision.prototype, "_credentials", {
-            get: $util.oneOfGetter($oneOfFields = ["credentials"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Revision.prototype, "_requestId", {
-            get: $util.oneOfGetter($oneOfFields = ["requestId"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Revision.prototype, "_revertsParent", {
-            get: $util.oneOfGetter($oneOfFields = ["revertsParent"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        Revision.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
-                $root.quorate.RevisionVersion.encode(message.version, writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.author != null && $Object.hasOwnProperty.call(message, "author") && message.author !== "")
-                writer.uint32(18).string(message.author);
-            if (message.time != null && $Object.hasOwnProperty.call(message, "time") && !$Object.is(message.time, 0))
-                writer.uint32(25).double(message.time);
-            if (message.comment != null && $Object.hasOwnProperty.call(message, "comment") && message.comment !== "")
-                writer.uint32(34).string(message.comment);
-            if (message.configuration != null && $Object.hasOwnProperty.call(message, "configuration"))
-                $root.quorate.Configuration.encode(message.configuration, writer.uint32(42).fork(), _depth + 1).ldelim();
-            if (message.parent != null && $Object.hasOwnProperty.call(message, "parent"))
-                $root.quorate.RevisionVersion.encode(message.parent, writer.uint32(50).fork(), _depth + 1).ldelim();
-            if (message.layout != null && $Object.hasOwnProperty.call(message, "layout"))
-                $root.quorate.MembershipConfig.encode(message.layout, writer.uint32(58).fork(), _depth + 1).ldelim();
-            if (message.layoutBefore != null && $Object.hasOwnProperty.call(message, "layoutBefore"))
-                $root.quorate.MembershipConfig.encode(message.layoutBefore, writer.uint32(66).fork(), _depth + 1).ldelim();
-            if (message.secrets != null && $Object.hasOwnProperty.call(message, "secrets"))
-                $root.quorate.Secrets.encode(message.secrets, writer.uint32(74).fork(), _depth + 1).ldelim();
-            if (message.featureLevel != null && $Object.hasOwnProperty.call(message, "featureLevel"))
-                writer.uint32(120).uint32(message.featureLevel);
-            if (message.credentials != null && $Object.hasOwnProperty.call(message, "credentials"))
-                $root.quorate.Credentials.encode(message.credentials, writer.uint32(162).fork(), _depth + 1).ldelim();
-            if (message.requestId != null && $Object.hasOwnProperty.call(message, "requestId"))
-                writer.uint32(242).string(message.requestId);
-            if (message.revertsParent != null && $Object.hasOwnProperty.call(message, "revertsParent"))
-                writer.uint32(248).bool(message.revertsParent);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        Revision.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.Revision();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        message.version = $root.quorate.RevisionVersion.decode(reader, reader.size(), $undefined, _depth + 1, message.version);
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.author = value;
-                        else
-                            delete message.author;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.time = value;
-                        else
-                            delete message.time;
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.comment = value;
-                        else
-                            delete message.comment;
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 2)
-                            break;
-                        message.configuration = $root.quorate.Configuration.decode(reader, reader.size(), $undefined, _depth + 1, message.configuration);
-                        continue;
-                    }
-                case 15: {
-                        if (wireType !== 0)
-                            break;
-                        message.featureLevel = reader.uint32();
-                        message._featureLevel = "featureLevel";
-                        continue;
-                    }
-                case 6: {
-                        if (wireType !== 2)
-                            break;
-                        message.parent = $root.quorate.RevisionVersion.decode(reader, reader.size(), $undefined, _depth + 1, message.parent);
-                        message._parent = "parent";
-                        continue;
-                    }
-                case 7: {
-                        if (wireType !== 2)
-                            break;
-                        message.layout = $root.quorate.MembershipConfig.decode(reader, reader.size(), $undefined, _depth + 1, message.layout);
-                        message._layout = "layout";
-                        continue;
-                    }
-                case 8: {
-                        if (wireType !== 2)
-                            break;
-                        message.layoutBefore = $root.quorate.MembershipConfig.decode(reader, reader.size(), $undefined, _depth + 1, message.layoutBefore);
-                        message._layoutBefore = "layoutBefore";
-                        continue;
-                    }
-                case 9: {
-                        if (wireType !== 2)
-                            break;
-                        message.secrets = $root.quorate.Secrets.decode(reader, reader.size(), $undefined, _depth + 1, message.secrets);
-                        message._secrets = "secrets";
-                        continue;
-                    }
-                case 20: {
-                        if (wireType !== 2)
-                            break;
-                        message.credentials = $root.quorate.Credentials.decode(reader, reader.size(), $undefined, _depth + 1, message.credentials);
-                        message._credentials = "credentials";
-                        continue;
-                    }
-                case 30: {
-                        if (wireType !== 2)
-                            break;
-                        message.requestId = reader.stringVerify();
-                        message._requestId = "requestId";
-                        continue;
-                    }
-                case 31: {
-                        if (wireType !== 0)
-                            break;
-                        message.revertsParent = reader.bool();
-                        message._revertsParent = "revertsParent";
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return Revision;
-    })();
-
-    quorate.Credentials = (function() {
-
-        const Credentials = function (properties) {
-            this.tokens = [];
-            this.excluded = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        Credentials.prototype.tokens = $util.emptyArray;
-        Credentials.prototype.keys = null;
-        Credentials.prototype.rotationRequested = false;
-        Credentials.prototype.excluded = $util.emptyArray;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(Credentials.prototype, "_keys", {
-            get: $util.oneOfGetter($oneOfFields = ["keys"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        Credentials.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.tokens != null && message.tokens.length)
-                for (let i = 0; i < message.tokens.length; ++i)
-                    $root.quorate.JoinTokenRecord.encode(message.tokens[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.keys != null && $Object.hasOwnProperty.call(message, "keys"))
-                $root.quorate.ClusterKeys.encode(message.keys, writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.rotationRequested != null && $Object.hasOwnProperty.call(message, "rotationRequested") && message.rotationRequested !== false)
-                writer.uint32(24).bool(message.rotationRequested);
-            if (message.excluded != null && message.excluded.length)
-                for (let i = 0; i < message.excluded.length; ++i)
-                    writer.uint32(34).string(message.excluded[i]);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        Credentials.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.Credentials();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.tokens && message.tokens.length))
-                            message.tokens = [];
-                        message.tokens.push($root.quorate.JoinTokenRecord.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        message.keys = $root.quorate.ClusterKeys.decode(reader, reader.size(), $undefined, _depth + 1, message.keys);
-                        message._keys = "keys";
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 0)
-                            break;
-                        if (value = reader.bool())
-                            message.rotationRequested = value;
-                        else
-                            delete message.rotationRequested;
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.excluded && message.excluded.length))
-                            message.excluded = [];
-                        message.excluded.push(reader.stringVerify());
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return Credentials;
-    })();
-
-    quorate.ClusterKeys = (function() {
-
-        const ClusterKeys = function (properties) {
-            this.retired = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        ClusterKeys.prototype.current = "";
-        ClusterKeys.prototype.next = null;
-        ClusterKeys.prototype.previous = null;
-        ClusterKeys.prototype.retired = $util.emptyArray;
-
-        let $oneOfFields;
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(ClusterKeys.prototype, "_next", {
-            get: $util.oneOfGetter($oneOfFields = ["next"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(ClusterKeys.prototype, "_previous", {
-            get: $util.oneOfGetter($oneOfFields = ["previous"]),
-            set: $util.oneOfSetter($oneOfFields)
-        });
-
-        ClusterKeys.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.current != null && $Object.hasOwnProperty.call(message, "current") && message.current !== "")
-                writer.uint32(10).string(message.current);
-            if (message.next != null && $Object.hasOwnProperty.call(message, "next"))
-                writer.uint32(18).string(message.next);
-            if (message.previous != null && $Object.hasOwnProperty.call(message, "previous"))
-                writer.uint32(26).string(message.previous);
-            if (message.retired != null && message.retired.length)
-                for (let i = 0; i < message.retired.length; ++i)
-                    writer.uint32(34).string(message.retired[i]);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        ClusterKeys.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.ClusterKeys();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.current = value;
-                        else
-                            delete message.current;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        message.next = reader.stringVerify();
-                        message._next = "next";
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 2)
-                            break;
-                        message.previous = reader.stringVerify();
-                        message._previous = "previous";
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.retired && message.retired.length))
-                            message.retired = [];
-                        message.retired.push(reader.stringVerify());
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return ClusterKeys;
-    })();
-
-    quorate.JoinTokenRecord = (function() {
-
-        const JoinTokenRecord = function (properties) {
-            this.usedBy = [];
-            this.pending = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        JoinTokenRecord.prototype.id = "";
-        JoinTokenRecord.prototype.author = "";
-        JoinTokenRecord.prototype.expires = 0;
-        JoinTokenRecord.prototype.maxUses = 0;
-        JoinTokenRecord.prototype.usedBy = $util.emptyArray;
-        JoinTokenRecord.prototype.secret = "";
-        JoinTokenRecord.prototype.created = 0;
-        JoinTokenRecord.prototype.pending = $util.emptyArray;
-
-        JoinTokenRecord.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
-                writer.uint32(10).string(message.id);
-            if (message.author != null && $Object.hasOwnProperty.call(message, "author") && message.author !== "")
-                writer.uint32(18).string(message.author);
-            if (message.expires != null && $Object.hasOwnProperty.call(message, "expires") && !$Object.is(message.expires, 0))
-                writer.uint32(25).double(message.expires);
-            if (message.maxUses != null && $Object.hasOwnProperty.call(message, "maxUses") && !$Object.is(message.maxUses, 0))
-                writer.uint32(33).double(message.maxUses);
-            if (message.usedBy != null && message.usedBy.length)
-                for (let i = 0; i < message.usedBy.length; ++i)
-                    writer.uint32(42).string(message.usedBy[i]);
-            if (message.secret != null && $Object.hasOwnProperty.call(message, "secret") && message.secret !== "")
-                writer.uint32(50).string(message.secret);
-            if (message.created != null && $Object.hasOwnProperty.call(message, "created") && !$Object.is(message.created, 0))
-                writer.uint32(57).double(message.created);
-            if (message.pending != null && message.pending.length)
-                for (let i = 0; i < message.pending.length; ++i)
-                    writer.uint32(66).string(message.pending[i]);
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        JoinTokenRecord.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.JoinTokenRecord();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.id = value;
-                        else
-                            delete message.id;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.author = value;
-                        else
-                            delete message.author;
-                        continue;
-                    }
-                case 3: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.expires = value;
-                        else
-                            delete message.expires;
-                        continue;
-                    }
-                case 4: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.maxUses = value;
-                        else
-                            delete message.maxUses;
-                        continue;
-                    }
-                case 5: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.usedBy && message.usedBy.length))
-                            message.usedBy = [];
-                        message.usedBy.push(reader.stringVerify());
-                        continue;
-                    }
-                case 6: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.secret = value;
-                        else
-                            delete message.secret;
-                        continue;
-                    }
-                case 7: {
-                        if (wireType !== 1)
-                            break;
-                        if (!$Object.is(value = reader.double(), 0))
-                            message.created = value;
-                        else
-                            delete message.created;
-                        continue;
-                    }
-                case 8: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.pending && message.pending.length))
-                            message.pending = [];
-                        message.pending.push(reader.stringVerify());
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return JoinTokenRecord;
-    })();
-
-    quorate.Secrets = (function() {
-
-        const Secrets = function (properties) {
-            this.items = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        Secrets.prototype.items = $util.emptyArray;
-
-        Secrets.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.items != null && message.items.length)
-                for (let i = 0; i < message.items.length; ++i)
-                    $root.quorate.SecretsEntry.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        Secrets.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.Secrets();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.items && message.items.length))
-                            message.items = [];
-                        message.items.push($root.quorate.SecretsEntry.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return Secrets;
-    })();
-
-    quorate.SecretsEntry = (function() {
-
-        const SecretsEntry = function (properties) {
-            this.value = [];
-            if (properties)
-                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                        this[keys[i]] = properties[keys[i]];
-        };
-
-        SecretsEntry.prototype.name = "";
-        SecretsEntry.prototype.value = $util.emptyArray;
-
-        SecretsEntry.encode = function (message, writer, _depth) {
-            if (!writer)
-                writer = $Writer.create();
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $util.recursionLimit)
-                throw $Error("max depth exceeded");
-            if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
-                writer.uint32(10).string(message.name);
-            if (message.value != null && message.value.length)
-                for (let i = 0; i < message.value.length; ++i)
-                    $root.quorate.StringEntry.encode(message.value[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                for (let i = 0; i < message.$unknowns.length; ++i)
-                    writer.raw(message.$unknowns[i]);
-            return writer;
-        };
-
-        SecretsEntry.decode = function (reader, length, _end, _depth, _target) {
-            if (!(reader instanceof $Reader))
-                reader = $Reader.create(reader);
-            if (_depth === $undefined)
-                _depth = 0;
-            if (_depth > $Reader.recursionLimit)
-                throw $Error("max depth exceeded");
-            let end, message, value;
-            if (length === $undefined)
-                end = reader.len;
-            else {
-                end = reader.pos + length;
-                if (end > reader.len)
-                    throw $RangeError("index out of range");
-                length = reader.len;
-                reader.len = end;
-            }
-            message = _target || new $root.quorate.SecretsEntry();
-            while (reader.pos < end) {
-                let start = reader.pos;
-                let tag = reader.tag();
-                if (tag === _end) {
-                    _end = $undefined;
-                    break;
-                }
-                let wireType = tag & 7;
-                switch (tag >>>= 3) {
-                case 1: {
-                        if (wireType !== 2)
-                            break;
-                        if ((value = reader.stringVerify()).length)
-                            message.name = value;
-                        else
-                            delete message.name;
-                        continue;
-                    }
-                case 2: {
-                        if (wireType !== 2)
-                            break;
-                        if (!(message.value && message.value.length))
-                            message.value = [];
-                        message.value.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
-                        continue;
-                    }
-                }
-                reader.skipType(wireType, _depth, tag);
-                if (!reader.discardUnknown) {
-                    $util.makeProp(message, "$unknowns", false);
-                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                }
-            }
-            if (length !== $undefined) {
-                if (reader.pos !== end)
-                    throw $RangeError("index out of range");
-                reader.len = length;
-            }
-            if (_end !== $undefined)
-                throw $Error("missing end group");
-            return message;
-        };
-
-        return SecretsEntry;
-    })();
-
     quorate.ClusterState = (function() {
 
         const ClusterState = function (properties) {
@@ -14678,6 +5927,867 @@ export const quorate = $root.quorate = (() => {
         return StallReport;
     })();
 
+    quorate.StringEntry = (function() {
+
+        const StringEntry = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        StringEntry.prototype.name = "";
+        StringEntry.prototype.value = "";
+
+        StringEntry.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                writer.uint32(10).string(message.name);
+            if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value !== "")
+                writer.uint32(18).string(message.value);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        StringEntry.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.StringEntry();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.name = value;
+                        else
+                            delete message.name;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.value = value;
+                        else
+                            delete message.value;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return StringEntry;
+    })();
+
+    quorate.NumberEntry = (function() {
+
+        const NumberEntry = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        NumberEntry.prototype.name = "";
+        NumberEntry.prototype.value = 0;
+
+        NumberEntry.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                writer.uint32(10).string(message.name);
+            if (message.value != null && $Object.hasOwnProperty.call(message, "value") && !$Object.is(message.value, 0))
+                writer.uint32(17).double(message.value);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        NumberEntry.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.NumberEntry();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.name = value;
+                        else
+                            delete message.name;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.value = value;
+                        else
+                            delete message.value;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return NumberEntry;
+    })();
+
+    quorate.ViewId = (function() {
+
+        const ViewId = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        ViewId.prototype.epoch = 0;
+        ViewId.prototype.node = "";
+        ViewId.prototype.incarnation = 0;
+
+        ViewId.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch") && !$Object.is(message.epoch, 0))
+                writer.uint32(9).double(message.epoch);
+            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
+                writer.uint32(18).string(message.node);
+            if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && !$Object.is(message.incarnation, 0))
+                writer.uint32(25).double(message.incarnation);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        ViewId.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.ViewId();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.epoch = value;
+                        else
+                            delete message.epoch;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.node = value;
+                        else
+                            delete message.node;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.incarnation = value;
+                        else
+                            delete message.incarnation;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return ViewId;
+    })();
+
+    quorate.Member = (function() {
+
+        const Member = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Member.prototype.node = "";
+        Member.prototype.incarnation = 0;
+
+        Member.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
+                writer.uint32(10).string(message.node);
+            if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && !$Object.is(message.incarnation, 0))
+                writer.uint32(17).double(message.incarnation);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Member.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.Member();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.node = value;
+                        else
+                            delete message.node;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.incarnation = value;
+                        else
+                            delete message.incarnation;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Member;
+    })();
+
+    quorate.View = (function() {
+
+        const View = function (properties) {
+            this.members = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        View.prototype.id = null;
+        View.prototype.members = $util.emptyArray;
+
+        View.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
+                $root.quorate.ViewId.encode(message.id, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.members != null && message.members.length)
+                for (let i = 0; i < message.members.length; ++i)
+                    $root.quorate.Member.encode(message.members[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        View.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.View();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.id = $root.quorate.ViewId.decode(reader, reader.size(), $undefined, _depth + 1, message.id);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.members && message.members.length))
+                            message.members = [];
+                        message.members.push($root.quorate.Member.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return View;
+    })();
+
+    quorate.RevisionVersion = (function() {
+
+        const RevisionVersion = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        RevisionVersion.prototype.epoch = 0;
+        RevisionVersion.prototype.number = 0;
+
+        RevisionVersion.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch") && !$Object.is(message.epoch, 0))
+                writer.uint32(9).double(message.epoch);
+            if (message.number != null && $Object.hasOwnProperty.call(message, "number") && !$Object.is(message.number, 0))
+                writer.uint32(17).double(message.number);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        RevisionVersion.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.RevisionVersion();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.epoch = value;
+                        else
+                            delete message.epoch;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.number = value;
+                        else
+                            delete message.number;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return RevisionVersion;
+    })();
+
+    quorate.StringMap = (function() {
+
+        const StringMap = function (properties) {
+            this.items = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        StringMap.prototype.items = $util.emptyArray;
+
+        StringMap.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.items != null && message.items.length)
+                for (let i = 0; i < message.items.length; ++i)
+                    $root.quorate.StringEntry.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        StringMap.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.StringMap();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.items && message.items.length))
+                            message.items = [];
+                        message.items.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return StringMap;
+    })();
+
+    quorate.NameList = (function() {
+
+        const NameList = function (properties) {
+            this.names = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        NameList.prototype.names = $util.emptyArray;
+
+        NameList.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.names != null && message.names.length)
+                for (let i = 0; i < message.names.length; ++i)
+                    writer.uint32(10).string(message.names[i]);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        NameList.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.NameList();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.names && message.names.length))
+                            message.names = [];
+                        message.names.push(reader.stringVerify());
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return NameList;
+    })();
+
+    quorate.Role = (function() {
+        const valuesById = $Object.create(null), values = $Object.create(valuesById);
+        values[valuesById[0] = "ROLE_UNSPECIFIED"] = 0;
+        values[valuesById[1] = "ROLE_STOPPED"] = 1;
+        values[valuesById[2] = "ROLE_STARTED"] = 2;
+        values[valuesById[3] = "ROLE_UNPROMOTED"] = 3;
+        values[valuesById[4] = "ROLE_PROMOTED"] = 4;
+        return values;
+    })();
+
+    quorate.RefusalCode = (function() {
+        const valuesById = $Object.create(null), values = $Object.create(valuesById);
+        values[valuesById[0] = "REFUSAL_CODE_UNSPECIFIED"] = 0;
+        values[valuesById[1] = "REFUSAL_CODE_NO_SUCH_OBJECT"] = 1;
+        values[valuesById[2] = "REFUSAL_CODE_NO_QUORUM"] = 2;
+        values[valuesById[3] = "REFUSAL_CODE_UNSAFE"] = 3;
+        values[valuesById[4] = "REFUSAL_CODE_ALREADY_SO"] = 4;
+        values[valuesById[5] = "REFUSAL_CODE_CONFLICT"] = 5;
+        values[valuesById[6] = "REFUSAL_CODE_INVALID"] = 6;
+        values[valuesById[7] = "REFUSAL_CODE_NOT_CONNECTED"] = 7;
+        values[valuesById[8] = "REFUSAL_CODE_OUTCOME_UNKNOWN"] = 8;
+        values[valuesById[9] = "REFUSAL_CODE_FAILED"] = 9;
+        values[valuesById[10] = "REFUSAL_CODE_NOT_PERMITTED"] = 10;
+        values[valuesById[11] = "REFUSAL_CODE_TRY_AGAIN"] = 11;
+        return values;
+    })();
+
+    quorate.Refused = (function() {
+
+        const Refused = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Refused.prototype.code = 0;
+        Refused.prototype.message = "";
+
+        Refused.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.code != null && $Object.hasOwnProperty.call(message, "code") && message.code !== 0)
+                writer.uint32(8).int32(message.code);
+            if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                writer.uint32(18).string(message.message);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Refused.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.Refused();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.int32())
+                            message.code = value;
+                        else
+                            delete message.code;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.message = value;
+                        else
+                            delete message.message;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Refused;
+    })();
+
     quorate.MembershipConfig = (function() {
 
         const MembershipConfig = function (properties) {
@@ -15701,6 +7811,861 @@ export const quorate = $root.quorate = (() => {
         };
 
         return WitnessOptions;
+    })();
+
+    quorate.Revision = (function() {
+
+        const Revision = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Revision.prototype.version = null;
+        Revision.prototype.author = "";
+        Revision.prototype.time = 0;
+        Revision.prototype.comment = "";
+        Revision.prototype.configuration = null;
+        Revision.prototype.featureLevel = null;
+        Revision.prototype.parent = null;
+        Revision.prototype.layout = null;
+        Revision.prototype.layoutBefore = null;
+        Revision.prototype.secrets = null;
+        Revision.prototype.credentials = null;
+        Revision.prototype.requestId = null;
+        Revision.prototype.revertsParent = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Revision.prototype, "_featureLevel", {
+            get: $util.oneOfGetter($oneOfFields = ["featureLevel"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Revision.prototype, "_parent", {
+            get: $util.oneOfGetter($oneOfFields = ["parent"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Revision.prototype, "_layout", {
+            get: $util.oneOfGetter($oneOfFields = ["layout"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Revision.prototype, "_layoutBefore", {
+            get: $util.oneOfGetter($oneOfFields = ["layoutBefore"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Revision.prototype, "_secrets", {
+            get: $util.oneOfGetter($oneOfFields = ["secrets"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Revision.prototype, "_credentials", {
+            get: $util.oneOfGetter($oneOfFields = ["credentials"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Revision.prototype, "_requestId", {
+            get: $util.oneOfGetter($oneOfFields = ["requestId"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Revision.prototype, "_revertsParent", {
+            get: $util.oneOfGetter($oneOfFields = ["revertsParent"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        Revision.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
+                $root.quorate.RevisionVersion.encode(message.version, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.author != null && $Object.hasOwnProperty.call(message, "author") && message.author !== "")
+                writer.uint32(18).string(message.author);
+            if (message.time != null && $Object.hasOwnProperty.call(message, "time") && !$Object.is(message.time, 0))
+                writer.uint32(25).double(message.time);
+            if (message.comment != null && $Object.hasOwnProperty.call(message, "comment") && message.comment !== "")
+                writer.uint32(34).string(message.comment);
+            if (message.configuration != null && $Object.hasOwnProperty.call(message, "configuration"))
+                $root.quorate.Configuration.encode(message.configuration, writer.uint32(42).fork(), _depth + 1).ldelim();
+            if (message.parent != null && $Object.hasOwnProperty.call(message, "parent"))
+                $root.quorate.RevisionVersion.encode(message.parent, writer.uint32(50).fork(), _depth + 1).ldelim();
+            if (message.layout != null && $Object.hasOwnProperty.call(message, "layout"))
+                $root.quorate.MembershipConfig.encode(message.layout, writer.uint32(58).fork(), _depth + 1).ldelim();
+            if (message.layoutBefore != null && $Object.hasOwnProperty.call(message, "layoutBefore"))
+                $root.quorate.MembershipConfig.encode(message.layoutBefore, writer.uint32(66).fork(), _depth + 1).ldelim();
+            if (message.secrets != null && $Object.hasOwnProperty.call(message, "secrets"))
+                $root.quorate.Secrets.encode(message.secrets, writer.uint32(74).fork(), _depth + 1).ldelim();
+            if (message.featureLevel != null && $Object.hasOwnProperty.call(message, "featureLevel"))
+                writer.uint32(120).uint32(message.featureLevel);
+            if (message.credentials != null && $Object.hasOwnProperty.call(message, "credentials"))
+                $root.quorate.Credentials.encode(message.credentials, writer.uint32(162).fork(), _depth + 1).ldelim();
+            if (message.requestId != null && $Object.hasOwnProperty.call(message, "requestId"))
+                writer.uint32(242).string(message.requestId);
+            if (message.revertsParent != null && $Object.hasOwnProperty.call(message, "revertsParent"))
+                writer.uint32(248).bool(message.revertsParent);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Revision.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.Revision();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.version = $root.quorate.RevisionVersion.decode(reader, reader.size(), $undefined, _depth + 1, message.version);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.author = value;
+                        else
+                            delete message.author;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.time = value;
+                        else
+                            delete message.time;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.comment = value;
+                        else
+                            delete message.comment;
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        message.configuration = $root.quorate.Configuration.decode(reader, reader.size(), $undefined, _depth + 1, message.configuration);
+                        continue;
+                    }
+                case 15: {
+                        if (wireType !== 0)
+                            break;
+                        message.featureLevel = reader.uint32();
+                        message._featureLevel = "featureLevel";
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        message.parent = $root.quorate.RevisionVersion.decode(reader, reader.size(), $undefined, _depth + 1, message.parent);
+                        message._parent = "parent";
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 2)
+                            break;
+                        message.layout = $root.quorate.MembershipConfig.decode(reader, reader.size(), $undefined, _depth + 1, message.layout);
+                        message._layout = "layout";
+                        continue;
+                    }
+                case 8: {
+                        if (wireType !== 2)
+                            break;
+                        message.layoutBefore = $root.quorate.MembershipConfig.decode(reader, reader.size(), $undefined, _depth + 1, message.layoutBefore);
+                        message._layoutBefore = "layoutBefore";
+                        continue;
+                    }
+                case 9: {
+                        if (wireType !== 2)
+                            break;
+                        message.secrets = $root.quorate.Secrets.decode(reader, reader.size(), $undefined, _depth + 1, message.secrets);
+                        message._secrets = "secrets";
+                        continue;
+                    }
+                case 20: {
+                        if (wireType !== 2)
+                            break;
+                        message.credentials = $root.quorate.Credentials.decode(reader, reader.size(), $undefined, _depth + 1, message.credentials);
+                        message._credentials = "credentials";
+                        continue;
+                    }
+                case 30: {
+                        if (wireType !== 2)
+                            break;
+                        message.requestId = reader.stringVerify();
+                        message._requestId = "requestId";
+                        continue;
+                    }
+                case 31: {
+                        if (wireType !== 0)
+                            break;
+                        message.revertsParent = reader.bool();
+                        message._revertsParent = "revertsParent";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Revision;
+    })();
+
+    quorate.Credentials = (function() {
+
+        const Credentials = function (properties) {
+            this.tokens = [];
+            this.excluded = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Credentials.prototype.tokens = $util.emptyArray;
+        Credentials.prototype.keys = null;
+        Credentials.prototype.rotationRequested = false;
+        Credentials.prototype.excluded = $util.emptyArray;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Credentials.prototype, "_keys", {
+            get: $util.oneOfGetter($oneOfFields = ["keys"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        Credentials.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.tokens != null && message.tokens.length)
+                for (let i = 0; i < message.tokens.length; ++i)
+                    $root.quorate.JoinTokenRecord.encode(message.tokens[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.keys != null && $Object.hasOwnProperty.call(message, "keys"))
+                $root.quorate.ClusterKeys.encode(message.keys, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.rotationRequested != null && $Object.hasOwnProperty.call(message, "rotationRequested") && message.rotationRequested !== false)
+                writer.uint32(24).bool(message.rotationRequested);
+            if (message.excluded != null && message.excluded.length)
+                for (let i = 0; i < message.excluded.length; ++i)
+                    writer.uint32(34).string(message.excluded[i]);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Credentials.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.Credentials();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.tokens && message.tokens.length))
+                            message.tokens = [];
+                        message.tokens.push($root.quorate.JoinTokenRecord.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.keys = $root.quorate.ClusterKeys.decode(reader, reader.size(), $undefined, _depth + 1, message.keys);
+                        message._keys = "keys";
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.rotationRequested = value;
+                        else
+                            delete message.rotationRequested;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.excluded && message.excluded.length))
+                            message.excluded = [];
+                        message.excluded.push(reader.stringVerify());
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Credentials;
+    })();
+
+    quorate.ClusterKeys = (function() {
+
+        const ClusterKeys = function (properties) {
+            this.retired = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        ClusterKeys.prototype.current = "";
+        ClusterKeys.prototype.next = null;
+        ClusterKeys.prototype.previous = null;
+        ClusterKeys.prototype.retired = $util.emptyArray;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ClusterKeys.prototype, "_next", {
+            get: $util.oneOfGetter($oneOfFields = ["next"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ClusterKeys.prototype, "_previous", {
+            get: $util.oneOfGetter($oneOfFields = ["previous"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        ClusterKeys.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.current != null && $Object.hasOwnProperty.call(message, "current") && message.current !== "")
+                writer.uint32(10).string(message.current);
+            if (message.next != null && $Object.hasOwnProperty.call(message, "next"))
+                writer.uint32(18).string(message.next);
+            if (message.previous != null && $Object.hasOwnProperty.call(message, "previous"))
+                writer.uint32(26).string(message.previous);
+            if (message.retired != null && message.retired.length)
+                for (let i = 0; i < message.retired.length; ++i)
+                    writer.uint32(34).string(message.retired[i]);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        ClusterKeys.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.ClusterKeys();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.current = value;
+                        else
+                            delete message.current;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.next = reader.stringVerify();
+                        message._next = "next";
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.previous = reader.stringVerify();
+                        message._previous = "previous";
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.retired && message.retired.length))
+                            message.retired = [];
+                        message.retired.push(reader.stringVerify());
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return ClusterKeys;
+    })();
+
+    quorate.JoinTokenRecord = (function() {
+
+        const JoinTokenRecord = function (properties) {
+            this.usedBy = [];
+            this.pending = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        JoinTokenRecord.prototype.id = "";
+        JoinTokenRecord.prototype.author = "";
+        JoinTokenRecord.prototype.expires = 0;
+        JoinTokenRecord.prototype.maxUses = 0;
+        JoinTokenRecord.prototype.usedBy = $util.emptyArray;
+        JoinTokenRecord.prototype.secret = "";
+        JoinTokenRecord.prototype.created = 0;
+        JoinTokenRecord.prototype.pending = $util.emptyArray;
+
+        JoinTokenRecord.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                writer.uint32(10).string(message.id);
+            if (message.author != null && $Object.hasOwnProperty.call(message, "author") && message.author !== "")
+                writer.uint32(18).string(message.author);
+            if (message.expires != null && $Object.hasOwnProperty.call(message, "expires") && !$Object.is(message.expires, 0))
+                writer.uint32(25).double(message.expires);
+            if (message.maxUses != null && $Object.hasOwnProperty.call(message, "maxUses") && !$Object.is(message.maxUses, 0))
+                writer.uint32(33).double(message.maxUses);
+            if (message.usedBy != null && message.usedBy.length)
+                for (let i = 0; i < message.usedBy.length; ++i)
+                    writer.uint32(42).string(message.usedBy[i]);
+            if (message.secret != null && $Object.hasOwnProperty.call(message, "secret") && message.secret !== "")
+                writer.uint32(50).string(message.secret);
+            if (message.created != null && $Object.hasOwnProperty.call(message, "created") && !$Object.is(message.created, 0))
+                writer.uint32(57).double(message.created);
+            if (message.pending != null && message.pending.length)
+                for (let i = 0; i < message.pending.length; ++i)
+                    writer.uint32(66).string(message.pending[i]);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        JoinTokenRecord.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.JoinTokenRecord();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.id = value;
+                        else
+                            delete message.id;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.author = value;
+                        else
+                            delete message.author;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.expires = value;
+                        else
+                            delete message.expires;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.maxUses = value;
+                        else
+                            delete message.maxUses;
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.usedBy && message.usedBy.length))
+                            message.usedBy = [];
+                        message.usedBy.push(reader.stringVerify());
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.secret = value;
+                        else
+                            delete message.secret;
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.created = value;
+                        else
+                            delete message.created;
+                        continue;
+                    }
+                case 8: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.pending && message.pending.length))
+                            message.pending = [];
+                        message.pending.push(reader.stringVerify());
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return JoinTokenRecord;
+    })();
+
+    quorate.Secrets = (function() {
+
+        const Secrets = function (properties) {
+            this.items = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Secrets.prototype.items = $util.emptyArray;
+
+        Secrets.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.items != null && message.items.length)
+                for (let i = 0; i < message.items.length; ++i)
+                    $root.quorate.SecretsEntry.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Secrets.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.Secrets();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.items && message.items.length))
+                            message.items = [];
+                        message.items.push($root.quorate.SecretsEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Secrets;
+    })();
+
+    quorate.SecretsEntry = (function() {
+
+        const SecretsEntry = function (properties) {
+            this.value = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        SecretsEntry.prototype.name = "";
+        SecretsEntry.prototype.value = $util.emptyArray;
+
+        SecretsEntry.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                writer.uint32(10).string(message.name);
+            if (message.value != null && message.value.length)
+                for (let i = 0; i < message.value.length; ++i)
+                    $root.quorate.StringEntry.encode(message.value[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        SecretsEntry.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.SecretsEntry();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.name = value;
+                        else
+                            delete message.name;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.value && message.value.length))
+                            message.value = [];
+                        message.value.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return SecretsEntry;
     })();
 
     quorate.Configuration = (function() {
@@ -21232,6 +14197,7041 @@ export const quorate = $root.quorate = (() => {
         };
 
         return OperationCondition;
+    })();
+
+    quorate.AgentClass = (function() {
+        const valuesById = $Object.create(null), values = $Object.create(valuesById);
+        values[valuesById[0] = "AGENT_CLASS_UNSPECIFIED"] = 0;
+        values[valuesById[1] = "AGENT_CLASS_OCF"] = 1;
+        values[valuesById[2] = "AGENT_CLASS_STONITH"] = 2;
+        values[valuesById[3] = "AGENT_CLASS_SYSTEMD"] = 3;
+        values[valuesById[4] = "AGENT_CLASS_LSB"] = 4;
+        values[valuesById[5] = "AGENT_CLASS_SERVICE"] = 5;
+        return values;
+    })();
+
+    quorate.AgentName = (function() {
+
+        const AgentName = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        AgentName.prototype["class"] = 0;
+        AgentName.prototype.provider = null;
+        AgentName.prototype.type = "";
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(AgentName.prototype, "_provider", {
+            get: $util.oneOfGetter($oneOfFields = ["provider"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        AgentName.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message["class"] != null && $Object.hasOwnProperty.call(message, "class") && message["class"] !== 0)
+                writer.uint32(8).int32(message["class"]);
+            if (message.provider != null && $Object.hasOwnProperty.call(message, "provider"))
+                writer.uint32(18).string(message.provider);
+            if (message.type != null && $Object.hasOwnProperty.call(message, "type") && message.type !== "")
+                writer.uint32(26).string(message.type);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        AgentName.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.AgentName();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.int32())
+                            message["class"] = value;
+                        else
+                            delete message["class"];
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.provider = reader.stringVerify();
+                        message._provider = "provider";
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.type = value;
+                        else
+                            delete message.type;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return AgentName;
+    })();
+
+    quorate.OperationConfig = (function() {
+
+        const OperationConfig = function (properties) {
+            this.options = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        OperationConfig.prototype.name = "";
+        OperationConfig.prototype.interval = 0;
+        OperationConfig.prototype.options = $util.emptyArray;
+        OperationConfig.prototype.id = null;
+        OperationConfig.prototype.paramSets = null;
+        OperationConfig.prototype.metaSets = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(OperationConfig.prototype, "_id", {
+            get: $util.oneOfGetter($oneOfFields = ["id"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(OperationConfig.prototype, "_paramSets", {
+            get: $util.oneOfGetter($oneOfFields = ["paramSets"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(OperationConfig.prototype, "_metaSets", {
+            get: $util.oneOfGetter($oneOfFields = ["metaSets"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        OperationConfig.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                writer.uint32(10).string(message.name);
+            if (message.interval != null && $Object.hasOwnProperty.call(message, "interval") && !$Object.is(message.interval, 0))
+                writer.uint32(17).double(message.interval);
+            if (message.options != null && message.options.length)
+                for (let i = 0; i < message.options.length; ++i)
+                    $root.quorate.StringEntry.encode(message.options[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
+                writer.uint32(34).string(message.id);
+            if (message.paramSets != null && $Object.hasOwnProperty.call(message, "paramSets"))
+                $root.quorate.AttributeSets.encode(message.paramSets, writer.uint32(42).fork(), _depth + 1).ldelim();
+            if (message.metaSets != null && $Object.hasOwnProperty.call(message, "metaSets"))
+                $root.quorate.AttributeSets.encode(message.metaSets, writer.uint32(50).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        OperationConfig.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.OperationConfig();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.name = value;
+                        else
+                            delete message.name;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.interval = value;
+                        else
+                            delete message.interval;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.options && message.options.length))
+                            message.options = [];
+                        message.options.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        message.id = reader.stringVerify();
+                        message._id = "id";
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        message.paramSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.paramSets);
+                        message._paramSets = "paramSets";
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        message.metaSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.metaSets);
+                        message._metaSets = "metaSets";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return OperationConfig;
+    })();
+
+    quorate.Resource = (function() {
+
+        const Resource = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Resource.prototype.primitive = null;
+        Resource.prototype.group = null;
+        Resource.prototype.clone = null;
+
+        let $oneOfFields;
+
+        $Object.defineProperty(Resource.prototype, "kind", {
+            get: $util.oneOfGetter($oneOfFields = ["primitive", "group", "clone"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        Resource.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.primitive != null && $Object.hasOwnProperty.call(message, "primitive"))
+                $root.quorate.Primitive.encode(message.primitive, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.group != null && $Object.hasOwnProperty.call(message, "group"))
+                $root.quorate.Group.encode(message.group, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.clone != null && $Object.hasOwnProperty.call(message, "clone"))
+                $root.quorate.Clone.encode(message.clone, writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Resource.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.Resource();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.primitive = $root.quorate.Primitive.decode(reader, reader.size(), $undefined, _depth + 1, message.primitive);
+                        message.kind = "primitive";
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.group = $root.quorate.Group.decode(reader, reader.size(), $undefined, _depth + 1, message.group);
+                        message.kind = "group";
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.clone = $root.quorate.Clone.decode(reader, reader.size(), $undefined, _depth + 1, message.clone);
+                        message.kind = "clone";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Resource;
+    })();
+
+    quorate.Primitive = (function() {
+
+        const Primitive = function (properties) {
+            this.params = [];
+            this.meta = [];
+            this.operations = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Primitive.prototype.id = "";
+        Primitive.prototype.agent = null;
+        Primitive.prototype.params = $util.emptyArray;
+        Primitive.prototype.meta = $util.emptyArray;
+        Primitive.prototype.operations = $util.emptyArray;
+        Primitive.prototype.description = null;
+        Primitive.prototype.template = null;
+        Primitive.prototype.paramSets = null;
+        Primitive.prototype.metaSets = null;
+        Primitive.prototype.utilization = null;
+        Primitive.prototype.utilizationSets = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Primitive.prototype, "_description", {
+            get: $util.oneOfGetter($oneOfFields = ["description"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Primitive.prototype, "_template", {
+            get: $util.oneOfGetter($oneOfFields = ["template"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Primitive.prototype, "_paramSets", {
+            get: $util.oneOfGetter($oneOfFields = ["paramSets"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Primitive.prototype, "_metaSets", {
+            get: $util.oneOfGetter($oneOfFields = ["metaSets"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Primitive.prototype, "_utilization", {
+            get: $util.oneOfGetter($oneOfFields = ["utilization"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Primitive.prototype, "_utilizationSets", {
+            get: $util.oneOfGetter($oneOfFields = ["utilizationSets"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        Primitive.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                writer.uint32(10).string(message.id);
+            if (message.agent != null && $Object.hasOwnProperty.call(message, "agent"))
+                $root.quorate.AgentName.encode(message.agent, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.params != null && message.params.length)
+                for (let i = 0; i < message.params.length; ++i)
+                    $root.quorate.StringEntry.encode(message.params[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.meta != null && message.meta.length)
+                for (let i = 0; i < message.meta.length; ++i)
+                    $root.quorate.StringEntry.encode(message.meta[i], writer.uint32(34).fork(), _depth + 1).ldelim();
+            if (message.operations != null && message.operations.length)
+                for (let i = 0; i < message.operations.length; ++i)
+                    $root.quorate.OperationConfig.encode(message.operations[i], writer.uint32(42).fork(), _depth + 1).ldelim();
+            if (message.description != null && $Object.hasOwnProperty.call(message, "description"))
+                writer.uint32(50).string(message.description);
+            if (message.template != null && $Object.hasOwnProperty.call(message, "template"))
+                writer.uint32(58).string(message.template);
+            if (message.paramSets != null && $Object.hasOwnProperty.call(message, "paramSets"))
+                $root.quorate.AttributeSets.encode(message.paramSets, writer.uint32(66).fork(), _depth + 1).ldelim();
+            if (message.metaSets != null && $Object.hasOwnProperty.call(message, "metaSets"))
+                $root.quorate.AttributeSets.encode(message.metaSets, writer.uint32(74).fork(), _depth + 1).ldelim();
+            if (message.utilization != null && $Object.hasOwnProperty.call(message, "utilization"))
+                $root.quorate.StringMap.encode(message.utilization, writer.uint32(82).fork(), _depth + 1).ldelim();
+            if (message.utilizationSets != null && $Object.hasOwnProperty.call(message, "utilizationSets"))
+                $root.quorate.AttributeSets.encode(message.utilizationSets, writer.uint32(90).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Primitive.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.Primitive();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.id = value;
+                        else
+                            delete message.id;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.agent = $root.quorate.AgentName.decode(reader, reader.size(), $undefined, _depth + 1, message.agent);
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.params && message.params.length))
+                            message.params = [];
+                        message.params.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.meta && message.meta.length))
+                            message.meta = [];
+                        message.meta.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.operations && message.operations.length))
+                            message.operations = [];
+                        message.operations.push($root.quorate.OperationConfig.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        message.description = reader.stringVerify();
+                        message._description = "description";
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 2)
+                            break;
+                        message.template = reader.stringVerify();
+                        message._template = "template";
+                        continue;
+                    }
+                case 8: {
+                        if (wireType !== 2)
+                            break;
+                        message.paramSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.paramSets);
+                        message._paramSets = "paramSets";
+                        continue;
+                    }
+                case 9: {
+                        if (wireType !== 2)
+                            break;
+                        message.metaSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.metaSets);
+                        message._metaSets = "metaSets";
+                        continue;
+                    }
+                case 10: {
+                        if (wireType !== 2)
+                            break;
+                        message.utilization = $root.quorate.StringMap.decode(reader, reader.size(), $undefined, _depth + 1, message.utilization);
+                        message._utilization = "utilization";
+                        continue;
+                    }
+                case 11: {
+                        if (wireType !== 2)
+                            break;
+                        message.utilizationSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.utilizationSets);
+                        message._utilizationSets = "utilizationSets";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Primitive;
+    })();
+
+    quorate.Group = (function() {
+
+        const Group = function (properties) {
+            this.members = [];
+            this.meta = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Group.prototype.id = "";
+        Group.prototype.members = $util.emptyArray;
+        Group.prototype.meta = $util.emptyArray;
+        Group.prototype.description = null;
+        Group.prototype.params = null;
+        Group.prototype.paramSets = null;
+        Group.prototype.metaSets = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Group.prototype, "_description", {
+            get: $util.oneOfGetter($oneOfFields = ["description"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Group.prototype, "_params", {
+            get: $util.oneOfGetter($oneOfFields = ["params"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Group.prototype, "_paramSets", {
+            get: $util.oneOfGetter($oneOfFields = ["paramSets"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Group.prototype, "_metaSets", {
+            get: $util.oneOfGetter($oneOfFields = ["metaSets"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        Group.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                writer.uint32(10).string(message.id);
+            if (message.members != null && message.members.length)
+                for (let i = 0; i < message.members.length; ++i)
+                    $root.quorate.Primitive.encode(message.members[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.meta != null && message.meta.length)
+                for (let i = 0; i < message.meta.length; ++i)
+                    $root.quorate.StringEntry.encode(message.meta[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.description != null && $Object.hasOwnProperty.call(message, "description"))
+                writer.uint32(34).string(message.description);
+            if (message.params != null && $Object.hasOwnProperty.call(message, "params"))
+                $root.quorate.StringMap.encode(message.params, writer.uint32(42).fork(), _depth + 1).ldelim();
+            if (message.paramSets != null && $Object.hasOwnProperty.call(message, "paramSets"))
+                $root.quorate.AttributeSets.encode(message.paramSets, writer.uint32(50).fork(), _depth + 1).ldelim();
+            if (message.metaSets != null && $Object.hasOwnProperty.call(message, "metaSets"))
+                $root.quorate.AttributeSets.encode(message.metaSets, writer.uint32(58).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Group.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.Group();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.id = value;
+                        else
+                            delete message.id;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.members && message.members.length))
+                            message.members = [];
+                        message.members.push($root.quorate.Primitive.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.meta && message.meta.length))
+                            message.meta = [];
+                        message.meta.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        message.description = reader.stringVerify();
+                        message._description = "description";
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        message.params = $root.quorate.StringMap.decode(reader, reader.size(), $undefined, _depth + 1, message.params);
+                        message._params = "params";
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        message.paramSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.paramSets);
+                        message._paramSets = "paramSets";
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 2)
+                            break;
+                        message.metaSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.metaSets);
+                        message._metaSets = "metaSets";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Group;
+    })();
+
+    quorate.Clone = (function() {
+
+        const Clone = function (properties) {
+            this.meta = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Clone.prototype.id = "";
+        Clone.prototype.child = null;
+        Clone.prototype.meta = $util.emptyArray;
+        Clone.prototype.description = null;
+        Clone.prototype.params = null;
+        Clone.prototype.paramSets = null;
+        Clone.prototype.metaSets = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Clone.prototype, "_description", {
+            get: $util.oneOfGetter($oneOfFields = ["description"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Clone.prototype, "_params", {
+            get: $util.oneOfGetter($oneOfFields = ["params"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Clone.prototype, "_paramSets", {
+            get: $util.oneOfGetter($oneOfFields = ["paramSets"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Clone.prototype, "_metaSets", {
+            get: $util.oneOfGetter($oneOfFields = ["metaSets"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        Clone.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                writer.uint32(10).string(message.id);
+            if (message.child != null && $Object.hasOwnProperty.call(message, "child"))
+                $root.quorate.CloneChild.encode(message.child, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.meta != null && message.meta.length)
+                for (let i = 0; i < message.meta.length; ++i)
+                    $root.quorate.StringEntry.encode(message.meta[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.description != null && $Object.hasOwnProperty.call(message, "description"))
+                writer.uint32(34).string(message.description);
+            if (message.params != null && $Object.hasOwnProperty.call(message, "params"))
+                $root.quorate.StringMap.encode(message.params, writer.uint32(42).fork(), _depth + 1).ldelim();
+            if (message.paramSets != null && $Object.hasOwnProperty.call(message, "paramSets"))
+                $root.quorate.AttributeSets.encode(message.paramSets, writer.uint32(50).fork(), _depth + 1).ldelim();
+            if (message.metaSets != null && $Object.hasOwnProperty.call(message, "metaSets"))
+                $root.quorate.AttributeSets.encode(message.metaSets, writer.uint32(58).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Clone.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.Clone();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.id = value;
+                        else
+                            delete message.id;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.child = $root.quorate.CloneChild.decode(reader, reader.size(), $undefined, _depth + 1, message.child);
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.meta && message.meta.length))
+                            message.meta = [];
+                        message.meta.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        message.description = reader.stringVerify();
+                        message._description = "description";
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        message.params = $root.quorate.StringMap.decode(reader, reader.size(), $undefined, _depth + 1, message.params);
+                        message._params = "params";
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        message.paramSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.paramSets);
+                        message._paramSets = "paramSets";
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 2)
+                            break;
+                        message.metaSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.metaSets);
+                        message._metaSets = "metaSets";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Clone;
+    })();
+
+    quorate.CloneChild = (function() {
+
+        const CloneChild = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        CloneChild.prototype.primitive = null;
+        CloneChild.prototype.group = null;
+
+        let $oneOfFields;
+
+        $Object.defineProperty(CloneChild.prototype, "kind", {
+            get: $util.oneOfGetter($oneOfFields = ["primitive", "group"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        CloneChild.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.primitive != null && $Object.hasOwnProperty.call(message, "primitive"))
+                $root.quorate.Primitive.encode(message.primitive, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.group != null && $Object.hasOwnProperty.call(message, "group"))
+                $root.quorate.Group.encode(message.group, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        CloneChild.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.CloneChild();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.primitive = $root.quorate.Primitive.decode(reader, reader.size(), $undefined, _depth + 1, message.primitive);
+                        message.kind = "primitive";
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.group = $root.quorate.Group.decode(reader, reader.size(), $undefined, _depth + 1, message.group);
+                        message.kind = "group";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return CloneChild;
+    })();
+
+    quorate.Template = (function() {
+
+        const Template = function (properties) {
+            this.params = [];
+            this.meta = [];
+            this.operations = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Template.prototype.id = "";
+        Template.prototype.agent = null;
+        Template.prototype.params = $util.emptyArray;
+        Template.prototype.meta = $util.emptyArray;
+        Template.prototype.operations = $util.emptyArray;
+        Template.prototype.description = null;
+        Template.prototype.paramSets = null;
+        Template.prototype.metaSets = null;
+        Template.prototype.utilization = null;
+        Template.prototype.utilizationSets = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Template.prototype, "_description", {
+            get: $util.oneOfGetter($oneOfFields = ["description"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Template.prototype, "_paramSets", {
+            get: $util.oneOfGetter($oneOfFields = ["paramSets"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Template.prototype, "_metaSets", {
+            get: $util.oneOfGetter($oneOfFields = ["metaSets"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Template.prototype, "_utilization", {
+            get: $util.oneOfGetter($oneOfFields = ["utilization"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Template.prototype, "_utilizationSets", {
+            get: $util.oneOfGetter($oneOfFields = ["utilizationSets"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        Template.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                writer.uint32(10).string(message.id);
+            if (message.agent != null && $Object.hasOwnProperty.call(message, "agent"))
+                $root.quorate.AgentName.encode(message.agent, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.params != null && message.params.length)
+                for (let i = 0; i < message.params.length; ++i)
+                    $root.quorate.StringEntry.encode(message.params[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.meta != null && message.meta.length)
+                for (let i = 0; i < message.meta.length; ++i)
+                    $root.quorate.StringEntry.encode(message.meta[i], writer.uint32(34).fork(), _depth + 1).ldelim();
+            if (message.operations != null && message.operations.length)
+                for (let i = 0; i < message.operations.length; ++i)
+                    $root.quorate.OperationConfig.encode(message.operations[i], writer.uint32(42).fork(), _depth + 1).ldelim();
+            if (message.description != null && $Object.hasOwnProperty.call(message, "description"))
+                writer.uint32(50).string(message.description);
+            if (message.paramSets != null && $Object.hasOwnProperty.call(message, "paramSets"))
+                $root.quorate.AttributeSets.encode(message.paramSets, writer.uint32(58).fork(), _depth + 1).ldelim();
+            if (message.metaSets != null && $Object.hasOwnProperty.call(message, "metaSets"))
+                $root.quorate.AttributeSets.encode(message.metaSets, writer.uint32(66).fork(), _depth + 1).ldelim();
+            if (message.utilization != null && $Object.hasOwnProperty.call(message, "utilization"))
+                $root.quorate.StringMap.encode(message.utilization, writer.uint32(74).fork(), _depth + 1).ldelim();
+            if (message.utilizationSets != null && $Object.hasOwnProperty.call(message, "utilizationSets"))
+                $root.quorate.AttributeSets.encode(message.utilizationSets, writer.uint32(82).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Template.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.Template();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.id = value;
+                        else
+                            delete message.id;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.agent = $root.quorate.AgentName.decode(reader, reader.size(), $undefined, _depth + 1, message.agent);
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.params && message.params.length))
+                            message.params = [];
+                        message.params.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.meta && message.meta.length))
+                            message.meta = [];
+                        message.meta.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.operations && message.operations.length))
+                            message.operations = [];
+                        message.operations.push($root.quorate.OperationConfig.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        message.description = reader.stringVerify();
+                        message._description = "description";
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 2)
+                            break;
+                        message.paramSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.paramSets);
+                        message._paramSets = "paramSets";
+                        continue;
+                    }
+                case 8: {
+                        if (wireType !== 2)
+                            break;
+                        message.metaSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.metaSets);
+                        message._metaSets = "metaSets";
+                        continue;
+                    }
+                case 9: {
+                        if (wireType !== 2)
+                            break;
+                        message.utilization = $root.quorate.StringMap.decode(reader, reader.size(), $undefined, _depth + 1, message.utilization);
+                        message._utilization = "utilization";
+                        continue;
+                    }
+                case 10: {
+                        if (wireType !== 2)
+                            break;
+                        message.utilizationSets = $root.quorate.AttributeSets.decode(reader, reader.size(), $undefined, _depth + 1, message.utilizationSets);
+                        message._utilizationSets = "utilizationSets";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Template;
+    })();
+
+    quorate.Templates = (function() {
+
+        const Templates = function (properties) {
+            this.items = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Templates.prototype.items = $util.emptyArray;
+
+        Templates.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.items != null && message.items.length)
+                for (let i = 0; i < message.items.length; ++i)
+                    $root.quorate.Template.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Templates.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.Templates();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.items && message.items.length))
+                            message.items = [];
+                        message.items.push($root.quorate.Template.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Templates;
+    })();
+
+    quorate.ClusterStatus = (function() {
+
+        const ClusterStatus = function (properties) {
+            this.nodes = [];
+            this.fencing = [];
+            this.wishes = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        ClusterStatus.prototype.nodes = $util.emptyArray;
+        ClusterStatus.prototype.fencing = $util.emptyArray;
+        ClusterStatus.prototype.wishes = $util.emptyArray;
+        ClusterStatus.prototype.requestIds = null;
+        ClusterStatus.prototype.quorum = null;
+        ClusterStatus.prototype.leases = null;
+        ClusterStatus.prototype.schedulerError = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ClusterStatus.prototype, "_requestIds", {
+            get: $util.oneOfGetter($oneOfFields = ["requestIds"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ClusterStatus.prototype, "_quorum", {
+            get: $util.oneOfGetter($oneOfFields = ["quorum"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ClusterStatus.prototype, "_leases", {
+            get: $util.oneOfGetter($oneOfFields = ["leases"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ClusterStatus.prototype, "_schedulerError", {
+            get: $util.oneOfGetter($oneOfFields = ["schedulerError"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        ClusterStatus.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.nodes != null && message.nodes.length)
+                for (let i = 0; i < message.nodes.length; ++i)
+                    $root.quorate.NodeStatusEntry.encode(message.nodes[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.fencing != null && message.fencing.length)
+                for (let i = 0; i < message.fencing.length; ++i)
+                    $root.quorate.FencingRecord.encode(message.fencing[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.wishes != null && message.wishes.length)
+                for (let i = 0; i < message.wishes.length; ++i)
+                    $root.quorate.OneShotRequest.encode(message.wishes[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.quorum != null && $Object.hasOwnProperty.call(message, "quorum"))
+                $root.quorate.QuorumStatus.encode(message.quorum, writer.uint32(34).fork(), _depth + 1).ldelim();
+            if (message.leases != null && $Object.hasOwnProperty.call(message, "leases"))
+                $root.quorate.LeaseStatus.encode(message.leases, writer.uint32(42).fork(), _depth + 1).ldelim();
+            if (message.schedulerError != null && $Object.hasOwnProperty.call(message, "schedulerError"))
+                writer.uint32(82).string(message.schedulerError);
+            if (message.requestIds != null && $Object.hasOwnProperty.call(message, "requestIds"))
+                $root.quorate.RequestIds.encode(message.requestIds, writer.uint32(242).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        ClusterStatus.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.ClusterStatus();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.nodes && message.nodes.length))
+                            message.nodes = [];
+                        message.nodes.push($root.quorate.NodeStatusEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.fencing && message.fencing.length))
+                            message.fencing = [];
+                        message.fencing.push($root.quorate.FencingRecord.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.wishes && message.wishes.length))
+                            message.wishes = [];
+                        message.wishes.push($root.quorate.OneShotRequest.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 30: {
+                        if (wireType !== 2)
+                            break;
+                        message.requestIds = $root.quorate.RequestIds.decode(reader, reader.size(), $undefined, _depth + 1, message.requestIds);
+                        message._requestIds = "requestIds";
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        message.quorum = $root.quorate.QuorumStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.quorum);
+                        message._quorum = "quorum";
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        message.leases = $root.quorate.LeaseStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.leases);
+                        message._leases = "leases";
+                        continue;
+                    }
+                case 10: {
+                        if (wireType !== 2)
+                            break;
+                        message.schedulerError = reader.stringVerify();
+                        message._schedulerError = "schedulerError";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return ClusterStatus;
+    })();
+
+    quorate.SchedulerHealth = (function() {
+
+        const SchedulerHealth = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        SchedulerHealth.prototype.error = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(SchedulerHealth.prototype, "_error", {
+            get: $util.oneOfGetter($oneOfFields = ["error"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        SchedulerHealth.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.error != null && $Object.hasOwnProperty.call(message, "error"))
+                writer.uint32(10).string(message.error);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        SchedulerHealth.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.SchedulerHealth();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.error = reader.stringVerify();
+                        message._error = "error";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return SchedulerHealth;
+    })();
+
+    quorate.LeaseStatus = (function() {
+
+        const LeaseStatus = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        LeaseStatus.prototype.over = false;
+        LeaseStatus.prototype.until = 0;
+
+        LeaseStatus.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.over != null && $Object.hasOwnProperty.call(message, "over") && message.over !== false)
+                writer.uint32(8).bool(message.over);
+            if (message.until != null && $Object.hasOwnProperty.call(message, "until") && !$Object.is(message.until, 0))
+                writer.uint32(17).double(message.until);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        LeaseStatus.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.LeaseStatus();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.over = value;
+                        else
+                            delete message.over;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.until = value;
+                        else
+                            delete message.until;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return LeaseStatus;
+    })();
+
+    quorate.QuorumStatus = (function() {
+
+        const QuorumStatus = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        QuorumStatus.prototype.view = null;
+        QuorumStatus.prototype.quorate = false;
+        QuorumStatus.prototype.votes = 0;
+        QuorumStatus.prototype.expected = 0;
+        QuorumStatus.prototype.need = 0;
+        QuorumStatus.prototype.note = "";
+
+        QuorumStatus.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
+                $root.quorate.ViewId.encode(message.view, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.quorate != null && $Object.hasOwnProperty.call(message, "quorate") && message.quorate !== false)
+                writer.uint32(16).bool(message.quorate);
+            if (message.votes != null && $Object.hasOwnProperty.call(message, "votes") && !$Object.is(message.votes, 0))
+                writer.uint32(25).double(message.votes);
+            if (message.expected != null && $Object.hasOwnProperty.call(message, "expected") && !$Object.is(message.expected, 0))
+                writer.uint32(33).double(message.expected);
+            if (message.need != null && $Object.hasOwnProperty.call(message, "need") && !$Object.is(message.need, 0))
+                writer.uint32(41).double(message.need);
+            if (message.note != null && $Object.hasOwnProperty.call(message, "note") && message.note !== "")
+                writer.uint32(50).string(message.note);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        QuorumStatus.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.QuorumStatus();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.view = $root.quorate.ViewId.decode(reader, reader.size(), $undefined, _depth + 1, message.view);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.quorate = value;
+                        else
+                            delete message.quorate;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.votes = value;
+                        else
+                            delete message.votes;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.expected = value;
+                        else
+                            delete message.expected;
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.need = value;
+                        else
+                            delete message.need;
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.note = value;
+                        else
+                            delete message.note;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return QuorumStatus;
+    })();
+
+    quorate.NodeStatusEntry = (function() {
+
+        const NodeStatusEntry = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        NodeStatusEntry.prototype.name = "";
+        NodeStatusEntry.prototype.value = null;
+
+        NodeStatusEntry.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                writer.uint32(10).string(message.name);
+            if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
+                $root.quorate.NodeStatus.encode(message.value, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        NodeStatusEntry.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.NodeStatusEntry();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.name = value;
+                        else
+                            delete message.name;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.value = $root.quorate.NodeStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.value);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return NodeStatusEntry;
+    })();
+
+    quorate.NodeState = (function() {
+        const valuesById = $Object.create(null), values = $Object.create(valuesById);
+        values[valuesById[0] = "NODE_STATE_UNSPECIFIED"] = 0;
+        values[valuesById[1] = "NODE_STATE_UNSEEN"] = 1;
+        values[valuesById[2] = "NODE_STATE_JOINING"] = 2;
+        values[valuesById[3] = "NODE_STATE_MEMBER"] = 3;
+        values[valuesById[4] = "NODE_STATE_LOST"] = 4;
+        values[valuesById[5] = "NODE_STATE_FENCED"] = 5;
+        values[valuesById[6] = "NODE_STATE_LEFT"] = 6;
+        return values;
+    })();
+
+    quorate.NodeStatus = (function() {
+
+        const NodeStatus = function (properties) {
+            this.attributes = [];
+            this.operations = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        NodeStatus.prototype.state = 0;
+        NodeStatus.prototype.incarnation = 0;
+        NodeStatus.prototype.epoch = 0;
+        NodeStatus.prototype.attributes = $util.emptyArray;
+        NodeStatus.prototype.operations = $util.emptyArray;
+        NodeStatus.prototype.wasQuorate = null;
+        NodeStatus.prototype.requestIds = null;
+        NodeStatus.prototype.awaited = null;
+        NodeStatus.prototype.watchdogMs = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(NodeStatus.prototype, "_wasQuorate", {
+            get: $util.oneOfGetter($oneOfFields = ["wasQuorate"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(NodeStatus.prototype, "_requestIds", {
+            get: $util.oneOfGetter($oneOfFields = ["requestIds"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(NodeStatus.prototype, "_awaited", {
+            get: $util.oneOfGetter($oneOfFields = ["awaited"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(NodeStatus.prototype, "_watchdogMs", {
+            get: $util.oneOfGetter($oneOfFields = ["watchdogMs"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        NodeStatus.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== 0)
+                writer.uint32(8).int32(message.state);
+            if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && !$Object.is(message.incarnation, 0))
+                writer.uint32(17).double(message.incarnation);
+            if (message.epoch != null && $Object.hasOwnProperty.call(message, "epoch") && !$Object.is(message.epoch, 0))
+                writer.uint32(25).double(message.epoch);
+            if (message.attributes != null && message.attributes.length)
+                for (let i = 0; i < message.attributes.length; ++i)
+                    $root.quorate.StringEntry.encode(message.attributes[i], writer.uint32(34).fork(), _depth + 1).ldelim();
+            if (message.operations != null && message.operations.length)
+                for (let i = 0; i < message.operations.length; ++i)
+                    $root.quorate.OperationRecordEntry.encode(message.operations[i], writer.uint32(42).fork(), _depth + 1).ldelim();
+            if (message.wasQuorate != null && $Object.hasOwnProperty.call(message, "wasQuorate"))
+                writer.uint32(48).bool(message.wasQuorate);
+            if (message.awaited != null && $Object.hasOwnProperty.call(message, "awaited"))
+                $root.quorate.RestartGrace.encode(message.awaited, writer.uint32(58).fork(), _depth + 1).ldelim();
+            if (message.watchdogMs != null && $Object.hasOwnProperty.call(message, "watchdogMs"))
+                writer.uint32(65).double(message.watchdogMs);
+            if (message.requestIds != null && $Object.hasOwnProperty.call(message, "requestIds"))
+                $root.quorate.RequestIds.encode(message.requestIds, writer.uint32(242).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        NodeStatus.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.NodeStatus();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.int32())
+                            message.state = value;
+                        else
+                            delete message.state;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.incarnation = value;
+                        else
+                            delete message.incarnation;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.epoch = value;
+                        else
+                            delete message.epoch;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.attributes && message.attributes.length))
+                            message.attributes = [];
+                        message.attributes.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.operations && message.operations.length))
+                            message.operations = [];
+                        message.operations.push($root.quorate.OperationRecordEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 0)
+                            break;
+                        message.wasQuorate = reader.bool();
+                        message._wasQuorate = "wasQuorate";
+                        continue;
+                    }
+                case 30: {
+                        if (wireType !== 2)
+                            break;
+                        message.requestIds = $root.quorate.RequestIds.decode(reader, reader.size(), $undefined, _depth + 1, message.requestIds);
+                        message._requestIds = "requestIds";
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 2)
+                            break;
+                        message.awaited = $root.quorate.RestartGrace.decode(reader, reader.size(), $undefined, _depth + 1, message.awaited);
+                        message._awaited = "awaited";
+                        continue;
+                    }
+                case 8: {
+                        if (wireType !== 1)
+                            break;
+                        message.watchdogMs = reader.double();
+                        message._watchdogMs = "watchdogMs";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return NodeStatus;
+    })();
+
+    quorate.RestartGrace = (function() {
+
+        const RestartGrace = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        RestartGrace.prototype.since = 0;
+        RestartGrace.prototype.until = 0;
+
+        RestartGrace.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.since != null && $Object.hasOwnProperty.call(message, "since") && !$Object.is(message.since, 0))
+                writer.uint32(9).double(message.since);
+            if (message.until != null && $Object.hasOwnProperty.call(message, "until") && !$Object.is(message.until, 0))
+                writer.uint32(17).double(message.until);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        RestartGrace.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.RestartGrace();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.since = value;
+                        else
+                            delete message.since;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.until = value;
+                        else
+                            delete message.until;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return RestartGrace;
+    })();
+
+    quorate.OperationRecordEntry = (function() {
+
+        const OperationRecordEntry = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        OperationRecordEntry.prototype.name = "";
+        OperationRecordEntry.prototype.value = null;
+
+        OperationRecordEntry.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                writer.uint32(10).string(message.name);
+            if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
+                $root.quorate.OperationRecord.encode(message.value, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        OperationRecordEntry.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.OperationRecordEntry();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.name = value;
+                        else
+                            delete message.name;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.value = $root.quorate.OperationRecord.decode(reader, reader.size(), $undefined, _depth + 1, message.value);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return OperationRecordEntry;
+    })();
+
+    quorate.OperationOutcome = (function() {
+        const valuesById = $Object.create(null), values = $Object.create(valuesById);
+        values[valuesById[0] = "OPERATION_OUTCOME_UNSPECIFIED"] = 0;
+        values[valuesById[1] = "OPERATION_OUTCOME_PENDING"] = 1;
+        values[valuesById[2] = "OPERATION_OUTCOME_COMPLETE"] = 2;
+        values[valuesById[3] = "OPERATION_OUTCOME_TIMED_OUT"] = 3;
+        values[valuesById[4] = "OPERATION_OUTCOME_NOT_RUN"] = 4;
+        return values;
+    })();
+
+    quorate.OperationRecord = (function() {
+
+        const OperationRecord = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        OperationRecord.prototype.resource = "";
+        OperationRecord.prototype.agent = null;
+        OperationRecord.prototype.operation = "";
+        OperationRecord.prototype.interval = 0;
+        OperationRecord.prototype.callId = 0;
+        OperationRecord.prototype.outcome = 0;
+        OperationRecord.prototype.rc = 0;
+        OperationRecord.prototype.expectedRc = 0;
+        OperationRecord.prototype.exitReason = "";
+        OperationRecord.prototype.lastRcChange = 0;
+        OperationRecord.prototype.execMs = 0;
+        OperationRecord.prototype.queueMs = 0;
+        OperationRecord.prototype.digest = "";
+        OperationRecord.prototype.restartDigest = null;
+        OperationRecord.prototype.restartNames = null;
+        OperationRecord.prototype.migrateSource = null;
+        OperationRecord.prototype.migrateTarget = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(OperationRecord.prototype, "_restartDigest", {
+            get: $util.oneOfGetter($oneOfFields = ["restartDigest"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(OperationRecord.prototype, "_restartNames", {
+            get: $util.oneOfGetter($oneOfFields = ["restartNames"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(OperationRecord.prototype, "_migrateSource", {
+            get: $util.oneOfGetter($oneOfFields = ["migrateSource"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(OperationRecord.prototype, "_migrateTarget", {
+            get: $util.oneOfGetter($oneOfFields = ["migrateTarget"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        OperationRecord.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.resource != null && $Object.hasOwnProperty.call(message, "resource") && message.resource !== "")
+                writer.uint32(10).string(message.resource);
+            if (message.agent != null && $Object.hasOwnProperty.call(message, "agent"))
+                $root.quorate.AgentName.encode(message.agent, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.operation != null && $Object.hasOwnProperty.call(message, "operation") && message.operation !== "")
+                writer.uint32(26).string(message.operation);
+            if (message.interval != null && $Object.hasOwnProperty.call(message, "interval") && !$Object.is(message.interval, 0))
+                writer.uint32(33).double(message.interval);
+            if (message.callId != null && $Object.hasOwnProperty.call(message, "callId") && !$Object.is(message.callId, 0))
+                writer.uint32(41).double(message.callId);
+            if (message.outcome != null && $Object.hasOwnProperty.call(message, "outcome") && message.outcome !== 0)
+                writer.uint32(48).int32(message.outcome);
+            if (message.rc != null && $Object.hasOwnProperty.call(message, "rc") && !$Object.is(message.rc, 0))
+                writer.uint32(57).double(message.rc);
+            if (message.expectedRc != null && $Object.hasOwnProperty.call(message, "expectedRc") && !$Object.is(message.expectedRc, 0))
+                writer.uint32(65).double(message.expectedRc);
+            if (message.exitReason != null && $Object.hasOwnProperty.call(message, "exitReason") && message.exitReason !== "")
+                writer.uint32(74).string(message.exitReason);
+            if (message.lastRcChange != null && $Object.hasOwnProperty.call(message, "lastRcChange") && !$Object.is(message.lastRcChange, 0))
+                writer.uint32(81).double(message.lastRcChange);
+            if (message.execMs != null && $Object.hasOwnProperty.call(message, "execMs") && !$Object.is(message.execMs, 0))
+                writer.uint32(89).double(message.execMs);
+            if (message.queueMs != null && $Object.hasOwnProperty.call(message, "queueMs") && !$Object.is(message.queueMs, 0))
+                writer.uint32(97).double(message.queueMs);
+            if (message.digest != null && $Object.hasOwnProperty.call(message, "digest") && message.digest !== "")
+                writer.uint32(106).string(message.digest);
+            if (message.restartDigest != null && $Object.hasOwnProperty.call(message, "restartDigest"))
+                writer.uint32(114).string(message.restartDigest);
+            if (message.restartNames != null && $Object.hasOwnProperty.call(message, "restartNames"))
+                $root.quorate.NameList.encode(message.restartNames, writer.uint32(122).fork(), _depth + 1).ldelim();
+            if (message.migrateSource != null && $Object.hasOwnProperty.call(message, "migrateSource"))
+                writer.uint32(130).string(message.migrateSource);
+            if (message.migrateTarget != null && $Object.hasOwnProperty.call(message, "migrateTarget"))
+                writer.uint32(138).string(message.migrateTarget);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        OperationRecord.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.OperationRecord();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.resource = value;
+                        else
+                            delete message.resource;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.agent = $root.quorate.AgentName.decode(reader, reader.size(), $undefined, _depth + 1, message.agent);
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.operation = value;
+                        else
+                            delete message.operation;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.interval = value;
+                        else
+                            delete message.interval;
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.callId = value;
+                        else
+                            delete message.callId;
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.int32())
+                            message.outcome = value;
+                        else
+                            delete message.outcome;
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.rc = value;
+                        else
+                            delete message.rc;
+                        continue;
+                    }
+                case 8: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.expectedRc = value;
+                        else
+                            delete message.expectedRc;
+                        continue;
+                    }
+                case 9: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.exitReason = value;
+                        else
+                            delete message.exitReason;
+                        continue;
+                    }
+                case 10: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.lastRcChange = value;
+                        else
+                            delete message.lastRcChange;
+                        continue;
+                    }
+                case 11: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.execMs = value;
+                        else
+                            delete message.execMs;
+                        continue;
+                    }
+                case 12: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.queueMs = value;
+                        else
+                            delete message.queueMs;
+                        continue;
+                    }
+                case 13: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.digest = value;
+                        else
+                            delete message.digest;
+                        continue;
+                    }
+                case 14: {
+                        if (wireType !== 2)
+                            break;
+                        message.restartDigest = reader.stringVerify();
+                        message._restartDigest = "restartDigest";
+                        continue;
+                    }
+                case 15: {
+                        if (wireType !== 2)
+                            break;
+                        message.restartNames = $root.quorate.NameList.decode(reader, reader.size(), $undefined, _depth + 1, message.restartNames);
+                        message._restartNames = "restartNames";
+                        continue;
+                    }
+                case 16: {
+                        if (wireType !== 2)
+                            break;
+                        message.migrateSource = reader.stringVerify();
+                        message._migrateSource = "migrateSource";
+                        continue;
+                    }
+                case 17: {
+                        if (wireType !== 2)
+                            break;
+                        message.migrateTarget = reader.stringVerify();
+                        message._migrateTarget = "migrateTarget";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return OperationRecord;
+    })();
+
+    quorate.FencingAction = (function() {
+        const valuesById = $Object.create(null), values = $Object.create(valuesById);
+        values[valuesById[0] = "FENCING_ACTION_UNSPECIFIED"] = 0;
+        values[valuesById[1] = "FENCING_ACTION_REBOOT"] = 1;
+        values[valuesById[2] = "FENCING_ACTION_OFF"] = 2;
+        values[valuesById[3] = "FENCING_ACTION_ON"] = 3;
+        return values;
+    })();
+
+    quorate.FencingState = (function() {
+        const valuesById = $Object.create(null), values = $Object.create(valuesById);
+        values[valuesById[0] = "FENCING_STATE_UNSPECIFIED"] = 0;
+        values[valuesById[1] = "FENCING_STATE_PENDING"] = 1;
+        values[valuesById[2] = "FENCING_STATE_SUCCEEDED"] = 2;
+        values[valuesById[3] = "FENCING_STATE_FAILED"] = 3;
+        return values;
+    })();
+
+    quorate.FencingRecord = (function() {
+
+        const FencingRecord = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        FencingRecord.prototype.id = "";
+        FencingRecord.prototype.target = "";
+        FencingRecord.prototype.action = 0;
+        FencingRecord.prototype.origin = "";
+        FencingRecord.prototype.delegate = "";
+        FencingRecord.prototype.device = "";
+        FencingRecord.prototype.state = 0;
+        FencingRecord.prototype.reason = "";
+        FencingRecord.prototype.time = 0;
+        FencingRecord.prototype.progress = "";
+        FencingRecord.prototype.until = null;
+        FencingRecord.prototype.seen = null;
+        FencingRecord.prototype.tookMs = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(FencingRecord.prototype, "_until", {
+            get: $util.oneOfGetter($oneOfFields = ["until"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(FencingRecord.prototype, "_seen", {
+            get: $util.oneOfGetter($oneOfFields = ["seen"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(FencingRecord.prototype, "_tookMs", {
+            get: $util.oneOfGetter($oneOfFields = ["tookMs"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        FencingRecord.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                writer.uint32(10).string(message.id);
+            if (message.target != null && $Object.hasOwnProperty.call(message, "target") && message.target !== "")
+                writer.uint32(18).string(message.target);
+            if (message.action != null && $Object.hasOwnProperty.call(message, "action") && message.action !== 0)
+                writer.uint32(24).int32(message.action);
+            if (message.origin != null && $Object.hasOwnProperty.call(message, "origin") && message.origin !== "")
+                writer.uint32(34).string(message.origin);
+            if (message.delegate != null && $Object.hasOwnProperty.call(message, "delegate") && message.delegate !== "")
+                writer.uint32(42).string(message.delegate);
+            if (message.device != null && $Object.hasOwnProperty.call(message, "device") && message.device !== "")
+                writer.uint32(50).string(message.device);
+            if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== 0)
+                writer.uint32(56).int32(message.state);
+            if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                writer.uint32(66).string(message.reason);
+            if (message.time != null && $Object.hasOwnProperty.call(message, "time") && !$Object.is(message.time, 0))
+                writer.uint32(73).double(message.time);
+            if (message.progress != null && $Object.hasOwnProperty.call(message, "progress") && message.progress !== "")
+                writer.uint32(82).string(message.progress);
+            if (message.until != null && $Object.hasOwnProperty.call(message, "until"))
+                writer.uint32(89).double(message.until);
+            if (message.seen != null && $Object.hasOwnProperty.call(message, "seen"))
+                writer.uint32(96).bool(message.seen);
+            if (message.tookMs != null && $Object.hasOwnProperty.call(message, "tookMs"))
+                writer.uint32(105).double(message.tookMs);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        FencingRecord.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.FencingRecord();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.id = value;
+                        else
+                            delete message.id;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.target = value;
+                        else
+                            delete message.target;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.int32())
+                            message.action = value;
+                        else
+                            delete message.action;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.origin = value;
+                        else
+                            delete message.origin;
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.delegate = value;
+                        else
+                            delete message.delegate;
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.device = value;
+                        else
+                            delete message.device;
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.int32())
+                            message.state = value;
+                        else
+                            delete message.state;
+                        continue;
+                    }
+                case 8: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.reason = value;
+                        else
+                            delete message.reason;
+                        continue;
+                    }
+                case 9: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.time = value;
+                        else
+                            delete message.time;
+                        continue;
+                    }
+                case 10: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.progress = value;
+                        else
+                            delete message.progress;
+                        continue;
+                    }
+                case 11: {
+                        if (wireType !== 1)
+                            break;
+                        message.until = reader.double();
+                        message._until = "until";
+                        continue;
+                    }
+                case 12: {
+                        if (wireType !== 0)
+                            break;
+                        message.seen = reader.bool();
+                        message._seen = "seen";
+                        continue;
+                    }
+                case 13: {
+                        if (wireType !== 1)
+                            break;
+                        message.tookMs = reader.double();
+                        message._tookMs = "tookMs";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return FencingRecord;
+    })();
+
+    quorate.OneShotRequest = (function() {
+
+        const OneShotRequest = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        OneShotRequest.prototype.move = null;
+        OneShotRequest.prototype.restart = null;
+        OneShotRequest.prototype.fence = null;
+
+        let $oneOfFields;
+
+        $Object.defineProperty(OneShotRequest.prototype, "kind", {
+            get: $util.oneOfGetter($oneOfFields = ["move", "restart", "fence"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        OneShotRequest.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.move != null && $Object.hasOwnProperty.call(message, "move"))
+                $root.quorate.OneShotMove.encode(message.move, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.restart != null && $Object.hasOwnProperty.call(message, "restart"))
+                $root.quorate.OneShotRestart.encode(message.restart, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.fence != null && $Object.hasOwnProperty.call(message, "fence"))
+                $root.quorate.OneShotFence.encode(message.fence, writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        OneShotRequest.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.OneShotRequest();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.move = $root.quorate.OneShotMove.decode(reader, reader.size(), $undefined, _depth + 1, message.move);
+                        message.kind = "move";
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.restart = $root.quorate.OneShotRestart.decode(reader, reader.size(), $undefined, _depth + 1, message.restart);
+                        message.kind = "restart";
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.fence = $root.quorate.OneShotFence.decode(reader, reader.size(), $undefined, _depth + 1, message.fence);
+                        message.kind = "fence";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return OneShotRequest;
+    })();
+
+    quorate.OneShotMove = (function() {
+
+        const OneShotMove = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        OneShotMove.prototype.resource = "";
+        OneShotMove.prototype.to = null;
+        OneShotMove.prototype.from = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(OneShotMove.prototype, "_to", {
+            get: $util.oneOfGetter($oneOfFields = ["to"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(OneShotMove.prototype, "_from", {
+            get: $util.oneOfGetter($oneOfFields = ["from"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        OneShotMove.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.resource != null && $Object.hasOwnProperty.call(message, "resource") && message.resource !== "")
+                writer.uint32(10).string(message.resource);
+            if (message.to != null && $Object.hasOwnProperty.call(message, "to"))
+                writer.uint32(18).string(message.to);
+            if (message.from != null && $Object.hasOwnProperty.call(message, "from"))
+                writer.uint32(26).string(message.from);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        OneShotMove.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.OneShotMove();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.resource = value;
+                        else
+                            delete message.resource;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.to = reader.stringVerify();
+                        message._to = "to";
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.from = reader.stringVerify();
+                        message._from = "from";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return OneShotMove;
+    })();
+
+    quorate.OneShotRestart = (function() {
+
+        const OneShotRestart = function (properties) {
+            this.after = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        OneShotRestart.prototype.resource = "";
+        OneShotRestart.prototype.after = $util.emptyArray;
+
+        OneShotRestart.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.resource != null && $Object.hasOwnProperty.call(message, "resource") && message.resource !== "")
+                writer.uint32(10).string(message.resource);
+            if (message.after != null && message.after.length)
+                for (let i = 0; i < message.after.length; ++i)
+                    $root.quorate.NumberEntry.encode(message.after[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        OneShotRestart.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.OneShotRestart();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.resource = value;
+                        else
+                            delete message.resource;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.after && message.after.length))
+                            message.after = [];
+                        message.after.push($root.quorate.NumberEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return OneShotRestart;
+    })();
+
+    quorate.OneShotFence = (function() {
+
+        const OneShotFence = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        OneShotFence.prototype.node = "";
+        OneShotFence.prototype.action = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(OneShotFence.prototype, "_action", {
+            get: $util.oneOfGetter($oneOfFields = ["action"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        OneShotFence.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
+                writer.uint32(10).string(message.node);
+            if (message.action != null && $Object.hasOwnProperty.call(message, "action"))
+                writer.uint32(16).int32(message.action);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        OneShotFence.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.OneShotFence();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.node = value;
+                        else
+                            delete message.node;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        message.action = reader.int32();
+                        message._action = "action";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return OneShotFence;
+    })();
+
+    quorate.RequestIds = (function() {
+
+        const RequestIds = function (properties) {
+            this.items = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        RequestIds.prototype.items = $util.emptyArray;
+
+        RequestIds.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.items != null && message.items.length)
+                for (let i = 0; i < message.items.length; ++i)
+                    writer.uint32(10).string(message.items[i]);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        RequestIds.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.RequestIds();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.items && message.items.length))
+                            message.items = [];
+                        message.items.push(reader.stringVerify());
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return RequestIds;
+    })();
+
+    quorate.EntryId = (function() {
+
+        const EntryId = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        EntryId.prototype.view = null;
+        EntryId.prototype.number = 0;
+
+        EntryId.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
+                $root.quorate.ViewId.encode(message.view, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.number != null && $Object.hasOwnProperty.call(message, "number") && !$Object.is(message.number, 0))
+                writer.uint32(17).double(message.number);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        EntryId.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.EntryId();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.view = $root.quorate.ViewId.decode(reader, reader.size(), $undefined, _depth + 1, message.view);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.number = value;
+                        else
+                            delete message.number;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return EntryId;
+    })();
+
+    quorate.JournalEntry = (function() {
+
+        const JournalEntry = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        JournalEntry.prototype.id = null;
+        JournalEntry.prototype.time = 0;
+        JournalEntry.prototype.node = "";
+        JournalEntry.prototype.cause = null;
+        JournalEntry.prototype.event = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(JournalEntry.prototype, "_cause", {
+            get: $util.oneOfGetter($oneOfFields = ["cause"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        JournalEntry.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
+                $root.quorate.EntryId.encode(message.id, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.time != null && $Object.hasOwnProperty.call(message, "time") && !$Object.is(message.time, 0))
+                writer.uint32(17).double(message.time);
+            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
+                writer.uint32(26).string(message.node);
+            if (message.cause != null && $Object.hasOwnProperty.call(message, "cause"))
+                $root.quorate.EntryId.encode(message.cause, writer.uint32(34).fork(), _depth + 1).ldelim();
+            if (message.event != null && $Object.hasOwnProperty.call(message, "event"))
+                $root.quorate.JournalEvent.encode(message.event, writer.uint32(42).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        JournalEntry.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.JournalEntry();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.id = $root.quorate.EntryId.decode(reader, reader.size(), $undefined, _depth + 1, message.id);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.time = value;
+                        else
+                            delete message.time;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.node = value;
+                        else
+                            delete message.node;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        message.cause = $root.quorate.EntryId.decode(reader, reader.size(), $undefined, _depth + 1, message.cause);
+                        message._cause = "cause";
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        message.event = $root.quorate.JournalEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.event);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return JournalEntry;
+    })();
+
+    quorate.JournalNote = (function() {
+
+        const JournalNote = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        JournalNote.prototype.time = 0;
+        JournalNote.prototype.node = "";
+        JournalNote.prototype.event = null;
+
+        JournalNote.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.time != null && $Object.hasOwnProperty.call(message, "time") && !$Object.is(message.time, 0))
+                writer.uint32(9).double(message.time);
+            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
+                writer.uint32(18).string(message.node);
+            if (message.event != null && $Object.hasOwnProperty.call(message, "event"))
+                $root.quorate.JournalEvent.encode(message.event, writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        JournalNote.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.JournalNote();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.time = value;
+                        else
+                            delete message.time;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.node = value;
+                        else
+                            delete message.node;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.event = $root.quorate.JournalEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.event);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return JournalNote;
+    })();
+
+    quorate.JournalSpan = (function() {
+
+        const JournalSpan = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        JournalSpan.prototype.view = null;
+        JournalSpan.prototype.first = 0;
+        JournalSpan.prototype.last = 0;
+
+        JournalSpan.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
+                $root.quorate.ViewId.encode(message.view, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.first != null && $Object.hasOwnProperty.call(message, "first") && !$Object.is(message.first, 0))
+                writer.uint32(17).double(message.first);
+            if (message.last != null && $Object.hasOwnProperty.call(message, "last") && !$Object.is(message.last, 0))
+                writer.uint32(25).double(message.last);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        JournalSpan.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.JournalSpan();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.view = $root.quorate.ViewId.decode(reader, reader.size(), $undefined, _depth + 1, message.view);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.first = value;
+                        else
+                            delete message.first;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.last = value;
+                        else
+                            delete message.last;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return JournalSpan;
+    })();
+
+    quorate.JournalEvent = (function() {
+
+        const JournalEvent = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        JournalEvent.prototype.view = null;
+        JournalEvent.prototype.quorum = null;
+        JournalEvent.prototype.decided = null;
+        JournalEvent.prototype.ordered = null;
+        JournalEvent.prototype.operation = null;
+        JournalEvent.prototype.transitionEnded = null;
+        JournalEvent.prototype.revision = null;
+        JournalEvent.prototype.fencing = null;
+        JournalEvent.prototype.command = null;
+        JournalEvent.prototype.stall = null;
+        JournalEvent.prototype.disk = null;
+        JournalEvent.prototype.link = null;
+        JournalEvent.prototype.stopping = null;
+        JournalEvent.prototype.awaited = null;
+        JournalEvent.prototype.repair = null;
+        JournalEvent.prototype.scheduler = null;
+        JournalEvent.prototype.fault = null;
+
+        let $oneOfFields;
+
+        $Object.defineProperty(JournalEvent.prototype, "kind", {
+            get: $util.oneOfGetter($oneOfFields = ["view", "quorum", "decided", "ordered", "operation", "transitionEnded", "revision", "fencing", "command", "stall", "disk", "link", "stopping", "awaited", "repair", "scheduler", "fault"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        JournalEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
+                $root.quorate.ViewEvent.encode(message.view, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.quorum != null && $Object.hasOwnProperty.call(message, "quorum"))
+                $root.quorate.QuorumEvent.encode(message.quorum, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.decided != null && $Object.hasOwnProperty.call(message, "decided"))
+                $root.quorate.DecidedEvent.encode(message.decided, writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.ordered != null && $Object.hasOwnProperty.call(message, "ordered"))
+                $root.quorate.OrderedEvent.encode(message.ordered, writer.uint32(34).fork(), _depth + 1).ldelim();
+            if (message.operation != null && $Object.hasOwnProperty.call(message, "operation"))
+                $root.quorate.OperationEvent.encode(message.operation, writer.uint32(42).fork(), _depth + 1).ldelim();
+            if (message.transitionEnded != null && $Object.hasOwnProperty.call(message, "transitionEnded"))
+                $root.quorate.TransitionEndedEvent.encode(message.transitionEnded, writer.uint32(50).fork(), _depth + 1).ldelim();
+            if (message.revision != null && $Object.hasOwnProperty.call(message, "revision"))
+                $root.quorate.RevisionEvent.encode(message.revision, writer.uint32(58).fork(), _depth + 1).ldelim();
+            if (message.fencing != null && $Object.hasOwnProperty.call(message, "fencing"))
+                $root.quorate.FencingEvent.encode(message.fencing, writer.uint32(66).fork(), _depth + 1).ldelim();
+            if (message.command != null && $Object.hasOwnProperty.call(message, "command"))
+                $root.quorate.CommandEvent.encode(message.command, writer.uint32(74).fork(), _depth + 1).ldelim();
+            if (message.stall != null && $Object.hasOwnProperty.call(message, "stall"))
+                $root.quorate.StallEvent.encode(message.stall, writer.uint32(82).fork(), _depth + 1).ldelim();
+            if (message.disk != null && $Object.hasOwnProperty.call(message, "disk"))
+                $root.quorate.DiskEvent.encode(message.disk, writer.uint32(90).fork(), _depth + 1).ldelim();
+            if (message.link != null && $Object.hasOwnProperty.call(message, "link"))
+                $root.quorate.LinkEvent.encode(message.link, writer.uint32(98).fork(), _depth + 1).ldelim();
+            if (message.stopping != null && $Object.hasOwnProperty.call(message, "stopping"))
+                $root.quorate.StoppingEvent.encode(message.stopping, writer.uint32(106).fork(), _depth + 1).ldelim();
+            if (message.awaited != null && $Object.hasOwnProperty.call(message, "awaited"))
+                $root.quorate.AwaitedEvent.encode(message.awaited, writer.uint32(114).fork(), _depth + 1).ldelim();
+            if (message.repair != null && $Object.hasOwnProperty.call(message, "repair"))
+                $root.quorate.RepairEvent.encode(message.repair, writer.uint32(122).fork(), _depth + 1).ldelim();
+            if (message.fault != null && $Object.hasOwnProperty.call(message, "fault"))
+                $root.quorate.FaultEvent.encode(message.fault, writer.uint32(162).fork(), _depth + 1).ldelim();
+            if (message.scheduler != null && $Object.hasOwnProperty.call(message, "scheduler"))
+                $root.quorate.SchedulerHealth.encode(message.scheduler, writer.uint32(210).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        JournalEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.JournalEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.view = $root.quorate.ViewEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.view);
+                        message.kind = "view";
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.quorum = $root.quorate.QuorumEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.quorum);
+                        message.kind = "quorum";
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.decided = $root.quorate.DecidedEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.decided);
+                        message.kind = "decided";
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        message.ordered = $root.quorate.OrderedEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.ordered);
+                        message.kind = "ordered";
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        message.operation = $root.quorate.OperationEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.operation);
+                        message.kind = "operation";
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        message.transitionEnded = $root.quorate.TransitionEndedEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.transitionEnded);
+                        message.kind = "transitionEnded";
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 2)
+                            break;
+                        message.revision = $root.quorate.RevisionEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.revision);
+                        message.kind = "revision";
+                        continue;
+                    }
+                case 8: {
+                        if (wireType !== 2)
+                            break;
+                        message.fencing = $root.quorate.FencingEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.fencing);
+                        message.kind = "fencing";
+                        continue;
+                    }
+                case 9: {
+                        if (wireType !== 2)
+                            break;
+                        message.command = $root.quorate.CommandEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.command);
+                        message.kind = "command";
+                        continue;
+                    }
+                case 10: {
+                        if (wireType !== 2)
+                            break;
+                        message.stall = $root.quorate.StallEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.stall);
+                        message.kind = "stall";
+                        continue;
+                    }
+                case 11: {
+                        if (wireType !== 2)
+                            break;
+                        message.disk = $root.quorate.DiskEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.disk);
+                        message.kind = "disk";
+                        continue;
+                    }
+                case 12: {
+                        if (wireType !== 2)
+                            break;
+                        message.link = $root.quorate.LinkEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.link);
+                        message.kind = "link";
+                        continue;
+                    }
+                case 13: {
+                        if (wireType !== 2)
+                            break;
+                        message.stopping = $root.quorate.StoppingEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.stopping);
+                        message.kind = "stopping";
+                        continue;
+                    }
+                case 14: {
+                        if (wireType !== 2)
+                            break;
+                        message.awaited = $root.quorate.AwaitedEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.awaited);
+                        message.kind = "awaited";
+                        continue;
+                    }
+                case 15: {
+                        if (wireType !== 2)
+                            break;
+                        message.repair = $root.quorate.RepairEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.repair);
+                        message.kind = "repair";
+                        continue;
+                    }
+                case 26: {
+                        if (wireType !== 2)
+                            break;
+                        message.scheduler = $root.quorate.SchedulerHealth.decode(reader, reader.size(), $undefined, _depth + 1, message.scheduler);
+                        message.kind = "scheduler";
+                        continue;
+                    }
+                case 20: {
+                        if (wireType !== 2)
+                            break;
+                        message.fault = $root.quorate.FaultEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.fault);
+                        message.kind = "fault";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return JournalEvent;
+    })();
+
+    quorate.ViewEvent = (function() {
+
+        const ViewEvent = function (properties) {
+            this.members = [];
+            this.joined = [];
+            this.lost = [];
+            this.left = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        ViewEvent.prototype.members = $util.emptyArray;
+        ViewEvent.prototype.joined = $util.emptyArray;
+        ViewEvent.prototype.lost = $util.emptyArray;
+        ViewEvent.prototype.left = $util.emptyArray;
+
+        ViewEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.members != null && message.members.length)
+                for (let i = 0; i < message.members.length; ++i)
+                    writer.uint32(10).string(message.members[i]);
+            if (message.joined != null && message.joined.length)
+                for (let i = 0; i < message.joined.length; ++i)
+                    writer.uint32(18).string(message.joined[i]);
+            if (message.lost != null && message.lost.length)
+                for (let i = 0; i < message.lost.length; ++i)
+                    writer.uint32(26).string(message.lost[i]);
+            if (message.left != null && message.left.length)
+                for (let i = 0; i < message.left.length; ++i)
+                    writer.uint32(34).string(message.left[i]);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        ViewEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.ViewEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.members && message.members.length))
+                            message.members = [];
+                        message.members.push(reader.stringVerify());
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.joined && message.joined.length))
+                            message.joined = [];
+                        message.joined.push(reader.stringVerify());
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.lost && message.lost.length))
+                            message.lost = [];
+                        message.lost.push(reader.stringVerify());
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.left && message.left.length))
+                            message.left = [];
+                        message.left.push(reader.stringVerify());
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return ViewEvent;
+    })();
+
+    quorate.QuorumEvent = (function() {
+
+        const QuorumEvent = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        QuorumEvent.prototype.quorate = false;
+        QuorumEvent.prototype.note = "";
+
+        QuorumEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.quorate != null && $Object.hasOwnProperty.call(message, "quorate") && message.quorate !== false)
+                writer.uint32(8).bool(message.quorate);
+            if (message.note != null && $Object.hasOwnProperty.call(message, "note") && message.note !== "")
+                writer.uint32(18).string(message.note);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        QuorumEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.QuorumEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.quorate = value;
+                        else
+                            delete message.quorate;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.note = value;
+                        else
+                            delete message.note;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return QuorumEvent;
+    })();
+
+    quorate.DecidedEvent = (function() {
+
+        const DecidedEvent = function (properties) {
+            this.summary = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        DecidedEvent.prototype.transition = 0;
+        DecidedEvent.prototype.why = "";
+        DecidedEvent.prototype.summary = $util.emptyArray;
+        DecidedEvent.prototype.more = 0;
+
+        DecidedEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.transition != null && $Object.hasOwnProperty.call(message, "transition") && !$Object.is(message.transition, 0))
+                writer.uint32(9).double(message.transition);
+            if (message.why != null && $Object.hasOwnProperty.call(message, "why") && message.why !== "")
+                writer.uint32(18).string(message.why);
+            if (message.summary != null && message.summary.length)
+                for (let i = 0; i < message.summary.length; ++i)
+                    $root.quorate.SummaryLine.encode(message.summary[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.more != null && $Object.hasOwnProperty.call(message, "more") && !$Object.is(message.more, 0))
+                writer.uint32(33).double(message.more);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        DecidedEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.DecidedEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.transition = value;
+                        else
+                            delete message.transition;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.why = value;
+                        else
+                            delete message.why;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.summary && message.summary.length))
+                            message.summary = [];
+                        message.summary.push($root.quorate.SummaryLine.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.more = value;
+                        else
+                            delete message.more;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return DecidedEvent;
+    })();
+
+    quorate.Change = (function() {
+        const valuesById = $Object.create(null), values = $Object.create(valuesById);
+        values[valuesById[0] = "CHANGE_UNSPECIFIED"] = 0;
+        values[valuesById[1] = "CHANGE_FENCE"] = 1;
+        values[valuesById[2] = "CHANGE_START"] = 2;
+        values[valuesById[3] = "CHANGE_STOP"] = 3;
+        values[valuesById[4] = "CHANGE_MOVE"] = 4;
+        values[valuesById[5] = "CHANGE_RESTART"] = 5;
+        values[valuesById[6] = "CHANGE_RECOVER"] = 6;
+        values[valuesById[7] = "CHANGE_PROMOTE"] = 7;
+        values[valuesById[8] = "CHANGE_DEMOTE"] = 8;
+        values[valuesById[9] = "CHANGE_LEAVE"] = 9;
+        values[valuesById[10] = "CHANGE_MIGRATE"] = 10;
+        values[valuesById[11] = "CHANGE_RELOAD"] = 11;
+        values[valuesById[12] = "CHANGE_UNFENCE"] = 12;
+        return values;
+    })();
+
+    quorate.SummaryLine = (function() {
+
+        const SummaryLine = function (properties) {
+            this.because = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        SummaryLine.prototype.change = 0;
+        SummaryLine.prototype.subject = "";
+        SummaryLine.prototype.from = null;
+        SummaryLine.prototype.to = null;
+        SummaryLine.prototype.because = $util.emptyArray;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(SummaryLine.prototype, "_from", {
+            get: $util.oneOfGetter($oneOfFields = ["from"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(SummaryLine.prototype, "_to", {
+            get: $util.oneOfGetter($oneOfFields = ["to"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        SummaryLine.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.change != null && $Object.hasOwnProperty.call(message, "change") && message.change !== 0)
+                writer.uint32(8).int32(message.change);
+            if (message.subject != null && $Object.hasOwnProperty.call(message, "subject") && message.subject !== "")
+                writer.uint32(18).string(message.subject);
+            if (message.from != null && $Object.hasOwnProperty.call(message, "from"))
+                writer.uint32(26).string(message.from);
+            if (message.to != null && $Object.hasOwnProperty.call(message, "to"))
+                writer.uint32(34).string(message.to);
+            if (message.because != null && message.because.length)
+                for (let i = 0; i < message.because.length; ++i)
+                    $root.quorate.Reason.encode(message.because[i], writer.uint32(42).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        SummaryLine.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.SummaryLine();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.int32())
+                            message.change = value;
+                        else
+                            delete message.change;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.subject = value;
+                        else
+                            delete message.subject;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.from = reader.stringVerify();
+                        message._from = "from";
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        message.to = reader.stringVerify();
+                        message._to = "to";
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.because && message.because.length))
+                            message.because = [];
+                        message.because.push($root.quorate.Reason.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return SummaryLine;
+    })();
+
+    quorate.Reason = (function() {
+
+        const Reason = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Reason.prototype.highestScore = null;
+        Reason.prototype.nodeUnavailable = null;
+        Reason.prototype.constraint = null;
+        Reason.prototype.stickiness = null;
+        Reason.prototype.failures = null;
+        Reason.prototype.noNode = null;
+        Reason.prototype.operationFailed = null;
+        Reason.prototype.unclean = null;
+        Reason.prototype.option = null;
+        Reason.prototype.requested = null;
+        Reason.prototype.follows = null;
+        Reason.prototype.followed = null;
+        Reason.prototype.handsOff = null;
+        Reason.prototype.orphan = null;
+        Reason.prototype.enoughCopies = null;
+        Reason.prototype.nodeFull = null;
+        Reason.prototype.copyStays = null;
+        Reason.prototype.order = null;
+        Reason.prototype.severalActive = null;
+        Reason.prototype.parametersChanged = null;
+        Reason.prototype.interrupted = null;
+        Reason.prototype.waitsForFencing = null;
+        Reason.prototype.waitsForNode = null;
+        Reason.prototype.noQuorum = null;
+        Reason.prototype.noFenceDevice = null;
+        Reason.prototype.unknown = null;
+        Reason.prototype.unwatched = null;
+        Reason.prototype.notWanted = null;
+        Reason.prototype.alike = null;
+        Reason.prototype.onlyNode = null;
+        Reason.prototype.ticket = null;
+        Reason.prototype.nodeHealth = null;
+        Reason.prototype.shutdownLock = null;
+        Reason.prototype.notExclusive = null;
+        Reason.prototype.remoteNode = null;
+        Reason.prototype.noCapacity = null;
+        Reason.prototype.promotionScore = null;
+        Reason.prototype.promoted = null;
+        Reason.prototype.wouldReturn = null;
+        Reason.prototype.waitsForLease = null;
+
+        let $oneOfFields;
+
+        $Object.defineProperty(Reason.prototype, "kind", {
+            get: $util.oneOfGetter($oneOfFields = ["highestScore", "nodeUnavailable", "constraint", "stickiness", "failures", "noNode", "operationFailed", "unclean", "option", "requested", "follows", "followed", "handsOff", "orphan", "enoughCopies", "nodeFull", "copyStays", "order", "severalActive", "parametersChanged", "interrupted", "waitsForFencing", "waitsForNode", "noQuorum", "noFenceDevice", "unknown", "unwatched", "notWanted", "alike", "onlyNode", "ticket", "nodeHealth", "shutdownLock", "notExclusive", "remoteNode", "noCapacity", "promotionScore", "promoted", "wouldReturn", "waitsForLease"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        Reason.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.highestScore != null && $Object.hasOwnProperty.call(message, "highestScore"))
+                $root.quorate.ReasonDetails.encode(message.highestScore, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.nodeUnavailable != null && $Object.hasOwnProperty.call(message, "nodeUnavailable"))
+                $root.quorate.ReasonDetails.encode(message.nodeUnavailable, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.constraint != null && $Object.hasOwnProperty.call(message, "constraint"))
+                $root.quorate.ReasonDetails.encode(message.constraint, writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.stickiness != null && $Object.hasOwnProperty.call(message, "stickiness"))
+                $root.quorate.ReasonDetails.encode(message.stickiness, writer.uint32(34).fork(), _depth + 1).ldelim();
+            if (message.failures != null && $Object.hasOwnProperty.call(message, "failures"))
+                $root.quorate.ReasonDetails.encode(message.failures, writer.uint32(42).fork(), _depth + 1).ldelim();
+            if (message.noNode != null && $Object.hasOwnProperty.call(message, "noNode"))
+                $root.quorate.ReasonDetails.encode(message.noNode, writer.uint32(50).fork(), _depth + 1).ldelim();
+            if (message.operationFailed != null && $Object.hasOwnProperty.call(message, "operationFailed"))
+                $root.quorate.ReasonDetails.encode(message.operationFailed, writer.uint32(58).fork(), _depth + 1).ldelim();
+            if (message.unclean != null && $Object.hasOwnProperty.call(message, "unclean"))
+                $root.quorate.ReasonDetails.encode(message.unclean, writer.uint32(66).fork(), _depth + 1).ldelim();
+            if (message.option != null && $Object.hasOwnProperty.call(message, "option"))
+                $root.quorate.ReasonDetails.encode(message.option, writer.uint32(74).fork(), _depth + 1).ldelim();
+            if (message.requested != null && $Object.hasOwnProperty.call(message, "requested"))
+                $root.quorate.ReasonDetails.encode(message.requested, writer.uint32(82).fork(), _depth + 1).ldelim();
+            if (message.follows != null && $Object.hasOwnProperty.call(message, "follows"))
+                $root.quorate.ReasonDetails.encode(message.follows, writer.uint32(90).fork(), _depth + 1).ldelim();
+            if (message.followed != null && $Object.hasOwnProperty.call(message, "followed"))
+                $root.quorate.ReasonDetails.encode(message.followed, writer.uint32(98).fork(), _depth + 1).ldelim();
+            if (message.handsOff != null && $Object.hasOwnProperty.call(message, "handsOff"))
+                $root.quorate.ReasonDetails.encode(message.handsOff, writer.uint32(106).fork(), _depth + 1).ldelim();
+            if (message.orphan != null && $Object.hasOwnProperty.call(message, "orphan"))
+                $root.quorate.ReasonDetails.encode(message.orphan, writer.uint32(114).fork(), _depth + 1).ldelim();
+            if (message.enoughCopies != null && $Object.hasOwnProperty.call(message, "enoughCopies"))
+                $root.quorate.ReasonDetails.encode(message.enoughCopies, writer.uint32(122).fork(), _depth + 1).ldelim();
+            if (message.nodeFull != null && $Object.hasOwnProperty.call(message, "nodeFull"))
+                $root.quorate.ReasonDetails.encode(message.nodeFull, writer.uint32(130).fork(), _depth + 1).ldelim();
+            if (message.copyStays != null && $Object.hasOwnProperty.call(message, "copyStays"))
+                $root.quorate.ReasonDetails.encode(message.copyStays, writer.uint32(138).fork(), _depth + 1).ldelim();
+            if (message.order != null && $Object.hasOwnProperty.call(message, "order"))
+                $root.quorate.ReasonDetails.encode(message.order, writer.uint32(146).fork(), _depth + 1).ldelim();
+            if (message.severalActive != null && $Object.hasOwnProperty.call(message, "severalActive"))
+                $root.quorate.ReasonDetails.encode(message.severalActive, writer.uint32(154).fork(), _depth + 1).ldelim();
+            if (message.parametersChanged != null && $Object.hasOwnProperty.call(message, "parametersChanged"))
+                $root.quorate.ReasonDetails.encode(message.parametersChanged, writer.uint32(162).fork(), _depth + 1).ldelim();
+            if (message.interrupted != null && $Object.hasOwnProperty.call(message, "interrupted"))
+                $root.quorate.ReasonDetails.encode(message.interrupted, writer.uint32(170).fork(), _depth + 1).ldelim();
+            if (message.waitsForFencing != null && $Object.hasOwnProperty.call(message, "waitsForFencing"))
+                $root.quorate.ReasonDetails.encode(message.waitsForFencing, writer.uint32(178).fork(), _depth + 1).ldelim();
+            if (message.waitsForNode != null && $Object.hasOwnProperty.call(message, "waitsForNode"))
+                $root.quorate.ReasonDetails.encode(message.waitsForNode, writer.uint32(186).fork(), _depth + 1).ldelim();
+            if (message.noQuorum != null && $Object.hasOwnProperty.call(message, "noQuorum"))
+                $root.quorate.ReasonDetails.encode(message.noQuorum, writer.uint32(194).fork(), _depth + 1).ldelim();
+            if (message.noFenceDevice != null && $Object.hasOwnProperty.call(message, "noFenceDevice"))
+                $root.quorate.ReasonDetails.encode(message.noFenceDevice, writer.uint32(202).fork(), _depth + 1).ldelim();
+            if (message.unknown != null && $Object.hasOwnProperty.call(message, "unknown"))
+                $root.quorate.ReasonDetails.encode(message.unknown, writer.uint32(210).fork(), _depth + 1).ldelim();
+            if (message.unwatched != null && $Object.hasOwnProperty.call(message, "unwatched"))
+                $root.quorate.ReasonDetails.encode(message.unwatched, writer.uint32(218).fork(), _depth + 1).ldelim();
+            if (message.notWanted != null && $Object.hasOwnProperty.call(message, "notWanted"))
+                $root.quorate.ReasonDetails.encode(message.notWanted, writer.uint32(226).fork(), _depth + 1).ldelim();
+            if (message.alike != null && $Object.hasOwnProperty.call(message, "alike"))
+                $root.quorate.ReasonDetails.encode(message.alike, writer.uint32(234).fork(), _depth + 1).ldelim();
+            if (message.onlyNode != null && $Object.hasOwnProperty.call(message, "onlyNode"))
+                $root.quorate.ReasonDetails.encode(message.onlyNode, writer.uint32(242).fork(), _depth + 1).ldelim();
+            if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket"))
+                $root.quorate.ReasonDetails.encode(message.ticket, writer.uint32(250).fork(), _depth + 1).ldelim();
+            if (message.nodeHealth != null && $Object.hasOwnProperty.call(message, "nodeHealth"))
+                $root.quorate.ReasonDetails.encode(message.nodeHealth, writer.uint32(258).fork(), _depth + 1).ldelim();
+            if (message.shutdownLock != null && $Object.hasOwnProperty.call(message, "shutdownLock"))
+                $root.quorate.ReasonDetails.encode(message.shutdownLock, writer.uint32(266).fork(), _depth + 1).ldelim();
+            if (message.notExclusive != null && $Object.hasOwnProperty.call(message, "notExclusive"))
+                $root.quorate.ReasonDetails.encode(message.notExclusive, writer.uint32(274).fork(), _depth + 1).ldelim();
+            if (message.remoteNode != null && $Object.hasOwnProperty.call(message, "remoteNode"))
+                $root.quorate.ReasonDetails.encode(message.remoteNode, writer.uint32(282).fork(), _depth + 1).ldelim();
+            if (message.noCapacity != null && $Object.hasOwnProperty.call(message, "noCapacity"))
+                $root.quorate.ReasonDetails.encode(message.noCapacity, writer.uint32(290).fork(), _depth + 1).ldelim();
+            if (message.promotionScore != null && $Object.hasOwnProperty.call(message, "promotionScore"))
+                $root.quorate.ReasonDetails.encode(message.promotionScore, writer.uint32(298).fork(), _depth + 1).ldelim();
+            if (message.promoted != null && $Object.hasOwnProperty.call(message, "promoted"))
+                $root.quorate.ReasonDetails.encode(message.promoted, writer.uint32(306).fork(), _depth + 1).ldelim();
+            if (message.wouldReturn != null && $Object.hasOwnProperty.call(message, "wouldReturn"))
+                $root.quorate.ReasonDetails.encode(message.wouldReturn, writer.uint32(314).fork(), _depth + 1).ldelim();
+            if (message.waitsForLease != null && $Object.hasOwnProperty.call(message, "waitsForLease"))
+                $root.quorate.ReasonDetails.encode(message.waitsForLease, writer.uint32(322).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Reason.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.Reason();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.highestScore = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.highestScore);
+                        message.kind = "highestScore";
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.nodeUnavailable = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.nodeUnavailable);
+                        message.kind = "nodeUnavailable";
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.constraint = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.constraint);
+                        message.kind = "constraint";
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        message.stickiness = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.stickiness);
+                        message.kind = "stickiness";
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        message.failures = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.failures);
+                        message.kind = "failures";
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        message.noNode = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.noNode);
+                        message.kind = "noNode";
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 2)
+                            break;
+                        message.operationFailed = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.operationFailed);
+                        message.kind = "operationFailed";
+                        continue;
+                    }
+                case 8: {
+                        if (wireType !== 2)
+                            break;
+                        message.unclean = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.unclean);
+                        message.kind = "unclean";
+                        continue;
+                    }
+                case 9: {
+                        if (wireType !== 2)
+                            break;
+                        message.option = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.option);
+                        message.kind = "option";
+                        continue;
+                    }
+                case 10: {
+                        if (wireType !== 2)
+                            break;
+                        message.requested = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.requested);
+                        message.kind = "requested";
+                        continue;
+                    }
+                case 11: {
+                        if (wireType !== 2)
+                            break;
+                        message.follows = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.follows);
+                        message.kind = "follows";
+                        continue;
+                    }
+                case 12: {
+                        if (wireType !== 2)
+                            break;
+                        message.followed = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.followed);
+                        message.kind = "followed";
+                        continue;
+                    }
+                case 13: {
+                        if (wireType !== 2)
+                            break;
+                        message.handsOff = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.handsOff);
+                        message.kind = "handsOff";
+                        continue;
+                    }
+                case 14: {
+                        if (wireType !== 2)
+                            break;
+                        message.orphan = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.orphan);
+                        message.kind = "orphan";
+                        continue;
+                    }
+                case 15: {
+                        if (wireType !== 2)
+                            break;
+                        message.enoughCopies = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.enoughCopies);
+                        message.kind = "enoughCopies";
+                        continue;
+                    }
+                case 16: {
+                        if (wireType !== 2)
+                            break;
+                        message.nodeFull = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.nodeFull);
+                        message.kind = "nodeFull";
+                        continue;
+                    }
+                case 17: {
+                        if (wireType !== 2)
+                            break;
+                        message.copyStays = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.copyStays);
+                        message.kind = "copyStays";
+                        continue;
+                    }
+                case 18: {
+                        if (wireType !== 2)
+                            break;
+                        message.order = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.order);
+                        message.kind = "order";
+                        continue;
+                    }
+                case 19: {
+                        if (wireType !== 2)
+                            break;
+                        message.severalActive = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.severalActive);
+                        message.kind = "severalActive";
+                        continue;
+                    }
+                case 20: {
+                        if (wireType !== 2)
+                            break;
+                        message.parametersChanged = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.parametersChanged);
+                        message.kind = "parametersChanged";
+                        continue;
+                    }
+                case 21: {
+                        if (wireType !== 2)
+                            break;
+                        message.interrupted = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.interrupted);
+                        message.kind = "interrupted";
+                        continue;
+                    }
+                case 22: {
+                        if (wireType !== 2)
+                            break;
+                        message.waitsForFencing = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.waitsForFencing);
+                        message.kind = "waitsForFencing";
+                        continue;
+                    }
+                case 23: {
+                        if (wireType !== 2)
+                            break;
+                        message.waitsForNode = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.waitsForNode);
+                        message.kind = "waitsForNode";
+                        continue;
+                    }
+                case 24: {
+                        if (wireType !== 2)
+                            break;
+                        message.noQuorum = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.noQuorum);
+                        message.kind = "noQuorum";
+                        continue;
+                    }
+                case 25: {
+                        if (wireType !== 2)
+                            break;
+                        message.noFenceDevice = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.noFenceDevice);
+                        message.kind = "noFenceDevice";
+                        continue;
+                    }
+                case 26: {
+                        if (wireType !== 2)
+                            break;
+                        message.unknown = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.unknown);
+                        message.kind = "unknown";
+                        continue;
+                    }
+                case 27: {
+                        if (wireType !== 2)
+                            break;
+                        message.unwatched = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.unwatched);
+                        message.kind = "unwatched";
+                        continue;
+                    }
+                case 28: {
+                        if (wireType !== 2)
+                            break;
+                        message.notWanted = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.notWanted);
+                        message.kind = "notWanted";
+                        continue;
+                    }
+                case 29: {
+                        if (wireType !== 2)
+                            break;
+                        message.alike = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.alike);
+                        message.kind = "alike";
+                        continue;
+                    }
+                case 30: {
+                        if (wireType !== 2)
+                            break;
+                        message.onlyNode = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.onlyNode);
+                        message.kind = "onlyNode";
+                        continue;
+                    }
+                case 31: {
+                        if (wireType !== 2)
+                            break;
+                        message.ticket = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.ticket);
+                        message.kind = "ticket";
+                        continue;
+                    }
+                case 32: {
+                        if (wireType !== 2)
+                            break;
+                        message.nodeHealth = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.nodeHealth);
+                        message.kind = "nodeHealth";
+                        continue;
+                    }
+                case 33: {
+                        if (wireType !== 2)
+                            break;
+                        message.shutdownLock = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.shutdownLock);
+                        message.kind = "shutdownLock";
+                        continue;
+                    }
+                case 34: {
+                        if (wireType !== 2)
+                            break;
+                        message.notExclusive = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.notExclusive);
+                        message.kind = "notExclusive";
+                        continue;
+                    }
+                case 35: {
+                        if (wireType !== 2)
+                            break;
+                        message.remoteNode = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.remoteNode);
+                        message.kind = "remoteNode";
+                        continue;
+                    }
+                case 36: {
+                        if (wireType !== 2)
+                            break;
+                        message.noCapacity = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.noCapacity);
+                        message.kind = "noCapacity";
+                        continue;
+                    }
+                case 37: {
+                        if (wireType !== 2)
+                            break;
+                        message.promotionScore = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.promotionScore);
+                        message.kind = "promotionScore";
+                        continue;
+                    }
+                case 38: {
+                        if (wireType !== 2)
+                            break;
+                        message.promoted = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.promoted);
+                        message.kind = "promoted";
+                        continue;
+                    }
+                case 39: {
+                        if (wireType !== 2)
+                            break;
+                        message.wouldReturn = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.wouldReturn);
+                        message.kind = "wouldReturn";
+                        continue;
+                    }
+                case 40: {
+                        if (wireType !== 2)
+                            break;
+                        message.waitsForLease = $root.quorate.ReasonDetails.decode(reader, reader.size(), $undefined, _depth + 1, message.waitsForLease);
+                        message.kind = "waitsForLease";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Reason;
+    })();
+
+    quorate.ReasonDetails = (function() {
+
+        const ReasonDetails = function (properties) {
+            this.nodes = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        ReasonDetails.prototype.node = "";
+        ReasonDetails.prototype.resource = "";
+        ReasonDetails.prototype.id = "";
+        ReasonDetails.prototype.why = "";
+        ReasonDetails.prototype.what = "";
+        ReasonDetails.prototype.operation = "";
+        ReasonDetails.prototype.word = "";
+        ReasonDetails.prototype.option = "";
+        ReasonDetails.prototype.value = "";
+        ReasonDetails.prototype.policy = "";
+        ReasonDetails.prototype.score = 0;
+        ReasonDetails.prototype.count = 0;
+        ReasonDetails.prototype.threshold = 0;
+        ReasonDetails.prototype.max = 0;
+        ReasonDetails.prototype.nodes = $util.emptyArray;
+        ReasonDetails.prototype.ticket = "";
+
+        ReasonDetails.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
+                writer.uint32(10).string(message.node);
+            if (message.resource != null && $Object.hasOwnProperty.call(message, "resource") && message.resource !== "")
+                writer.uint32(18).string(message.resource);
+            if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                writer.uint32(26).string(message.id);
+            if (message.why != null && $Object.hasOwnProperty.call(message, "why") && message.why !== "")
+                writer.uint32(34).string(message.why);
+            if (message.what != null && $Object.hasOwnProperty.call(message, "what") && message.what !== "")
+                writer.uint32(42).string(message.what);
+            if (message.operation != null && $Object.hasOwnProperty.call(message, "operation") && message.operation !== "")
+                writer.uint32(50).string(message.operation);
+            if (message.word != null && $Object.hasOwnProperty.call(message, "word") && message.word !== "")
+                writer.uint32(58).string(message.word);
+            if (message.option != null && $Object.hasOwnProperty.call(message, "option") && message.option !== "")
+                writer.uint32(66).string(message.option);
+            if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value !== "")
+                writer.uint32(74).string(message.value);
+            if (message.policy != null && $Object.hasOwnProperty.call(message, "policy") && message.policy !== "")
+                writer.uint32(82).string(message.policy);
+            if (message.score != null && $Object.hasOwnProperty.call(message, "score") && !$Object.is(message.score, 0))
+                writer.uint32(89).double(message.score);
+            if (message.count != null && $Object.hasOwnProperty.call(message, "count") && !$Object.is(message.count, 0))
+                writer.uint32(97).double(message.count);
+            if (message.threshold != null && $Object.hasOwnProperty.call(message, "threshold") && !$Object.is(message.threshold, 0))
+                writer.uint32(105).double(message.threshold);
+            if (message.max != null && $Object.hasOwnProperty.call(message, "max") && !$Object.is(message.max, 0))
+                writer.uint32(113).double(message.max);
+            if (message.nodes != null && message.nodes.length)
+                for (let i = 0; i < message.nodes.length; ++i)
+                    writer.uint32(122).string(message.nodes[i]);
+            if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket") && message.ticket !== "")
+                writer.uint32(130).string(message.ticket);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        ReasonDetails.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.ReasonDetails();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.node = value;
+                        else
+                            delete message.node;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.resource = value;
+                        else
+                            delete message.resource;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.id = value;
+                        else
+                            delete message.id;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.why = value;
+                        else
+                            delete message.why;
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.what = value;
+                        else
+                            delete message.what;
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.operation = value;
+                        else
+                            delete message.operation;
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.word = value;
+                        else
+                            delete message.word;
+                        continue;
+                    }
+                case 8: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.option = value;
+                        else
+                            delete message.option;
+                        continue;
+                    }
+                case 9: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.value = value;
+                        else
+                            delete message.value;
+                        continue;
+                    }
+                case 10: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.policy = value;
+                        else
+                            delete message.policy;
+                        continue;
+                    }
+                case 11: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.score = value;
+                        else
+                            delete message.score;
+                        continue;
+                    }
+                case 12: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.count = value;
+                        else
+                            delete message.count;
+                        continue;
+                    }
+                case 13: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.threshold = value;
+                        else
+                            delete message.threshold;
+                        continue;
+                    }
+                case 14: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.max = value;
+                        else
+                            delete message.max;
+                        continue;
+                    }
+                case 15: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.nodes && message.nodes.length))
+                            message.nodes = [];
+                        message.nodes.push(reader.stringVerify());
+                        continue;
+                    }
+                case 16: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.ticket = value;
+                        else
+                            delete message.ticket;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return ReasonDetails;
+    })();
+
+    quorate.OrderedEvent = (function() {
+
+        const OrderedEvent = function (properties) {
+            this.actions = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        OrderedEvent.prototype.actions = $util.emptyArray;
+
+        OrderedEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.actions != null && message.actions.length)
+                for (let i = 0; i < message.actions.length; ++i)
+                    $root.quorate.DispatchedAction.encode(message.actions[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        OrderedEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.OrderedEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.actions && message.actions.length))
+                            message.actions = [];
+                        message.actions.push($root.quorate.DispatchedAction.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return OrderedEvent;
+    })();
+
+    quorate.DispatchedAction = (function() {
+
+        const DispatchedAction = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        DispatchedAction.prototype.resource = "";
+        DispatchedAction.prototype.operation = "";
+        DispatchedAction.prototype.interval = 0;
+        DispatchedAction.prototype.node = "";
+
+        DispatchedAction.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.resource != null && $Object.hasOwnProperty.call(message, "resource") && message.resource !== "")
+                writer.uint32(10).string(message.resource);
+            if (message.operation != null && $Object.hasOwnProperty.call(message, "operation") && message.operation !== "")
+                writer.uint32(18).string(message.operation);
+            if (message.interval != null && $Object.hasOwnProperty.call(message, "interval") && !$Object.is(message.interval, 0))
+                writer.uint32(25).double(message.interval);
+            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
+                writer.uint32(34).string(message.node);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        DispatchedAction.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.DispatchedAction();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.resource = value;
+                        else
+                            delete message.resource;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.operation = value;
+                        else
+                            delete message.operation;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.interval = value;
+                        else
+                            delete message.interval;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.node = value;
+                        else
+                            delete message.node;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return DispatchedAction;
+    })();
+
+    quorate.OperationEvent = (function() {
+
+        const OperationEvent = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        OperationEvent.prototype.resource = "";
+        OperationEvent.prototype.operation = "";
+        OperationEvent.prototype.interval = 0;
+        OperationEvent.prototype.node = "";
+        OperationEvent.prototype.outcome = 0;
+        OperationEvent.prototype.rc = 0;
+        OperationEvent.prototype.expectedRc = 0;
+        OperationEvent.prototype.exitReason = "";
+        OperationEvent.prototype.execMs = 0;
+        OperationEvent.prototype.queueMs = 0;
+
+        OperationEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.resource != null && $Object.hasOwnProperty.call(message, "resource") && message.resource !== "")
+                writer.uint32(10).string(message.resource);
+            if (message.operation != null && $Object.hasOwnProperty.call(message, "operation") && message.operation !== "")
+                writer.uint32(18).string(message.operation);
+            if (message.interval != null && $Object.hasOwnProperty.call(message, "interval") && !$Object.is(message.interval, 0))
+                writer.uint32(25).double(message.interval);
+            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
+                writer.uint32(34).string(message.node);
+            if (message.outcome != null && $Object.hasOwnProperty.call(message, "outcome") && message.outcome !== 0)
+                writer.uint32(40).int32(message.outcome);
+            if (message.rc != null && $Object.hasOwnProperty.call(message, "rc") && !$Object.is(message.rc, 0))
+                writer.uint32(49).double(message.rc);
+            if (message.expectedRc != null && $Object.hasOwnProperty.call(message, "expectedRc") && !$Object.is(message.expectedRc, 0))
+                writer.uint32(57).double(message.expectedRc);
+            if (message.exitReason != null && $Object.hasOwnProperty.call(message, "exitReason") && message.exitReason !== "")
+                writer.uint32(66).string(message.exitReason);
+            if (message.execMs != null && $Object.hasOwnProperty.call(message, "execMs") && !$Object.is(message.execMs, 0))
+                writer.uint32(73).double(message.execMs);
+            if (message.queueMs != null && $Object.hasOwnProperty.call(message, "queueMs") && !$Object.is(message.queueMs, 0))
+                writer.uint32(81).double(message.queueMs);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        OperationEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.OperationEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.resource = value;
+                        else
+                            delete message.resource;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.operation = value;
+                        else
+                            delete message.operation;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.interval = value;
+                        else
+                            delete message.interval;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.node = value;
+                        else
+                            delete message.node;
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.int32())
+                            message.outcome = value;
+                        else
+                            delete message.outcome;
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.rc = value;
+                        else
+                            delete message.rc;
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.expectedRc = value;
+                        else
+                            delete message.expectedRc;
+                        continue;
+                    }
+                case 8: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.exitReason = value;
+                        else
+                            delete message.exitReason;
+                        continue;
+                    }
+                case 9: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.execMs = value;
+                        else
+                            delete message.execMs;
+                        continue;
+                    }
+                case 10: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.queueMs = value;
+                        else
+                            delete message.queueMs;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return OperationEvent;
+    })();
+
+    quorate.TransitionEnd = (function() {
+        const valuesById = $Object.create(null), values = $Object.create(valuesById);
+        values[valuesById[0] = "TRANSITION_END_UNSPECIFIED"] = 0;
+        values[valuesById[1] = "TRANSITION_END_COMPLETE"] = 1;
+        values[valuesById[2] = "TRANSITION_END_FAILED"] = 2;
+        values[valuesById[3] = "TRANSITION_END_STOPPED"] = 3;
+        return values;
+    })();
+
+    quorate.TransitionEndedEvent = (function() {
+
+        const TransitionEndedEvent = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        TransitionEndedEvent.prototype.transition = 0;
+        TransitionEndedEvent.prototype.how = 0;
+        TransitionEndedEvent.prototype.why = "";
+        TransitionEndedEvent.prototype.looks = 0;
+
+        TransitionEndedEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.transition != null && $Object.hasOwnProperty.call(message, "transition") && !$Object.is(message.transition, 0))
+                writer.uint32(9).double(message.transition);
+            if (message.how != null && $Object.hasOwnProperty.call(message, "how") && message.how !== 0)
+                writer.uint32(16).int32(message.how);
+            if (message.why != null && $Object.hasOwnProperty.call(message, "why") && message.why !== "")
+                writer.uint32(26).string(message.why);
+            if (message.looks != null && $Object.hasOwnProperty.call(message, "looks") && !$Object.is(message.looks, 0))
+                writer.uint32(33).double(message.looks);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        TransitionEndedEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.TransitionEndedEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.transition = value;
+                        else
+                            delete message.transition;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.int32())
+                            message.how = value;
+                        else
+                            delete message.how;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.why = value;
+                        else
+                            delete message.why;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.looks = value;
+                        else
+                            delete message.looks;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return TransitionEndedEvent;
+    })();
+
+    quorate.RevisionEvent = (function() {
+
+        const RevisionEvent = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        RevisionEvent.prototype.version = null;
+        RevisionEvent.prototype.author = "";
+        RevisionEvent.prototype.comment = "";
+        RevisionEvent.prototype.time = 0;
+        RevisionEvent.prototype.orphaned = false;
+
+        RevisionEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
+                $root.quorate.RevisionVersion.encode(message.version, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.author != null && $Object.hasOwnProperty.call(message, "author") && message.author !== "")
+                writer.uint32(18).string(message.author);
+            if (message.comment != null && $Object.hasOwnProperty.call(message, "comment") && message.comment !== "")
+                writer.uint32(26).string(message.comment);
+            if (message.time != null && $Object.hasOwnProperty.call(message, "time") && !$Object.is(message.time, 0))
+                writer.uint32(33).double(message.time);
+            if (message.orphaned != null && $Object.hasOwnProperty.call(message, "orphaned") && message.orphaned !== false)
+                writer.uint32(40).bool(message.orphaned);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        RevisionEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.RevisionEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.version = $root.quorate.RevisionVersion.decode(reader, reader.size(), $undefined, _depth + 1, message.version);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.author = value;
+                        else
+                            delete message.author;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.comment = value;
+                        else
+                            delete message.comment;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.time = value;
+                        else
+                            delete message.time;
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.orphaned = value;
+                        else
+                            delete message.orphaned;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return RevisionEvent;
+    })();
+
+    quorate.FencingEvent = (function() {
+
+        const FencingEvent = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        FencingEvent.prototype.record = null;
+
+        FencingEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.record != null && $Object.hasOwnProperty.call(message, "record"))
+                $root.quorate.FencingRecord.encode(message.record, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        FencingEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.FencingEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.record = $root.quorate.FencingRecord.decode(reader, reader.size(), $undefined, _depth + 1, message.record);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return FencingEvent;
+    })();
+
+    quorate.CommandEvent = (function() {
+
+        const CommandEvent = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        CommandEvent.prototype.author = "";
+        CommandEvent.prototype.command = null;
+        CommandEvent.prototype.refused = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(CommandEvent.prototype, "_refused", {
+            get: $util.oneOfGetter($oneOfFields = ["refused"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        CommandEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.author != null && $Object.hasOwnProperty.call(message, "author") && message.author !== "")
+                writer.uint32(10).string(message.author);
+            if (message.command != null && $Object.hasOwnProperty.call(message, "command"))
+                $root.quorate.CommandSummary.encode(message.command, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.refused != null && $Object.hasOwnProperty.call(message, "refused"))
+                $root.quorate.Refused.encode(message.refused, writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        CommandEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.CommandEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.author = value;
+                        else
+                            delete message.author;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.command = $root.quorate.CommandSummary.decode(reader, reader.size(), $undefined, _depth + 1, message.command);
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.refused = $root.quorate.Refused.decode(reader, reader.size(), $undefined, _depth + 1, message.refused);
+                        message._refused = "refused";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return CommandEvent;
+    })();
+
+    quorate.CommandSummary = (function() {
+
+        const CommandSummary = function (properties) {
+            this.names = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        CommandSummary.prototype.request = "";
+        CommandSummary.prototype.resource = null;
+        CommandSummary.prototype.node = null;
+        CommandSummary.prototype.to = null;
+        CommandSummary.prototype.from = null;
+        CommandSummary.prototype.names = $util.emptyArray;
+        CommandSummary.prototype.comment = "";
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(CommandSummary.prototype, "_resource", {
+            get: $util.oneOfGetter($oneOfFields = ["resource"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(CommandSummary.prototype, "_node", {
+            get: $util.oneOfGetter($oneOfFields = ["node"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(CommandSummary.prototype, "_to", {
+            get: $util.oneOfGetter($oneOfFields = ["to"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(CommandSummary.prototype, "_from", {
+            get: $util.oneOfGetter($oneOfFields = ["from"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        CommandSummary.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.request != null && $Object.hasOwnProperty.call(message, "request") && message.request !== "")
+                writer.uint32(10).string(message.request);
+            if (message.resource != null && $Object.hasOwnProperty.call(message, "resource"))
+                writer.uint32(18).string(message.resource);
+            if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
+                writer.uint32(26).string(message.node);
+            if (message.to != null && $Object.hasOwnProperty.call(message, "to"))
+                writer.uint32(34).string(message.to);
+            if (message.from != null && $Object.hasOwnProperty.call(message, "from"))
+                writer.uint32(42).string(message.from);
+            if (message.names != null && message.names.length)
+                for (let i = 0; i < message.names.length; ++i)
+                    writer.uint32(50).string(message.names[i]);
+            if (message.comment != null && $Object.hasOwnProperty.call(message, "comment") && message.comment !== "")
+                writer.uint32(58).string(message.comment);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        CommandSummary.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.CommandSummary();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.request = value;
+                        else
+                            delete message.request;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.resource = reader.stringVerify();
+                        message._resource = "resource";
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.node = reader.stringVerify();
+                        message._node = "node";
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        message.to = reader.stringVerify();
+                        message._to = "to";
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        message.from = reader.stringVerify();
+                        message._from = "from";
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.names && message.names.length))
+                            message.names = [];
+                        message.names.push(reader.stringVerify());
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.comment = value;
+                        else
+                            delete message.comment;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return CommandSummary;
+    })();
+
+    quorate.StallEvent = (function() {
+
+        const StallEvent = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        StallEvent.prototype.lateMs = 0;
+        StallEvent.prototype.tokenMs = 0;
+        StallEvent.prototype.suggestedTokenMs = 0;
+
+        StallEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.lateMs != null && $Object.hasOwnProperty.call(message, "lateMs") && !$Object.is(message.lateMs, 0))
+                writer.uint32(9).double(message.lateMs);
+            if (message.tokenMs != null && $Object.hasOwnProperty.call(message, "tokenMs") && !$Object.is(message.tokenMs, 0))
+                writer.uint32(17).double(message.tokenMs);
+            if (message.suggestedTokenMs != null && $Object.hasOwnProperty.call(message, "suggestedTokenMs") && !$Object.is(message.suggestedTokenMs, 0))
+                writer.uint32(25).double(message.suggestedTokenMs);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        StallEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.StallEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.lateMs = value;
+                        else
+                            delete message.lateMs;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.tokenMs = value;
+                        else
+                            delete message.tokenMs;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.suggestedTokenMs = value;
+                        else
+                            delete message.suggestedTokenMs;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return StallEvent;
+    })();
+
+    quorate.DiskComponent = (function() {
+        const valuesById = $Object.create(null), values = $Object.create(valuesById);
+        values[valuesById[0] = "DISK_COMPONENT_UNSPECIFIED"] = 0;
+        values[valuesById[1] = "DISK_COMPONENT_EPOCH"] = 1;
+        values[valuesById[2] = "DISK_COMPONENT_CONFIGURATION"] = 2;
+        values[valuesById[3] = "DISK_COMPONENT_JOURNAL"] = 3;
+        values[valuesById[4] = "DISK_COMPONENT_STATE"] = 4;
+        return values;
+    })();
+
+    quorate.DiskCondition = (function() {
+        const valuesById = $Object.create(null), values = $Object.create(valuesById);
+        values[valuesById[0] = "DISK_CONDITION_UNSPECIFIED"] = 0;
+        values[valuesById[1] = "DISK_CONDITION_DAMAGED"] = 1;
+        values[valuesById[2] = "DISK_CONDITION_REFUSES"] = 2;
+        values[valuesById[3] = "DISK_CONDITION_WORKS"] = 3;
+        return values;
+    })();
+
+    quorate.DiskEvent = (function() {
+
+        const DiskEvent = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        DiskEvent.prototype.what = 0;
+        DiskEvent.prototype.condition = 0;
+        DiskEvent.prototype.detail = "";
+
+        DiskEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.what != null && $Object.hasOwnProperty.call(message, "what") && message.what !== 0)
+                writer.uint32(8).int32(message.what);
+            if (message.condition != null && $Object.hasOwnProperty.call(message, "condition") && message.condition !== 0)
+                writer.uint32(16).int32(message.condition);
+            if (message.detail != null && $Object.hasOwnProperty.call(message, "detail") && message.detail !== "")
+                writer.uint32(26).string(message.detail);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        DiskEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.DiskEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.int32())
+                            message.what = value;
+                        else
+                            delete message.what;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.int32())
+                            message.condition = value;
+                        else
+                            delete message.condition;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.detail = value;
+                        else
+                            delete message.detail;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return DiskEvent;
+    })();
+
+    quorate.LinkEvent = (function() {
+
+        const LinkEvent = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        LinkEvent.prototype.peer = "";
+        LinkEvent.prototype.link = 0;
+        LinkEvent.prototype.up = false;
+
+        LinkEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.peer != null && $Object.hasOwnProperty.call(message, "peer") && message.peer !== "")
+                writer.uint32(10).string(message.peer);
+            if (message.link != null && $Object.hasOwnProperty.call(message, "link") && !$Object.is(message.link, 0))
+                writer.uint32(17).double(message.link);
+            if (message.up != null && $Object.hasOwnProperty.call(message, "up") && message.up !== false)
+                writer.uint32(24).bool(message.up);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        LinkEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.LinkEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.peer = value;
+                        else
+                            delete message.peer;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.link = value;
+                        else
+                            delete message.link;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.up = value;
+                        else
+                            delete message.up;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return LinkEvent;
+    })();
+
+    quorate.StoppingEvent = (function() {
+
+        const StoppingEvent = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        StoppingEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        StoppingEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.StoppingEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                reader.skipType(tag & 7, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return StoppingEvent;
+    })();
+
+    quorate.FaultEvent = (function() {
+
+        const FaultEvent = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        FaultEvent.prototype.peer = "";
+        FaultEvent.prototype.message = "";
+
+        FaultEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.peer != null && $Object.hasOwnProperty.call(message, "peer") && message.peer !== "")
+                writer.uint32(10).string(message.peer);
+            if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                writer.uint32(18).string(message.message);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        FaultEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.FaultEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.peer = value;
+                        else
+                            delete message.peer;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.message = value;
+                        else
+                            delete message.message;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return FaultEvent;
+    })();
+
+    quorate.AwaitedEvent = (function() {
+
+        const AwaitedEvent = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        AwaitedEvent.prototype.peer = "";
+        AwaitedEvent.prototype.forMs = 0;
+
+        AwaitedEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.peer != null && $Object.hasOwnProperty.call(message, "peer") && message.peer !== "")
+                writer.uint32(10).string(message.peer);
+            if (message.forMs != null && $Object.hasOwnProperty.call(message, "forMs") && !$Object.is(message.forMs, 0))
+                writer.uint32(17).double(message.forMs);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        AwaitedEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.AwaitedEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.peer = value;
+                        else
+                            delete message.peer;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.forMs = value;
+                        else
+                            delete message.forMs;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return AwaitedEvent;
+    })();
+
+    quorate.RepairEvent = (function() {
+
+        const RepairEvent = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        RepairEvent.prototype.resource = "";
+        RepairEvent.prototype.what = "";
+        RepairEvent.prototype.how = 0;
+        RepairEvent.prototype.why = "";
+        RepairEvent.prototype.tookMs = 0;
+
+        RepairEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.resource != null && $Object.hasOwnProperty.call(message, "resource") && message.resource !== "")
+                writer.uint32(10).string(message.resource);
+            if (message.what != null && $Object.hasOwnProperty.call(message, "what") && message.what !== "")
+                writer.uint32(18).string(message.what);
+            if (message.how != null && $Object.hasOwnProperty.call(message, "how") && message.how !== 0)
+                writer.uint32(24).int32(message.how);
+            if (message.why != null && $Object.hasOwnProperty.call(message, "why") && message.why !== "")
+                writer.uint32(34).string(message.why);
+            if (message.tookMs != null && $Object.hasOwnProperty.call(message, "tookMs") && !$Object.is(message.tookMs, 0))
+                writer.uint32(41).double(message.tookMs);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        RepairEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.RepairEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.resource = value;
+                        else
+                            delete message.resource;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.what = value;
+                        else
+                            delete message.what;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.int32())
+                            message.how = value;
+                        else
+                            delete message.how;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.why = value;
+                        else
+                            delete message.why;
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.tookMs = value;
+                        else
+                            delete message.tookMs;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return RepairEvent;
+    })();
+
+    quorate.RepairOutcome = (function() {
+        const valuesById = $Object.create(null), values = $Object.create(valuesById);
+        values[valuesById[0] = "REPAIR_OUTCOME_UNSPECIFIED"] = 0;
+        values[valuesById[1] = "REPAIR_OUTCOME_REPAIRED"] = 1;
+        values[valuesById[2] = "REPAIR_OUTCOME_FAILED"] = 2;
+        values[valuesById[3] = "REPAIR_OUTCOME_LEFT"] = 3;
+        return values;
     })();
 
     quorate.Heartbeat = (function() {

@@ -14,9 +14,9 @@ import { createConnection, type Socket } from "node:net";
 import { userInfo } from "node:os";
 import { dirname, join } from "node:path";
 import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
-import { clientFrameCodec, serverFrameCodec } from "../wire/codec.js";
 import { type ClientFrame, PROOFS_DIRECTORIES, PROTOCOL, type ServerFrame } from "../wire/frames.js";
 import { FrameReader, frame } from "../wire/framing.js";
+import { clientFrameCodec, serverFrameCodec } from "../wire/message-codecs.js";
 
 export const DEFAULT_SOCKET = "/run/quorate/quorated.sock";
 export const READ_ONLY_SOCKET_NAME = "quorated.ro.sock";

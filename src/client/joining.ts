@@ -10,14 +10,14 @@ import { once } from "node:events";
 import { connect, type TLSSocket } from "node:tls";
 import type { Guest } from "../core/joining/admission.js";
 import { NEW_TOKEN_HINT } from "../core/joining/tokens.js";
-import { joinFrameCodec } from "../wire/codec.js";
+import type { JoinFrame, JoinToken } from "../wire/codecs/join.js";
 import { firstFrame } from "../wire/first-frame.js";
 import { PROTOCOL } from "../wire/frames.js";
 import { frame } from "../wire/framing.js";
-import type { JoinFrame, JoinToken } from "../wire/join-shapes.js";
+import { joinFrameCodec } from "../wire/message-codecs.js";
 import { GUEST, pskClientAs } from "../wire/psk.js";
 
-export type { JoinToken, Welcome } from "../wire/join-shapes.js";
+export type { JoinToken, Welcome } from "../wire/codecs/join.js";
 export { readJoinToken } from "../wire/join-token.js";
 export { keyId } from "../wire/psk.js";
 

@@ -1,10 +1,10 @@
 /** The production codec inside the simulator: a receiver gets what it would decode from the sender's bytes. */
 import type { Request, Response } from "../core/protocol/client-api.js";
-import { type Codec, clientFrameCodec, serverFrameCodec } from "../wire/codec.js";
+import { clientFrameCodec, type MessageCodec, serverFrameCodec } from "../wire/message-codecs.js";
 import { Violation } from "./violation.js";
 
 /** Encodes and decodes a value. Throws a Violation if the receiver would reject it. */
-export function transmit<T>(codec: Codec<T>, value: T): T {
+export function transmit<T>(codec: MessageCodec<T>, value: T): T {
   const decoded = codec.decode(codec.encode(value));
   if (!decoded.ok) throw new Violation("every message can be decoded", { reason: decoded.reason, value });
   return decoded.value;

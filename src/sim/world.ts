@@ -23,7 +23,7 @@ import { runSchedulerJob } from "../core/planner/scheduler-job.js";
 import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
 import type { DiskRecord, NodeEffect, NodeInput, NodeSettings, WatchdogAct } from "../core/protocol/host-io.js";
 import type { PeerMessage } from "../core/protocol/peer-messages.js";
-import { heartbeatCodec, peerMessageCodec } from "../wire/codec.js";
+import { heartbeatCodec, peerMessageCodec } from "../wire/message-codecs.js";
 import { runClient } from "./client.js";
 import { Disk } from "./disk.js";
 import { EventQueue } from "./event-queue.js";

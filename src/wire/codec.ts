@@ -1,68 +1,263 @@
 /**
- * Bytes and back, for each kind of thing that travels. Writing is exact: reading what was written gives an equal value.
- * Reading never throws: it gives the value or the reason for its refusal, and the caller says where it came from.
+ * Codec combinators. A codec converts between a type of src/core and the object form of its protobuf message, and
+ * validates while decoding.
+ *
+ * The generated protobuf types are not enough, because protobuf has neither required fields nor discriminated unions. A
+ * codec must name every field of its type, so a field that is added to the type but not to the codec does not compile.
+ * The round-trip tests find a field that is missing from proto/.
+ *
+ * Decoding either returns a complete value or throws `DecodeError`. It copies, so generated objects never reach the core.
  */
-import protobuf from "protobufjs/minimal.js";
-import { quorate } from "#messages";
-import type { Heartbeat } from "../core/membership/heartbeat.js";
-import type { PeerMessage } from "../core/protocol/peer-messages.js";
-import { type ClientFrame, clientFrame, type PeerFrame, peerFrame, type ServerFrame, serverFrame } from "./frames.js";
-import { type JoinFrame, type JoinToken, joinFrame, joinToken } from "./join-shapes.js";
-import { heartbeat, peerMessage } from "./peer-shapes.js";
-import { DecodeError, type Shape } from "./shape.js";
-import { type WitnessFrame, witnessFrame } from "./witness-shapes.js";
 
-// Strict shapes need to see unknown fields in order to refuse them.
-protobuf.Reader.discardUnknown = false;
+/** The message starts with the path of the invalid field, for example `refuse.view.node: `. */
+export class DecodeError extends Error {
+  private path = "";
 
-export type Decoded<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly code: "not-protobuf" | "not-acceptable"; readonly reason: string };
+  constructor(private readonly problem: string) {
+    super(problem);
+    this.name = "DecodeError";
+  }
+
+  /** Prepends `field` to the path. */
+  within(field: string): this {
+    this.path = this.path ? `${field}.${this.path}` : field;
+    this.message = `${this.path}: ${this.problem}`;
+    return this;
+  }
+}
 
 export interface Codec<T> {
-  readonly encode: (value: T) => Uint8Array;
-  readonly decode: (bytes: Uint8Array) => Decoded<T>;
+  readonly toWire: (value: T) => unknown;
+  readonly fromWire: (wire: unknown) => T;
 }
 
-export const heartbeatCodec: Codec<Heartbeat> = codec(quorate.Heartbeat, heartbeat);
-export const peerMessageCodec: Codec<PeerMessage> = codec(quorate.PeerMessage, peerMessage);
-export const peerFrameCodec: Codec<PeerFrame> = codec(quorate.PeerFrame, peerFrame);
-export const clientFrameCodec: Codec<ClientFrame> = codec(quorate.ClientFrame, clientFrame);
-export const serverFrameCodec: Codec<ServerFrame> = codec(quorate.ServerFrame, serverFrame);
-export const witnessFrameCodec: Codec<WitnessFrame> = codec(quorate.WitnessFrame, witnessFrame);
-export const joinFrameCodec: Codec<JoinFrame> = codec(quorate.JoinFrame, joinFrame);
-export const joinTokenCodec: Codec<JoinToken> = codec(quorate.JoinToken, joinToken);
+export type Fields<T> = { readonly [K in keyof T]-?: Codec<T[K]> };
+type WireObject = Readonly<Record<string, unknown>>;
 
-/** The generated code of one message type; its argument types say less than the shape does. */
-interface Generated {
-  encode(message: object): { finish(): Uint8Array };
-  decode(bytes: Uint8Array): object;
-}
+/** Any string. An absent field is decoded as "", because protobuf omits empty strings. */
+export const text: Codec<string> = {
+  toWire: (value) => value,
+  fromWire: (wire) => (wire === undefined || wire === null ? "" : expect(wire, isString, "a string")),
+};
 
-function codec<T>(generated: Generated, shape: Shape<T>): Codec<T> {
+/** A non-empty string, such as a node name. */
+export const name: Codec<string> = {
+  toWire: (value) => value,
+  fromWire: (wire) => expect(wire, (value): value is string => isString(value) && value !== "", "a name"),
+};
+
+export const flag: Codec<boolean> = {
+  toWire: (value) => value,
+  fromWire: (wire) => wire === true,
+};
+
+/** Any finite number, such as a score or a duration. */
+export const number: Codec<number> = {
+  toWire: (value) => value,
+  fromWire: (wire) => expect(wire ?? 0, isFiniteNumber, "a finite number"),
+};
+
+/** A non-negative safe integer, such as an epoch or a sequence number. */
+export const count: Codec<number> = {
+  toWire: (value) => value,
+  fromWire: (wire) => expect(wire ?? 0, isCount, "a non-negative integer"),
+};
+
+export const bytes: Codec<Uint8Array> = {
+  toWire: (value) => value,
+  fromWire: (wire) => expect(wire ?? new Uint8Array(), (value) => value instanceof Uint8Array, "bytes"),
+};
+
+/**
+ * Maps string literals to the members of a generated enum by name: "timed-out" is `OPERATION_OUTCOME_TIMED_OUT`.
+ * Decoding rejects members that are not listed in `values`. Throws at module load if the enum lacks one of `values`.
+ */
+export function enumeration<const T extends string>(
+  generated: Readonly<Record<string, number>>,
+  values: readonly T[],
+): Codec<T> {
+  const unspecified = Object.keys(generated).find((member) => generated[member] === 0) ?? "";
+  const prefix = unspecified.replace(/UNSPECIFIED$/, "");
+  const numberByValue = new Map<T, number>();
+  const valueByNumber = new Map<unknown, T>();
+  for (const value of values) {
+    const member = prefix + value.toUpperCase().replaceAll("-", "_");
+    const memberNumber = generated[member];
+    if (memberNumber === undefined) throw new Error(`proto/ defines no enum value ${member}`);
+    numberByValue.set(value, memberNumber);
+    valueByNumber.set(memberNumber, value);
+  }
   return {
-    encode: (value) => generated.encode(shape.toWire(value) as object).finish(),
-    decode: (bytes) => {
-      const message = parse(generated, bytes);
-      return message.ok ? check(shape, message.value) : message;
+    toWire: (value) => numberByValue.get(value),
+    fromWire: (wire) => {
+      const value = valueByNumber.get(wire);
+      if (value === undefined) throw new DecodeError(`expected one of ${values.join(", ")}`);
+      return value;
     },
   };
 }
 
-/** Whatever the generated reader throws (a RangeError at the end, an invalid UTF-8 text) is about these bytes. */
-function parse(generated: Generated, bytes: Uint8Array): Decoded<object> {
-  try {
-    return { ok: true, value: generated.decode(bytes) };
-  } catch (error) {
-    return { ok: false, code: "not-protobuf", reason: error instanceof Error ? error.message : String(error) };
+/** An undefined value is omitted from the message, and an absent field is omitted from the decoded object. */
+export function optional<T>(codec: Codec<T>): Codec<T | undefined> {
+  return {
+    toWire: (value) => (value === undefined ? undefined : codec.toWire(value)),
+    fromWire: (wire) => (wire === undefined || wire === null ? undefined : codec.fromWire(wire)),
+  };
+}
+
+export function list<T>(codec: Codec<T>): Codec<readonly T[]> {
+  return {
+    toWire: (values) => values.map(codec.toWire),
+    fromWire: (wire) => (wire === undefined ? [] : (wire as readonly unknown[]).map(codec.fromWire)),
+  };
+}
+
+/** An optional list or dictionary. It is wrapped in a message with one field, `items`, so that absent and empty differ. */
+export function optionalItems<T>(codec: Codec<T>): Codec<T | undefined> {
+  return optional({
+    toWire: (items) => ({ items: codec.toWire(items) }),
+    fromWire: (wire) => decodeField(expect(wire, isObject, "a message"), "items", codec),
+  });
+}
+
+/** Defers the reference to a codec, for recursive types. */
+export function lazy<T>(getCodec: () => Codec<T>): Codec<T> {
+  return { toWire: (value) => getCodec().toWire(value), fromWire: (wire) => getCodec().fromWire(wire) };
+}
+
+/** An object with arbitrary keys, encoded as a list of name-value entries in insertion order. */
+export function dictionary<T>(codec: Codec<T>): Codec<Readonly<Record<string, T>>> {
+  const entries = list(record<{ name: string; value: T }>({ name: text, value: codec }));
+  return {
+    toWire: (values) => entries.toWire(Object.entries(values).map(([name, value]) => ({ name, value }))),
+    fromWire: (wire) => Object.fromEntries(entries.fromWire(wire).map((entry) => [checkKey(entry.name), entry.value])),
+  };
+}
+
+/** An object with fixed fields, encoded as a message with fields of the same names. */
+export function record<T extends object>(fields: Fields<T>): Codec<T> {
+  const codecs = Object.entries(fields) as [string, Codec<unknown>][];
+  return {
+    toWire: (value) => {
+      const wire: Record<string, unknown> = {};
+      for (const [field, codec] of codecs) {
+        const encoded = codec.toWire((value as WireObject)[field]);
+        if (encoded !== undefined) wire[field] = encoded;
+      }
+      return wire;
+    },
+    fromWire: (wire) => {
+      const source = expect(wire, isObject, "a message");
+      if (strictMode) rejectUnknownFields(source, fields);
+      const value: Record<string, unknown> = {};
+      for (const [field, codec] of codecs) {
+        const decoded = decodeField(source, field, codec);
+        if (decoded !== undefined) value[field] = decoded;
+      }
+      return value as T;
+    },
+  };
+}
+
+/** Set while a `strict` codec is decoding. Decoding is synchronous, so the flag cannot leak into another message. */
+let strictMode = false;
+
+/** Rejects unknown fields at any depth. For stored or executed data, where dropping a field would change the meaning. */
+export function strict<T>(codec: Codec<T>): Codec<T> {
+  return {
+    toWire: codec.toWire,
+    fromWire: (wire) => {
+      const previous = strictMode;
+      strictMode = true;
+      try {
+        return codec.fromWire(wire);
+      } finally {
+        strictMode = previous;
+      }
+    },
+  };
+}
+
+/** protobufjs collects fields with unknown numbers in `$unknowns`, and gives absent repeated fields as empty arrays. */
+function rejectUnknownFields(source: WireObject, fields: object): void {
+  if (source.$unknowns !== undefined) throw new DecodeError("unknown field");
+  for (const field of Object.keys(source)) {
+    if (Object.hasOwn(fields, field)) continue;
+    const value = source[field];
+    if (!Array.isArray(value) || value.length > 0) throw new DecodeError("unknown field").within(field);
   }
 }
 
-function check<T>(shape: Shape<T>, message: object): Decoded<T> {
+type Variants<T extends { kind: string }> = {
+  readonly [K in T["kind"]]: Fields<Omit<Extract<T, { kind: K }>, "kind">>;
+};
+
+/** A union discriminated by `kind`, encoded as a oneof. The kind `write-revision` is the member `writeRevision`. */
+export function union<T extends { readonly kind: string }>(variants: Variants<T>): Codec<T> {
+  const members = (Object.entries(variants) as [string, Fields<object>][]).map(([kind, fields]) => {
+    return { kind, field: camelCase(kind), codec: record<object>(fields) };
+  });
+  const byKind = new Map(members.map((member) => [member.kind, member]));
+  return {
+    toWire: (value) => {
+      const member = byKind.get(value.kind);
+      if (!member) throw new DecodeError(`unknown kind ${value.kind}`);
+      return { [member.field]: member.codec.toWire(value) };
+    },
+    fromWire: (wire) => {
+      const source = expect(wire, isObject, "a message");
+      const present = members.filter(({ field }) => Object.hasOwn(source, field) && source[field] != null);
+      const [member] = present;
+      if (!member || present.length > 1) throw new DecodeError(member ? "more than one kind" : "unknown kind");
+      return { kind: member.kind, ...decodeField(source, member.field, member.codec) } as unknown as T;
+    },
+  };
+}
+
+/** One variant of a union, in a position where no other can occur. Its `kind` is not encoded. */
+export function variant<T extends { readonly kind: string }>(
+  kind: T["kind"],
+  fields: Fields<Omit<T, "kind">>,
+): Codec<T> {
+  const codec = record<Omit<T, "kind">>(fields);
+  return { toWire: codec.toWire as Codec<T>["toWire"], fromWire: (wire) => ({ kind, ...codec.fromWire(wire) }) as T };
+}
+
+function decodeField<T>(source: WireObject, field: string, codec: Codec<T>): T {
   try {
-    return { ok: true, value: shape.fromWire(message) };
+    return codec.fromWire(Object.hasOwn(source, field) ? source[field] : undefined);
   } catch (error) {
-    if (error instanceof DecodeError) return { ok: false, code: "not-acceptable", reason: error.message };
-    throw error;
+    throw error instanceof DecodeError ? error.within(field) : error;
   }
+}
+
+/** A later assignment to the key `__proto__` would change an object's prototype. */
+function checkKey(key: string): string {
+  if (key === "__proto__") throw new DecodeError("__proto__ cannot be a name");
+  return key;
+}
+
+function camelCase(kind: string): string {
+  return kind.replace(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
+}
+
+function expect<T>(wire: unknown, isValid: (value: unknown) => value is T, description: string): T {
+  if (!isValid(wire)) throw new DecodeError(`expected ${description}`);
+  return wire;
+}
+
+function isString(value: unknown): value is string {
+  return typeof value === "string";
+}
+
+function isFiniteNumber(value: unknown): value is number {
+  return Number.isFinite(value);
+}
+
+function isCount(value: unknown): value is number {
+  return Number.isSafeInteger(value) && (value as number) >= 0;
+}
+
+function isObject(value: unknown): value is WireObject {
+  return typeof value === "object" && value !== null;
 }

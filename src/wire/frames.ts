@@ -3,8 +3,9 @@
  * command and its daemon (proto/ipc.proto).
  */
 import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
-import { clusterState, request, response } from "./request-shapes.js";
-import { bytes, count, name, optional, text, union } from "./shape.js";
+import { bytes, count, name, optional, text, union } from "./codec.js";
+import { request, response } from "./codecs/client-api.js";
+import { clusterState } from "./codecs/cluster-state.js";
 
 /** Of everything here and of the heartbeats. Another major is refused, and a minor further away than one. */
 export const PROTOCOL = { major: 1, minor: 0 } as const;

@@ -2,8 +2,8 @@
 import protobuf from "protobufjs/minimal.js";
 import { quorate } from "#messages";
 import type { Revision } from "../core/cib/revision.js";
+import { revision } from "./codecs/revision.js";
 import { MAX_FRAME_BYTES } from "./framing.js";
-import { revision } from "./model-shapes.js";
 
 /** Tags of length-delimited fields in proto/: ServerFrame.response, ServerResponse.response and Response.history. */
 const [FRAME_RESPONSE, RESPONSE_BODY, HISTORY] = [(1 << 3) | 2, (2 << 3) | 2, (3 << 3) | 2];

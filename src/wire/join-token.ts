@@ -3,8 +3,8 @@
  * copied whole is told from one that is refused.
  */
 import { createHash } from "node:crypto";
-import { joinTokenCodec } from "./codec.js";
-import type { JoinToken } from "./join-shapes.js";
+import type { JoinToken } from "./codecs/join.js";
+import { joinTokenCodec } from "./message-codecs.js";
 
 const SUM_BYTES = 3;
 

@@ -13,7 +13,7 @@ import { HeartbeatReader } from "../../src/daemon/links/heartbeat-reader.js";
 import { HeartbeatSealer, type SealSettings } from "../../src/daemon/links/heartbeat-seal.js";
 import { createLogger } from "../../src/daemon/log.js";
 import { Random } from "../../src/sim/random.js";
-import { heartbeatCodec } from "../../src/wire/codec.js";
+import { heartbeatCodec } from "../../src/wire/message-codecs.js";
 import * as arbitraries from "../unit/wire/arbitraries.js";
 import { extended, flipped, noise, spliced, truncated } from "./mutation.js";
 import type { Tally } from "./tally.js";

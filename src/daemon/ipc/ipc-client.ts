@@ -8,9 +8,9 @@
  */
 import type { Duplex } from "node:stream";
 import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
-import { clientFrameCodec, serverFrameCodec } from "../../wire/codec.js";
 import { type ClientFrame, type ServerFrame, versionRefusal } from "../../wire/frames.js";
 import { FrameReader, FrameTooLarge, frame } from "../../wire/framing.js";
+import { clientFrameCodec, serverFrameCodec } from "../../wire/message-codecs.js";
 import type { Caller } from "./peer-credentials.js";
 import { limitsFor } from "./quota.js";
 

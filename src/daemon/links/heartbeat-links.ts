@@ -2,7 +2,7 @@
 import type { Socket } from "node:dgram";
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
 import type { NodeName } from "../../core/model/names.js";
-import { heartbeatCodec } from "../../wire/codec.js";
+import { heartbeatCodec } from "../../wire/message-codecs.js";
 import type { LinkKeys } from "../config/cluster-key.js";
 import type { Logger } from "../log.js";
 import { Bindings } from "./binding.js";

@@ -5,7 +5,7 @@
 
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
 import type { NodeName } from "../../core/model/names.js";
-import { type Decoded, heartbeatCodec } from "../../wire/codec.js";
+import { type Decoded, heartbeatCodec } from "../../wire/message-codecs.js";
 
 export class HeartbeatReader {
   private readonly latest = new Map<NodeName, { readonly payload: Buffer; readonly read: Decoded<Heartbeat> }>();

@@ -9,9 +9,9 @@
  * Ticks do not accumulate while this process is paused.
  */
 import type { Duplex } from "node:stream";
-import { type Decoded, peerFrameCodec } from "../../wire/codec.js";
 import type { PeerFrame, PeerHello } from "../../wire/frames.js";
 import { FrameReader, FrameTooLarge, frame, MAX_FRAME_BYTES } from "../../wire/framing.js";
+import { type Decoded, peerFrameCodec } from "../../wire/message-codecs.js";
 import { isSliceUsedUp, startSlice } from "../time-slice.js";
 import type { PeerSession } from "./peer-session.js";
 

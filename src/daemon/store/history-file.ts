@@ -12,7 +12,7 @@ import { link, readFile } from "node:fs/promises";
 import { BASE_FEATURE_LEVEL, supportedLevel } from "../../core/cib/feature-level.js";
 import { HISTORY_LIMIT, historyOf, isEmpty } from "../../core/cib/history.js";
 import { compareVersions, type Revision, type RevisionVersion } from "../../core/cib/revision.js";
-import { revision as revisionShape } from "../../wire/model-shapes.js";
+import { revision as revisionCodec } from "../../wire/codecs/revision.js";
 import { shareStructure } from "../workers/delta.js";
 import { AppendedFile } from "./appended-file.js";
 import { formatLine, type Line, splitLines } from "./checked-line.js";
@@ -148,14 +148,14 @@ function readHeader(path: string, owner: Owner, [first]: readonly Line[]): boole
 }
 
 function formatRevision(revision: Revision): Buffer {
-  return Buffer.from(formatLine({ revision: revisionShape.toWire(revision) }));
+  return Buffer.from(formatLine({ revision: revisionCodec.toWire(revision) }));
 }
 
 /** Shaped as on the wire and checked in the same way: a later version's record is refused, not misread. */
 function readRevision(record: unknown): Revision | undefined {
   const { revision } = (record ?? {}) as { revision?: unknown };
   try {
-    const read = revisionShape.fromWire(revision);
+    const read = revisionCodec.fromWire(revision);
     return (read.featureLevel ?? BASE_FEATURE_LEVEL) <= supportedLevel() ? read : undefined;
   } catch {
     return undefined;

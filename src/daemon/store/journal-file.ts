@@ -14,7 +14,7 @@ import { type FileHandle, open, rename } from "node:fs/promises";
 import { dirname } from "node:path";
 import { KEPT_ENTRIES, newEntries, withEntries } from "../../core/journal/entries.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
-import { journalEntry } from "../../wire/journal-shapes.js";
+import { journalEntry } from "../../wire/codecs/journal.js";
 import type { WorkerLogger } from "../log.js";
 import { formatLine, parseLine } from "./checked-line.js";
 import { readOrSetAside, syncDirectory } from "./durable-file.js";

@@ -5,8 +5,8 @@
  */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { list, name, optional, record } from "../../wire/codec.js";
 import { keyId } from "../../wire/psk.js";
-import { list, name, optional, record } from "../../wire/shape.js";
 import { replaceFile } from "../store/durable-file.js";
 
 interface Entry {

@@ -15,9 +15,9 @@ import {
   createArbiter,
   stepArbiter,
 } from "../../core/witness/arbiter.js";
+import type { WitnessFrame } from "../../wire/codecs/witness.js";
 import { PROTOCOL, versionRefusal } from "../../wire/frames.js";
 import type { PskIdentity } from "../../wire/psk.js";
-import type { WitnessFrame } from "../../wire/witness-shapes.js";
 import { type ListenerHost, PskListener } from "../links/psk-listener.js";
 import { type Logger, RateLimitedLog } from "../log.js";
 import { WitnessKeyStore } from "./key-store.js";

@@ -4,9 +4,9 @@
  * An invalid frame closes the connection. So does a peer that stops reading, which would otherwise consume memory.
  */
 import type { TLSSocket } from "node:tls";
-import { witnessFrameCodec } from "../../wire/codec.js";
+import type { WitnessFrame } from "../../wire/codecs/witness.js";
 import { FrameReader, FrameTooLarge, frame } from "../../wire/framing.js";
-import type { WitnessFrame } from "../../wire/witness-shapes.js";
+import { witnessFrameCodec } from "../../wire/message-codecs.js";
 
 /** Enough for a request from a cluster of several hundred nodes. */
 const MAX_FRAME_BYTES = 64 * 1024;

@@ -7,9 +7,9 @@ import { createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ClusterState, Request, Response } from "../../../src/core/protocol/client-api.js";
-import { clientFrameCodec, serverFrameCodec } from "../../../src/wire/codec.js";
 import type { ClientFrame } from "../../../src/wire/frames.js";
 import { FrameReader, frame } from "../../../src/wire/framing.js";
+import { clientFrameCodec, serverFrameCodec } from "../../../src/wire/message-codecs.js";
 
 export type Answer = (request: Request) => Response;
 

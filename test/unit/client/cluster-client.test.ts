@@ -9,9 +9,9 @@ import { type TestContext, test } from "node:test";
 import { ClusterClient, NotConnected } from "../../../src/client/cluster-client.js";
 import type { Request } from "../../../src/core/protocol/client-api.js";
 import { IpcServer } from "../../../src/daemon/ipc/ipc-server.js";
-import { clientFrameCodec, serverFrameCodec } from "../../../src/wire/codec.js";
 import { type ClientFrame, PROTOCOL } from "../../../src/wire/frames.js";
 import { FrameReader, frame } from "../../../src/wire/framing.js";
+import { clientFrameCodec, serverFrameCodec } from "../../../src/wire/message-codecs.js";
 import { Inbox } from "../daemon/inbox.js";
 import { temporaryDirectory } from "../daemon/temporary-directory.js";
 import { stateOf } from "./cluster-state.js";
@@ -218,7 +218,7 @@ test("bad frames are answered with a reason and hung up on, and nobody else noti
   );
   const cases: readonly [Buffer, RegExp][] = [
     [frame(Buffer.from("garbage")), /not understood/],
-    [frame(Buffer.alloc(0)), /not understood: of no kind known here/],
+    [frame(Buffer.alloc(0)), /not understood: unknown kind/],
     [Buffer.from([0xff, 0xff, 0xff, 0xff]), /a frame of 4294967295 bytes is over the limit/],
     [frame(clientFrameCodec.encode({ kind: "watch", id: 1 })), /begins with a hello/],
     [old, /cannot talk with/],

@@ -32,10 +32,10 @@ import type { JournalEvent } from "../../../src/core/journal/event.js";
 import type { Heartbeat } from "../../../src/core/membership/heartbeat.js";
 import type { ClusterState, CredentialChange, Request, Response } from "../../../src/core/protocol/client-api.js";
 import type { MembershipEdit } from "../../../src/core/quorum/membership-edits.js";
+import type { JoinFrame } from "../../../src/wire/codecs/join.js";
+import type { SentMessage } from "../../../src/wire/codecs/peer.js";
+import type { WitnessFrame } from "../../../src/wire/codecs/witness.js";
 import type { ClientFrame, PeerFrame, ServerFrame } from "../../../src/wire/frames.js";
-import type { JoinFrame } from "../../../src/wire/join-shapes.js";
-import type { SentMessage } from "../../../src/wire/peer-shapes.js";
-import type { WitnessFrame } from "../../../src/wire/witness-shapes.js";
 
 type ByKind<T extends { kind: string }> = {
   readonly [K in T["kind"]]: fc.Arbitrary<Omit<Extract<T, { kind: K }>, "kind">>;

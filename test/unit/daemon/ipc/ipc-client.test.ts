@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { Duplex } from "node:stream";
 import { test } from "node:test";
 import { IpcClient } from "../../../../src/daemon/ipc/ipc-client.js";
-import { clientFrameCodec, serverFrameCodec } from "../../../../src/wire/codec.js";
 import { PROTOCOL } from "../../../../src/wire/frames.js";
 import { FrameReader, frame } from "../../../../src/wire/framing.js";
+import { clientFrameCodec, serverFrameCodec } from "../../../../src/wire/message-codecs.js";
 import { clusterState } from "../../tui/cluster-states.js";
 
 test("a state that an answer on its way held back follows it, although nothing changes any more", async () => {

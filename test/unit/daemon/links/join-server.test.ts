@@ -9,11 +9,11 @@ import { DEFAULT_QUORUM, type MembershipConfig } from "../../../../src/core/cib/
 import type { Request, Response } from "../../../../src/core/protocol/client-api.js";
 import { JoinServer, type JoinServerHost, newToken } from "../../../../src/daemon/links/join-server.js";
 import { PeerLinks } from "../../../../src/daemon/links/peer-links.js";
-import { joinFrameCodec } from "../../../../src/wire/codec.js";
 import { PROTOCOL } from "../../../../src/wire/frames.js";
 import { frame } from "../../../../src/wire/framing.js";
 import { printJoinToken } from "../../../../src/wire/join-token.js";
 import { GUEST, keyId, pskClientAs } from "../../../../src/wire/psk.js";
+import { joinFrameCodec } from "../../../../src/wire/message-codecs.js";
 import { logLines } from "../log-lines.js";
 import { freePort } from "../loopback.js";
 

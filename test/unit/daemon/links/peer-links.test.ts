@@ -11,9 +11,9 @@ import type { PeerMessage } from "../../../../src/core/protocol/peer-messages.js
 import type { NodeAddresses } from "../../../../src/daemon/links/node-addresses.js";
 import { type DeliverMessage, PeerLinks, type PeerLinksSettings } from "../../../../src/daemon/links/peer-links.js";
 import { clientOptions } from "../../../../src/daemon/links/tls-psk.js";
-import { peerFrameCodec } from "../../../../src/wire/codec.js";
 import { type PeerHello, PROTOCOL } from "../../../../src/wire/frames.js";
 import { FrameReader, frame } from "../../../../src/wire/framing.js";
+import { peerFrameCodec } from "../../../../src/wire/message-codecs.js";
 import { Inbox } from "../inbox.js";
 import { logLines } from "../log-lines.js";
 import { freePort } from "../loopback.js";

@@ -18,7 +18,7 @@ import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { formatVersion, type Revision, type RevisionVersion } from "../../../../src/core/cib/revision.js";
 import { formatLine } from "../../../../src/daemon/store/checked-line.js";
 import { Store } from "../../../../src/daemon/store/store.js";
-import { revision as revisionShape } from "../../../../src/wire/model-shapes.js";
+import { revision as revisionCodec } from "../../../../src/wire/codecs/revision.js";
 import { logLines } from "../log-lines.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
@@ -179,7 +179,7 @@ for (const addition of [{ futureField: "x" }, { featureLevel: 1000 }]) {
     const directory = join(temporaryDirectory(t), "state");
     await writeState(directory, `${directory}.older`);
     const path = join(directory, "history");
-    const stored = revisionShape.toWire(revision({ epoch: 12, number: 2 })) as object;
+    const stored = revisionCodec.toWire(revision({ epoch: 12, number: 2 })) as object;
     appendFileSync(path, formatLine({ revision: { ...stored, ...addition } }));
     const before = readFileSync(path);
     await assert.rejects(open(directory), /written by a newer version of Quorate/);

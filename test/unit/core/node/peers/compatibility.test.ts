@@ -7,7 +7,7 @@ import type { NodeState } from "../../../../../src/core/node/node.js";
 import type { PeerMessage } from "../../../../../src/core/protocol/peer-messages.js";
 import { type NodeCore, productionCore } from "../../../../../src/sim/host.js";
 import { World } from "../../../../../src/sim/world.js";
-import { peerMessageCodec } from "../../../../../src/wire/codec.js";
+import { peerMessageCodec } from "../../../../../src/wire/message-codecs.js";
 
 const ZONES: Feature = { level: 2, name: "zones", path: ["configuration", "nodes", "*", "attributes", "zone"] };
 /** Field 1000, varint 1. */

@@ -1,67 +1,49 @@
-/** What commands ask and what they are answered, as it travels: the second half of proto/cluster.proto. */
-
-import type { Edit } from "../core/cib/edits.js";
-import type { LinkStatus } from "../core/links/links.js";
-import type { FaultReport } from "../core/membership/faults.js";
-import type {
-  Attempt,
-  ClusterState,
-  MachineReport,
-  Request,
-  RequestBody,
-  Response,
-  StallReport,
-  WitnessStatus,
-} from "../core/protocol/client-api.js";
-import type { MembershipEdit } from "../core/quorum/membership-edits.js";
-import { credentialChange, joinTokenInfo } from "./credential-shapes.js";
-import { journalEntry } from "./journal-shapes.js";
+/** Codecs for administrator requests and their responses (proto/client-api.proto). */
+import * as enums from "#enums";
+import type { Edit } from "../../core/cib/edits.js";
+import type { Attempt, Request, RequestBody, Response } from "../../core/protocol/client-api.js";
+import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
 import {
-  clusterStatus,
-  configuration,
-  fencingAction,
-  layout,
-  refusalCode,
-  revision,
-  revisionVersion,
-  values,
-  view,
-} from "./model-shapes.js";
-import {
-  choice,
   count,
   DecodeError,
+  enumeration,
   flag,
   list,
   name,
   number,
   optional,
-  optionally,
   record,
   strict,
   text,
   union,
-} from "./shape.js";
+} from "../codec.js";
+import { clusterState } from "./cluster-state.js";
+import { refusalCode, revisionVersion, stringMap } from "./common.js";
+import { configuration } from "./configuration.js";
+import { credentialChange, joinTokenInfo } from "./credentials.js";
+import { journalEntry } from "./journal.js";
+import { revision } from "./revision.js";
+import { fencingAction } from "./status.js";
 
-const promoted = choice<"Promoted">({ Promoted: 4 });
+const promoted = enumeration(enums.Role, ["Promoted"]);
 
 const edit = union<Edit>({
-  property: { set: values, remove: list(text), agentsSet: optional(text) },
-  "node-attribute": { node: text, set: values, remove: list(text) },
-  "resource-meta": { resource: text, set: values, remove: list(text) },
-  "resource-params": { resource: text, set: values, remove: list(text) },
-  "resource-utilization": { resource: text, set: values, remove: list(text) },
-  "node-utilization": { node: text, set: values, remove: list(text) },
+  property: { set: stringMap, remove: list(text), agentsSet: optional(text) },
+  "node-attribute": { node: text, set: stringMap, remove: list(text) },
+  "resource-meta": { resource: text, set: stringMap, remove: list(text) },
+  "resource-params": { resource: text, set: stringMap, remove: list(text) },
+  "resource-utilization": { resource: text, set: stringMap, remove: list(text) },
+  "node-utilization": { node: text, set: stringMap, remove: list(text) },
   pin: { resource: text, node: text, score: number, until: optional(text), role: optional(promoted) },
   "clear-pins": { resource: text, node: optional(text), endedBy: optional(number) },
 });
 
-const layoutEdit = union<MembershipEdit>({
+const membershipEdit = union<MembershipEdit>({
   "add-node": { node: text, id: optional(number), addresses: list(text), votes: optional(number) },
   "remove-node": { node: text },
   "node-addresses": { node: text, addresses: list(text) },
   "node-votes": { node: text, votes: number },
-  quorum: { set: values, remove: list(text) },
+  quorum: { set: stringMap, remove: list(text) },
 });
 
 const requestBody = union<RequestBody>({
@@ -74,7 +56,7 @@ const requestBody = union<RequestBody>({
   "change-secret": {
     resource: text,
     name: text,
-    change: choice({ set: 1, stash: 2, unstash: 3, delete: 4 }),
+    change: enumeration(enums.SecretChange, ["set", "stash", "unstash", "delete"]),
     value: optional(text),
     comment: text,
   },
@@ -87,14 +69,14 @@ const requestBody = union<RequestBody>({
   fail: { resource: text, node: text },
   "tidy-fencing": { node: optional(text) },
   "confirm-off": { node: text },
-  "set-status-attributes": { node: text, set: values, remove: list(text), delayMs: optional(number) },
-  "change-layout": { edits: list(layoutEdit), force: flag, comment: text },
+  "set-status-attributes": { node: text, set: stringMap, remove: list(text), delayMs: optional(number) },
+  "change-layout": { edits: list(membershipEdit), force: flag, comment: text },
   "cancel-wait-for-all": {},
   "get-join-tokens": {},
   "change-credentials": { change: credentialChange, comment: text },
   "ask-device": {
     device: text,
-    question: choice({ monitor: 1, list: 2, status: 3 }),
+    question: enumeration(enums.DeviceQuery, ["monitor", "list", "status"]),
     node: optional(text),
   },
 });
@@ -112,39 +94,6 @@ export const request = strict<Request>({
     if (given && given.id.length > MAX_REQUEST_ID_LENGTH) throw new DecodeError("the request id is too long");
     return given ? { ...body, attempt: given } : body;
   },
-});
-
-export const clusterState = record<ClusterState>({
-  cluster: text,
-  self: text,
-  version: text,
-  layout,
-  view: optional(view),
-  dc: optional(text),
-  quorate: flag,
-  quorumNote: text,
-  revision,
-  status: clusterStatus,
-  activity: text,
-  keyRotation: optional(record({ waitingFor: list(text) })),
-  links: list(record<LinkStatus>({ peer: text, link: count, address: text, up: flag, since: number })),
-  machines: list(record<MachineReport>({ node: text, version: text, clockAheadMs: number })),
-  faults: optionally(list(record<FaultReport>({ node: text, message: text }))),
-  stalls: list(
-    record<StallReport>({ node: text, lateMs: number, time: number, tokenMs: number, suggestedTokenMs: number }),
-  ),
-  witness: optional(
-    record<WitnessStatus>({
-      address: text,
-      port: number,
-      algorithm: choice({ ffsplit: 1, lms: 2 }),
-      contact: choice({ none: 1, answers: 2, silent: 3 }),
-      lent: number,
-      most: number,
-      why: text,
-      leaseLeftMs: number,
-    }),
-  ),
 });
 
 export const response = union<Response>({

@@ -1,11 +1,13 @@
-/** What a machine that joins and a member say to each other, as it travels: proto/join.proto. */
-import type { MembershipConfig } from "../core/cib/membership-config.js";
-import type { Guest } from "../core/joining/admission.js";
-import type { Millis } from "../core/model/duration.js";
-import type { RefusalCode } from "../core/model/refusal.js";
-import type { ProtocolVersion } from "./frames.js";
-import { layout, refusalCode } from "./model-shapes.js";
-import { bytes, choice, count, list, name, number, record, text, union } from "./shape.js";
+/** Codecs for the join protocol (proto/join.proto). */
+import * as enums from "#enums";
+import type { MembershipConfig } from "../../core/cib/membership-config.js";
+import type { Guest } from "../../core/joining/admission.js";
+import type { Millis } from "../../core/model/duration.js";
+import type { RefusalCode } from "../../core/model/refusal.js";
+import { bytes, count, enumeration, list, name, number, record, text, union } from "../codec.js";
+import type { ProtocolVersion } from "../frames.js";
+import { refusalCode } from "./common.js";
+import { membershipConfig } from "./membership-config.js";
 
 export interface JoinToken {
   readonly cluster: string;
@@ -48,8 +50,8 @@ export const joinFrame = union<JoinFrame>({
     knownKeyIds: list(text),
     tokenMs: number,
     port: count,
-    linkMode: choice({ passive: 1, active: 2 }),
-    layout,
+    linkMode: enumeration(enums.LinkMode, ["passive", "active"]),
+    layout: membershipConfig,
   },
   refused: { code: refusalCode, message: text },
 });

@@ -1,8 +1,8 @@
 /** Scheduling reasons stay readable across versions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { reason } from "../../../src/wire/reason-shape.js";
-import { DecodeError } from "../../../src/wire/shape.js";
+import { DecodeError } from "../../../../src/wire/codec.js";
+import { reason } from "../../../../src/wire/codecs/reason.js";
 
 test("a reason is written in the form that earlier versions display verbatim", () => {
   assert.deepEqual(reason.toWire("lb1 is offline"), { requested: { what: "lb1 is offline" } });

@@ -1,7 +1,7 @@
-/** Wire shapes of cluster keys and join tokens (proto/cluster.proto). */
-import type { ClusterKeys, Credentials, JoinTokenInfo, JoinTokenRecord } from "../core/cib/credentials.js";
-import type { CredentialChange } from "../core/protocol/client-api.js";
-import { count, flag, list, number, optional, record, text, union } from "./shape.js";
+/** Codecs for cluster keys and join tokens (proto/revision.proto). */
+import type { ClusterKeys, Credentials, JoinTokenInfo, JoinTokenRecord } from "../../core/cib/credentials.js";
+import type { CredentialChange } from "../../core/protocol/client-api.js";
+import { count, flag, list, number, optional, record, text, union } from "../codec.js";
 
 const publicFields = { id: text, author: text, expires: number, maxUses: count, usedBy: list(text) };
 

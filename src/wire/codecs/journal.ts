@@ -1,26 +1,28 @@
-/** The journal as it travels, and as it is kept on disk: the last part of proto/cluster.proto. */
-import type { EntryId, JournalEntry, JournalNote } from "../core/journal/entry.js";
-import type { AskedCommand, CommandRefusal, JournalEvent, OrderedAction } from "../core/journal/event.js";
-import type { JournalSpan } from "../core/journal/span.js";
-import type { Change, SummaryLine } from "../core/scheduler/graph.js";
-import { fencingRecord, operationOutcome, refusalCode, revisionVersion, viewId } from "./model-shapes.js";
-import { reason } from "./reason-shape.js";
-import { choice, count, flag, list, number, optional, record, text, union } from "./shape.js";
+/** Codecs for journal entries, on the wire and on disk (proto/journal.proto). */
+import * as enums from "#enums";
+import type { EntryId, JournalEntry, JournalNote } from "../../core/journal/entry.js";
+import type { AskedCommand, CommandRefusal, JournalEvent, OrderedAction } from "../../core/journal/event.js";
+import type { JournalSpan } from "../../core/journal/span.js";
+import type { SummaryLine } from "../../core/scheduler/graph.js";
+import { count, enumeration, flag, list, number, optional, record, text, union } from "../codec.js";
+import { refusalCode, revisionVersion, viewId } from "./common.js";
+import { reason } from "./reason.js";
+import { fencingRecord, operationOutcome } from "./status.js";
 
-const change = choice<Change>({
-  fence: 1,
-  start: 2,
-  stop: 3,
-  move: 4,
-  restart: 5,
-  recover: 6,
-  promote: 7,
-  demote: 8,
-  leave: 9,
-  migrate: 10,
-  reload: 11,
-  unfence: 12,
-});
+const change = enumeration(enums.Change, [
+  "fence",
+  "start",
+  "stop",
+  "move",
+  "restart",
+  "recover",
+  "promote",
+  "demote",
+  "leave",
+  "migrate",
+  "reload",
+  "unfence",
+]);
 
 const summaryLine = record<SummaryLine>({
   change,
@@ -30,9 +32,9 @@ const summaryLine = record<SummaryLine>({
   because: list(reason),
 });
 
-const orderedAction = record<OrderedAction>({ resource: text, operation: text, interval: number, node: text });
+const dispatchedAction = record<OrderedAction>({ resource: text, operation: text, interval: number, node: text });
 
-const askedCommand = record<AskedCommand>({
+const commandSummary = record<AskedCommand>({
   request: text,
   resource: optional(text),
   node: optional(text),
@@ -46,7 +48,7 @@ const event = union<JournalEvent>({
   view: { members: list(text), joined: list(text), lost: list(text), left: list(text) },
   quorum: { quorate: flag, note: text },
   decided: { transition: count, why: text, summary: list(summaryLine), more: count },
-  ordered: { actions: list(orderedAction) },
+  ordered: { actions: list(dispatchedAction) },
   operation: {
     resource: text,
     operation: text,
@@ -61,7 +63,7 @@ const event = union<JournalEvent>({
   },
   "transition-ended": {
     transition: count,
-    how: choice({ complete: 1, failed: 2, stopped: 3 }),
+    how: enumeration(enums.TransitionEnd, ["complete", "failed", "stopped"]),
     why: text,
     looks: count,
   },
@@ -69,13 +71,13 @@ const event = union<JournalEvent>({
   fencing: { record: fencingRecord },
   command: {
     author: text,
-    command: askedCommand,
+    command: commandSummary,
     refused: optional(record<CommandRefusal>({ code: refusalCode, message: text })),
   },
   stall: { lateMs: number, tokenMs: number, suggestedTokenMs: number },
   disk: {
-    what: choice({ epoch: 1, configuration: 2, journal: 3, state: 4 }),
-    condition: choice({ damaged: 1, refuses: 2, works: 3 }),
+    what: enumeration(enums.DiskComponent, ["epoch", "configuration", "journal", "state"]),
+    condition: enumeration(enums.DiskCondition, ["damaged", "refuses", "works"]),
     detail: text,
   },
   link: { peer: text, link: count, up: flag },
@@ -85,7 +87,7 @@ const event = union<JournalEvent>({
   repair: {
     resource: text,
     what: text,
-    how: choice({ repaired: 1, failed: 2, left: 3 }),
+    how: enumeration(enums.RepairOutcome, ["repaired", "failed", "left"]),
     why: text,
     tookMs: number,
   },

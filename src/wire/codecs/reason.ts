@@ -1,15 +1,15 @@
-/** The wire and disk format of a scheduling reason (`Reason` in proto/cluster.proto). */
-import type { Reason } from "../core/scheduler/reason.js";
-import { DecodeError, record, type Shape, text } from "./shape.js";
+/** Codecs for scheduling reasons, on the wire and on disk (proto/journal.proto). */
+import type { Reason } from "../../core/scheduler/reason.js";
+import { type Codec, DecodeError, record, text } from "../codec.js";
 
 const textReason = record<{ requested: { what: string } }>({ requested: record({ what: text }) });
 
 /** Always written as the member `requested`, whose text all versions display verbatim. */
-export const reason: Shape<Reason> = {
+export const reason: Codec<Reason> = {
   toWire: (what) => textReason.toWire({ requested: { what } }),
   fromWire: (wire) => {
     const [kind, facts] = Object.entries(wire ?? {})[0] ?? [];
-    if (kind === undefined || kind.startsWith("$") || !facts) throw new DecodeError("a reason expected");
+    if (kind === undefined || kind.startsWith("$") || !facts) throw new DecodeError("expected a reason");
     return kind === "requested" ? textReason.fromWire(wire).requested.what : legacyReason(kind, facts);
   },
 };

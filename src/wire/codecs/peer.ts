@@ -1,80 +1,43 @@
-/** What nodes say to each other, as it travels: proto/heartbeat.proto and the messages of proto/peer.proto. */
-
-import type { SentHere } from "../core/cib/migrations.js";
-import type { RevisionVersion } from "../core/cib/revision.js";
-import type { StatusChange } from "../core/cib/status-changes.js";
-import type { NodeFault } from "../core/membership/faults.js";
-import type { DownLinks, Heartbeat, HeartbeatAcks, Overdue, PeerInfo, Stall } from "../core/membership/heartbeat.js";
-import type { ViewId } from "../core/model/view-id.js";
-import type { EndingReport, LastHeard, MemberReport, PeerMessage } from "../core/protocol/peer-messages.js";
-import { journalEntry, journalNote, journalSpan } from "./journal-shapes.js";
+/** Codecs for the messages between daemons (proto/peer.proto). */
+import * as enums from "#enums";
+import type { SentHere } from "../../core/cib/migrations.js";
+import type { RevisionVersion } from "../../core/cib/revision.js";
+import type { StatusChange } from "../../core/cib/status-changes.js";
+import type { ViewId } from "../../core/model/view-id.js";
+import type { EndingReport, LastHeard, MemberReport, PeerMessage } from "../../core/protocol/peer-messages.js";
 import {
-  clusterStatus,
-  fenceAgentResult,
-  fenceAgentSpec,
-  fencingRecord,
-  leaseWord,
-  member,
-  nodeStatus,
-  operationRecord,
-  operationSpec,
-  quorumWord,
-  revision,
-  revisionVersion,
-  values,
-  viewId,
-  wish,
-} from "./model-shapes.js";
-import { request, response } from "./request-shapes.js";
-import {
-  choice,
+  type Codec,
   count,
   DecodeError,
+  enumeration,
   flag,
   list,
   name,
   number,
   optional,
-  optionally,
   record,
-  type Shape,
   text,
   union,
-} from "./shape.js";
-
-const stall = record<Stall>({ lateMs: number, time: number });
-
-const nodeFault = record<NodeFault>({
-  kind: choice({ connection: 1, unresponsive: 2, disk: 3, executor: 4, lease: 5, storage: 6 }),
-  subject: text,
-});
-
-export const heartbeat = record<Heartbeat>({
-  incarnation: count,
-  number: count,
-  heard: list(member),
-  overdue: list(record<Overdue>({ node: name, silentMs: count })),
-  silent: list(member),
-  view: optional(viewId),
-  acting: flag,
-  fit: flag,
-  epoch: count,
-  revision: revisionVersion,
-  stall: optional(stall),
-  faults: optionally(list(nodeFault)),
-  watch: optional(
-    record<HeartbeatAcks>({ fed: flag, quorate: flag, numbers: list(count), quorateMs: optional(number) }),
-  ),
-  deafOn: list(record<DownLinks>({ node: name, links: list(count) })),
-  machine: optional(
-    record<PeerInfo>({ version: text, clock: count, featureLevel: optional(count), requiredLevel: optional(count) }),
-  ),
-});
+} from "../codec.js";
+import { request, response } from "./client-api.js";
+import { member, revisionVersion, stringMap, viewId } from "./common.js";
+import { journalEntry, journalNote, journalSpan } from "./journal.js";
+import { fenceAgentResult, fenceAgentSpec, operationSpec } from "./operations.js";
+import { revision } from "./revision.js";
+import {
+  clusterStatus,
+  fencingRecord,
+  leaseStatus,
+  nodeStatus,
+  oneShotRequest,
+  operationRecord,
+  quorumStatus,
+} from "./status.js";
 
 const memberReport = record<MemberReport>({
   revision: revisionVersion,
   versions: list(revisionVersion),
-  memory: choice({ whole: 1, blank: 2, damaged: 3 }),
+  memory: enumeration(enums.StorageHealth, ["whole", "blank", "damaged"]),
   damage: list(text),
   own: nodeStatus,
   highestCallId: number,
@@ -88,15 +51,15 @@ const memberReport = record<MemberReport>({
 const statusChange = union<StatusChange>({
   operation: { node: text, key: text, record: operationRecord },
   "forget-operations": { node: text, keys: list(text) },
-  attributes: { node: text, set: values, remove: list(text) },
+  attributes: { node: text, set: stringMap, remove: list(text) },
   node: { node: text, status: nodeStatus },
   fencing: { record: fencingRecord },
   "request-applied": { id: text, node: optional(text) },
-  wishes: { wishes: list(wish) },
-  quorum: { word: quorumWord },
+  wishes: { wishes: list(oneShotRequest) },
+  quorum: { word: quorumStatus },
   watchdog: { node: text, watchdogMs: number },
   scheduler: { error: optional(text) },
-  leases: { word: optional(leaseWord) },
+  leases: { word: optional(leaseStatus) },
 });
 
 /** The messages that peers really send; see `peerMessage` for the others. */
@@ -155,7 +118,7 @@ const envelope = union<Envelope>({
 });
 
 /** A revision or request from a newer version is decoded as `unreadable-...`, so that its sender gets an answer. */
-export const peerMessage: Shape<PeerMessage> = {
+export const peerMessage: Codec<PeerMessage> = {
   toWire: (message) => sentMessage.toWire(message as SentMessage),
   fromWire: (wire) => {
     try {

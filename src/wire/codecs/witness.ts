@@ -1,8 +1,10 @@
-/** What a node and its witness say to each other, as it travels: proto/witness.proto. */
-import type { WitnessAnswer, WitnessQuestion } from "../core/witness/question.js";
-import type { ProtocolVersion } from "./frames.js";
-import { revisionVersion, tieBreaker, view } from "./model-shapes.js";
-import { bytes, choice, count, flag, number, optional, table, text, union } from "./shape.js";
+/** Codecs for the witness protocol (proto/witness.proto). */
+import * as enums from "#enums";
+import type { WitnessAnswer, WitnessQuestion } from "../../core/witness/question.js";
+import { bytes, count, dictionary, enumeration, flag, number, optional, text, union } from "../codec.js";
+import type { ProtocolVersion } from "../frames.js";
+import { revisionVersion, view } from "./common.js";
+import { tieBreaker } from "./membership-config.js";
 
 export type WitnessFrame =
   | ({ readonly kind: "hello" } & ProtocolVersion)
@@ -20,9 +22,9 @@ export const witnessFrame = union<WitnessFrame>({
     incarnation: count,
     tokenMs: number,
     leaseMs: number,
-    algorithm: choice({ ffsplit: 1, lms: 2 }),
+    algorithm: enumeration(enums.WitnessAlgorithm, ["ffsplit", "lms"]),
     tieBreaker,
-    nodeIds: table(count),
+    nodeIds: dictionary(count),
     view: optional(view),
     revision: revisionVersion,
     changing: flag,
@@ -30,7 +32,7 @@ export const witnessFrame = union<WitnessFrame>({
   },
   answer: {
     number: count,
-    verdict: choice({ granted: 1, wait: 2, refused: 3, noted: 4 }),
+    verdict: enumeration(enums.WitnessVerdict, ["granted", "wait", "refused", "noted"]),
     leaseMs: number,
     retryMs: number,
     why: text,

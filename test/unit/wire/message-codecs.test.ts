@@ -3,22 +3,22 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { quorate } from "#messages";
+import { PROTOCOL, versionRefusal } from "../../../src/wire/frames.js";
 import {
-  type Codec,
   clientFrameCodec,
   heartbeatCodec,
   joinFrameCodec,
+  type MessageCodec,
   peerFrameCodec,
   peerMessageCodec,
   serverFrameCodec,
   witnessFrameCodec,
-} from "../../../src/wire/codec.js";
-import { PROTOCOL, versionRefusal } from "../../../src/wire/frames.js";
+} from "../../../src/wire/message-codecs.js";
 import * as any from "./arbitraries.js";
 
 const runs = { numRuns: 300 };
 
-function roundTrips<T>(what: string, codec: Codec<T>, values: fc.Arbitrary<T>): void {
+function roundTrips<T>(what: string, codec: MessageCodec<T>, values: fc.Arbitrary<T>): void {
   test(`${what}: written and read back is equal`, () => {
     fc.assert(
       fc.property(values, (value) => {
@@ -39,7 +39,7 @@ function plain(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, plain(part)]));
 }
 
-function refusesDamage<T>(what: string, codec: Codec<T>, values: fc.Arbitrary<T>): void {
+function refusesDamage<T>(what: string, codec: MessageCodec<T>, values: fc.Arbitrary<T>): void {
   test(`${what}: garbage and damaged bytes give a value or a reason, never an exception`, () => {
     const damaged = fc
       .tuple(values, fc.nat(), fc.uint8Array({ minLength: 1, maxLength: 8 }))
@@ -86,23 +86,23 @@ const viewId = { epoch: 3, node: "lb1", incarnation: 1 };
 
 test("what a reader refuses, and how it says so", () => {
   const cases: readonly [string, Uint8Array, string][] = [
-    ["nothing", new Uint8Array(), "not-acceptable: of no kind known here"],
-    ["a member of a later version", Buffer.from([0xfa, 0x3e, 0x00]), "not-acceptable: of no kind known here"],
-    ["a missing view", written({ refuse: { promised: 4 } }), "not-acceptable: refuse.view: a message expected"],
+    ["nothing", new Uint8Array(), "not-acceptable: unknown kind"],
+    ["a member of a later version", Buffer.from([0xfa, 0x3e, 0x00]), "not-acceptable: unknown kind"],
+    ["a missing view", written({ refuse: { promised: 4 } }), "not-acceptable: refuse.view: expected a message"],
     [
       "a view of nobody",
       written({ refuse: { view: { epoch: 1 }, promised: 4 } }),
-      "not-acceptable: refuse.view.node: a name expected",
+      "not-acceptable: refuse.view.node: expected a name",
     ],
     [
       "an epoch that is no count",
       written({ refuse: { view: { epoch: -1.5, node: "lb1", incarnation: 1 } } }),
-      "not-acceptable: refuse.view.epoch: a count expected",
+      "not-acceptable: refuse.view.epoch: expected a non-negative integer",
     ],
     [
       "an unknown word",
-      written({ executedFence: { view: viewId, ticket: 1, result: { kind: 77 as quorate.EndKind } } }),
-      "not-acceptable: executedFence.result.kind: one of exited, timed-out, not-run expected",
+      written({ executedFence: { view: viewId, ticket: 1, result: { kind: 77 as quorate.AgentOutcome } } }),
+      "not-acceptable: executedFence.result.kind: expected one of exited, timed-out, not-run",
     ],
     [
       "a key that would reach an object's prototype",

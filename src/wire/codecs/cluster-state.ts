@@ -1,0 +1,43 @@
+/** Codecs for the cluster state that clients display (proto/cluster-state.proto). */
+import * as enums from "#enums";
+import type { LinkStatus } from "../../core/links/links.js";
+import type { FaultReport } from "../../core/membership/faults.js";
+import type { ClusterState, MachineReport, StallReport, WitnessStatus } from "../../core/protocol/client-api.js";
+import { count, enumeration, flag, list, number, optional, optionalItems, record, text } from "../codec.js";
+import { view } from "./common.js";
+import { membershipConfig } from "./membership-config.js";
+import { revision } from "./revision.js";
+import { clusterStatus } from "./status.js";
+
+export const clusterState = record<ClusterState>({
+  cluster: text,
+  self: text,
+  version: text,
+  layout: membershipConfig,
+  view: optional(view),
+  dc: optional(text),
+  quorate: flag,
+  quorumNote: text,
+  revision,
+  status: clusterStatus,
+  activity: text,
+  keyRotation: optional(record({ waitingFor: list(text) })),
+  links: list(record<LinkStatus>({ peer: text, link: count, address: text, up: flag, since: number })),
+  machines: list(record<MachineReport>({ node: text, version: text, clockAheadMs: number })),
+  faults: optionalItems(list(record<FaultReport>({ node: text, message: text }))),
+  stalls: list(
+    record<StallReport>({ node: text, lateMs: number, time: number, tokenMs: number, suggestedTokenMs: number }),
+  ),
+  witness: optional(
+    record<WitnessStatus>({
+      address: text,
+      port: number,
+      algorithm: enumeration(enums.WitnessAlgorithm, ["ffsplit", "lms"]),
+      contact: enumeration(enums.WitnessContact, ["none", "answers", "silent"]),
+      lent: number,
+      most: number,
+      why: text,
+      leaseLeftMs: number,
+    }),
+  ),
+});

@@ -1,0 +1,39 @@
+/** Codecs for the types shared by all protocols (proto/common.proto). */
+import * as enums from "#enums";
+import type { Values } from "../../core/cib/configuration.js";
+import type { RevisionVersion } from "../../core/cib/revision.js";
+import type { Member, View } from "../../core/membership/view.js";
+import type { ViewId } from "../../core/model/view-id.js";
+import { type Codec, count, dictionary, enumeration, list, name, record, text } from "../codec.js";
+
+export const stringMap: Codec<Values> = dictionary(text);
+
+/** A list that may be absent, which protobuf's own lists may not. */
+export const nameList: Codec<readonly string[]> = {
+  toWire: (names) => ({ names }),
+  fromWire: (wire) => record<{ names: readonly string[] }>({ names: list(text) }).fromWire(wire).names,
+};
+
+export const viewId = record<ViewId>({ epoch: count, node: name, incarnation: count });
+
+export const member = record<Member>({ node: name, incarnation: count });
+
+export const view = record<View>({ id: viewId, members: list(member) });
+
+export const revisionVersion = record<RevisionVersion>({ epoch: count, number: count });
+
+export const role = enumeration(enums.Role, ["Stopped", "Started", "Unpromoted", "Promoted"]);
+
+export const refusalCode = enumeration(enums.RefusalCode, [
+  "no-such-object",
+  "no-quorum",
+  "unsafe",
+  "already-so",
+  "conflict",
+  "invalid",
+  "not-connected",
+  "outcome-unknown",
+  "failed",
+  "not-permitted",
+  "try-again",
+]);

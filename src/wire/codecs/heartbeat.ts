@@ -1,0 +1,35 @@
+/** Codecs for heartbeats (proto/heartbeat.proto). */
+import * as enums from "#enums";
+import type { NodeFault } from "../../core/membership/faults.js";
+import type { DownLinks, Heartbeat, HeartbeatAcks, Overdue, PeerInfo, Stall } from "../../core/membership/heartbeat.js";
+import { count, enumeration, flag, list, name, number, optional, optionalItems, record, text } from "../codec.js";
+import { member, revisionVersion, viewId } from "./common.js";
+
+const stall = record<Stall>({ lateMs: number, time: number });
+
+const nodeFault = record<NodeFault>({
+  kind: enumeration(enums.FaultKind, ["connection", "unresponsive", "disk", "executor", "lease", "storage"]),
+  subject: text,
+});
+
+export const heartbeat = record<Heartbeat>({
+  incarnation: count,
+  number: count,
+  heard: list(member),
+  overdue: list(record<Overdue>({ node: name, silentMs: count })),
+  silent: list(member),
+  view: optional(viewId),
+  acting: flag,
+  fit: flag,
+  epoch: count,
+  revision: revisionVersion,
+  stall: optional(stall),
+  faults: optionalItems(list(nodeFault)),
+  watch: optional(
+    record<HeartbeatAcks>({ fed: flag, quorate: flag, numbers: list(count), quorateMs: optional(number) }),
+  ),
+  deafOn: list(record<DownLinks>({ node: name, links: list(count) })),
+  machine: optional(
+    record<PeerInfo>({ version: text, clock: count, featureLevel: optional(count), requiredLevel: optional(count) }),
+  ),
+});

@@ -1,0 +1,37 @@
+/** Codecs for the membership configuration (proto/membership-config.proto). */
+import * as enums from "#enums";
+import type {
+  MembershipConfig,
+  MembershipNode,
+  QuorumOptions,
+  QuorumStanding,
+  TieBreaker,
+  WitnessOptions,
+} from "../../core/cib/membership-config.js";
+import { count, dictionary, enumeration, flag, list, number, optional, record, text, union } from "../codec.js";
+import { nameList } from "./common.js";
+
+export const tieBreaker = union<TieBreaker>({ lowest: {}, highest: {}, nodes: { nodes: list(text) } });
+
+const quorumOptions = record<QuorumOptions>({
+  expectedVotes: optional(count),
+  twoNode: flag,
+  waitForAll: flag,
+  autoTieBreaker: optional(tieBreaker),
+  lastManStanding: flag,
+  lastManStandingWindowMs: number,
+  witness: optional(
+    record<WitnessOptions>({
+      address: text,
+      port: number,
+      algorithm: enumeration(enums.WitnessAlgorithm, ["ffsplit", "lms"]),
+      tieBreaker,
+    }),
+  ),
+});
+
+export const membershipConfig = record<MembershipConfig>({
+  nodes: dictionary(record<MembershipNode>({ id: number, addresses: list(text), votes: count })),
+  quorum: quorumOptions,
+  standing: optional(record<QuorumStanding>({ voters: optional(nameList), tieBreaker: optional(text) })),
+});

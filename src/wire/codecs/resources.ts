@@ -1,0 +1,79 @@
+/** Codecs for resource definitions (proto/resources.proto). */
+import * as enums from "#enums";
+import type {
+  AgentName,
+  Clone,
+  Group,
+  OperationConfig,
+  Primitive,
+  Resource,
+  Template,
+} from "../../core/cib/configuration.js";
+import {
+  enumeration,
+  type Fields,
+  list,
+  number,
+  optional,
+  optionalItems,
+  record,
+  text,
+  union,
+  variant,
+} from "../codec.js";
+import { stringMap } from "./common.js";
+import { attributeSets } from "./rules.js";
+
+export const agentName = record<AgentName>({
+  class: enumeration(enums.AgentClass, ["ocf", "stonith", "systemd", "lsb", "service"]),
+  provider: optional(text),
+  type: text,
+});
+
+const operationConfig = record<OperationConfig>({
+  name: text,
+  interval: number,
+  options: stringMap,
+  id: optional(text),
+  paramSets: attributeSets,
+  metaSets: attributeSets,
+});
+
+const template: Fields<Omit<Template, "kind">> = {
+  id: text,
+  agent: agentName,
+  params: stringMap,
+  paramSets: attributeSets,
+  meta: stringMap,
+  metaSets: attributeSets,
+  operations: list(operationConfig),
+  description: optional(text),
+  utilization: optionalItems(stringMap),
+  utilizationSets: attributeSets,
+};
+
+const primitive: Fields<Omit<Primitive, "kind">> = { ...template, template: optional(text) };
+
+const group: Fields<Omit<Group, "kind">> = {
+  id: text,
+  members: list(variant<Primitive>("primitive", primitive)),
+  params: optionalItems(stringMap),
+  paramSets: attributeSets,
+  meta: stringMap,
+  metaSets: attributeSets,
+  description: optional(text),
+};
+
+const clone: Fields<Omit<Clone, "kind">> = {
+  id: text,
+  child: union<Primitive | Group>({ primitive, group }),
+  params: optionalItems(stringMap),
+  paramSets: attributeSets,
+  meta: stringMap,
+  metaSets: attributeSets,
+  description: optional(text),
+};
+
+export const resource = union<Resource>({ primitive, group, clone });
+
+export const resourceTemplate = variant<Template>("template", template);

@@ -1,0 +1,25 @@
+/** Codecs for revisions, on the wire and on disk (proto/revision.proto). */
+import type { Revision } from "../../core/cib/revision.js";
+import { count, dictionary, flag, number, optional, optionalItems, record, strict, text } from "../codec.js";
+import { revisionVersion, stringMap } from "./common.js";
+import { configuration } from "./configuration.js";
+import { credentials } from "./credentials.js";
+import { membershipConfig } from "./membership-config.js";
+
+export const revision = strict(
+  record<Revision>({
+    featureLevel: optional(count),
+    version: revisionVersion,
+    author: text,
+    time: number,
+    comment: text,
+    configuration,
+    parent: optional(revisionVersion),
+    requestId: optional(text),
+    revertsParent: optional(flag),
+    layout: optional(membershipConfig),
+    layoutBefore: optional(membershipConfig),
+    secrets: optionalItems(dictionary(stringMap)),
+    credentials: optional(credentials),
+  }),
+);

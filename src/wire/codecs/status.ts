@@ -1,0 +1,106 @@
+/** Codecs for the status section of the CIB (proto/status.proto). */
+import * as enums from "#enums";
+import type {
+  Awaited,
+  ClusterStatus,
+  FencingRecord,
+  LeaseWord,
+  NodeStatus,
+  OneShotRequest,
+  OperationRecord,
+  QuorumStatus,
+} from "../../core/cib/status.js";
+import {
+  count,
+  dictionary,
+  enumeration,
+  flag,
+  list,
+  number,
+  optional,
+  optionalItems,
+  record,
+  text,
+  union,
+} from "../codec.js";
+import { nameList, stringMap, viewId } from "./common.js";
+import { agentName } from "./resources.js";
+
+export const operationOutcome = enumeration(enums.OperationOutcome, ["pending", "complete", "timed-out", "not-run"]);
+
+export const operationRecord = record<OperationRecord>({
+  resource: text,
+  agent: agentName,
+  operation: text,
+  interval: number,
+  callId: count,
+  outcome: operationOutcome,
+  rc: number,
+  expectedRc: number,
+  exitReason: text,
+  lastRcChange: number,
+  execMs: number,
+  queueMs: number,
+  digest: text,
+  restartDigest: optional(text),
+  restartNames: optional(nameList),
+  migrateSource: optional(text),
+  migrateTarget: optional(text),
+});
+
+export const nodeStatus = record<NodeStatus>({
+  state: enumeration(enums.NodeState, ["unseen", "member", "lost", "fenced", "left"]),
+  incarnation: count,
+  epoch: count,
+  wasQuorate: optional(flag),
+  requestIds: optionalItems(list(text)),
+  awaited: optional(record<Awaited>({ since: number, until: number })),
+  watchdogMs: optional(number),
+  attributes: stringMap,
+  operations: dictionary(operationRecord),
+});
+
+export const fencingAction = enumeration(enums.FencingAction, ["reboot", "off", "on"]);
+
+export const fencingRecord = record<FencingRecord>({
+  id: text,
+  target: text,
+  action: fencingAction,
+  origin: text,
+  delegate: text,
+  device: text,
+  state: enumeration(enums.FencingState, ["pending", "succeeded", "failed"]),
+  reason: text,
+  time: number,
+  progress: text,
+  until: optional(number),
+  seen: optional(flag),
+  tookMs: optional(number),
+});
+
+export const oneShotRequest = union<OneShotRequest>({
+  move: { resource: text, to: optional(text), from: optional(text) },
+  restart: { resource: text, after: dictionary(count) },
+  fence: { node: text, action: optional(enumeration(enums.FencingAction, ["reboot", "off"])) },
+});
+
+export const quorumStatus = record<QuorumStatus>({
+  view: viewId,
+  quorate: flag,
+  votes: count,
+  expected: count,
+  need: count,
+  note: text,
+});
+
+export const leaseStatus = record<LeaseWord>({ over: flag, until: number });
+
+export const clusterStatus = record<ClusterStatus>({
+  nodes: dictionary(nodeStatus),
+  fencing: list(fencingRecord),
+  wishes: list(oneShotRequest),
+  requestIds: optionalItems(list(text)),
+  quorum: optional(quorumStatus),
+  leases: optional(leaseStatus),
+  schedulerError: optional(text),
+});

@@ -1,0 +1,69 @@
+/**
+ * Bytes and back, for each kind of thing that travels. Writing is exact: reading what was written gives an equal value.
+ * Reading never throws: it gives the value or the reason for its refusal, and the caller says where it came from.
+ */
+import protobuf from "protobufjs/minimal.js";
+import { quorate } from "#messages";
+import type { Heartbeat } from "../core/membership/heartbeat.js";
+import type { PeerMessage } from "../core/protocol/peer-messages.js";
+import { type Codec, DecodeError } from "./codec.js";
+import { heartbeat } from "./codecs/heartbeat.js";
+import { type JoinFrame, type JoinToken, joinFrame, joinToken } from "./codecs/join.js";
+import { peerMessage } from "./codecs/peer.js";
+import { type WitnessFrame, witnessFrame } from "./codecs/witness.js";
+import { type ClientFrame, clientFrame, type PeerFrame, peerFrame, type ServerFrame, serverFrame } from "./frames.js";
+
+// Strict codecs need to see unknown fields in order to refuse them.
+protobuf.Reader.discardUnknown = false;
+
+export type Decoded<T> =
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly code: "not-protobuf" | "not-acceptable"; readonly reason: string };
+
+export interface MessageCodec<T> {
+  readonly encode: (value: T) => Uint8Array;
+  readonly decode: (bytes: Uint8Array) => Decoded<T>;
+}
+
+export const heartbeatCodec: MessageCodec<Heartbeat> = messageCodec(quorate.Heartbeat, heartbeat);
+export const peerMessageCodec: MessageCodec<PeerMessage> = messageCodec(quorate.PeerMessage, peerMessage);
+export const peerFrameCodec: MessageCodec<PeerFrame> = messageCodec(quorate.PeerFrame, peerFrame);
+export const clientFrameCodec: MessageCodec<ClientFrame> = messageCodec(quorate.ClientFrame, clientFrame);
+export const serverFrameCodec: MessageCodec<ServerFrame> = messageCodec(quorate.ServerFrame, serverFrame);
+export const witnessFrameCodec: MessageCodec<WitnessFrame> = messageCodec(quorate.WitnessFrame, witnessFrame);
+export const joinFrameCodec: MessageCodec<JoinFrame> = messageCodec(quorate.JoinFrame, joinFrame);
+export const joinTokenCodec: MessageCodec<JoinToken> = messageCodec(quorate.JoinToken, joinToken);
+
+/** The generated code of one message type; its argument types say less than the codec does. */
+interface Generated {
+  encode(message: object): { finish(): Uint8Array };
+  decode(bytes: Uint8Array): object;
+}
+
+function messageCodec<T>(generated: Generated, codec: Codec<T>): MessageCodec<T> {
+  return {
+    encode: (value) => generated.encode(codec.toWire(value) as object).finish(),
+    decode: (bytes) => {
+      const message = parse(generated, bytes);
+      return message.ok ? check(codec, message.value) : message;
+    },
+  };
+}
+
+/** Whatever the generated reader throws (a RangeError at the end, an invalid UTF-8 text) is about these bytes. */
+function parse(generated: Generated, bytes: Uint8Array): Decoded<object> {
+  try {
+    return { ok: true, value: generated.decode(bytes) };
+  } catch (error) {
+    return { ok: false, code: "not-protobuf", reason: error instanceof Error ? error.message : String(error) };
+  }
+}
+
+function check<T>(codec: Codec<T>, message: object): Decoded<T> {
+  try {
+    return { ok: true, value: codec.fromWire(message) };
+  } catch (error) {
+    if (error instanceof DecodeError) return { ok: false, code: "not-acceptable", reason: error.message };
+    throw error;
+  }
+}
