@@ -39,6 +39,11 @@ function plain(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, plain(part)]));
 }
 
+/** The decoder's substitute for a message that it can only partly decode. It is never encoded. */
+function isUnreadable(value: unknown): value is { readonly reason: string } {
+  return ["unreadable-revision", "unreadable-request"].includes(Object(value).kind);
+}
+
 function refusesDamage<T>(what: string, codec: MessageCodec<T>, values: fc.Arbitrary<T>): void {
   test(`${what}: garbage and damaged bytes give a value or a reason, never an exception`, () => {
     const damaged = fc
@@ -52,6 +57,7 @@ function refusesDamage<T>(what: string, codec: MessageCodec<T>, values: fc.Arbit
       fc.property(fc.oneof(fc.uint8Array({ maxLength: 200 }), damaged), (bytes) => {
         const read = codec.decode(bytes);
         if (!read.ok) assert.notEqual(read.reason, "");
+        else if (isUnreadable(read.value)) assert.notEqual(read.value.reason, "");
         else assert.ok(codec.decode(codec.encode(read.value)).ok);
       }),
       runs,

@@ -12,8 +12,8 @@ import { PeerLinks } from "../../../../src/daemon/links/peer-links.js";
 import { PROTOCOL } from "../../../../src/wire/frames.js";
 import { frame } from "../../../../src/wire/framing.js";
 import { printJoinToken } from "../../../../src/wire/join-token.js";
-import { GUEST, keyId, pskClientAs } from "../../../../src/wire/psk.js";
 import { joinFrameCodec } from "../../../../src/wire/message-codecs.js";
+import { GUEST, keyId, pskClientAs } from "../../../../src/wire/psk.js";
 import { logLines } from "../log-lines.js";
 import { freePort } from "../loopback.js";
 
