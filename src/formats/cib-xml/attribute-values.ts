@@ -1,4 +1,4 @@
-/** Reads what attributes of a CIB say; what cannot be read is reported, and what stands for it is Pacemaker's default. */
+/** Typed access to XML attributes. An invalid value causes a warning and is treated as absent. */
 
 import { parseBoolean } from "../../core/model/boolean.js";
 import { type Millis, parseDuration } from "../../core/model/duration.js";
@@ -16,7 +16,7 @@ export function optionalInteger(text: string | undefined): number | undefined {
 export class AttributeReader {
   constructor(private readonly problems: CibProblems) {}
 
-  /** An id or a name that must be there and not be empty. */
+  /** Reports an error and returns "" if the attribute is missing or empty. */
   required(from: XmlElement, attribute: string): string {
     const value = from.attributes[attribute];
     if (value) return value;

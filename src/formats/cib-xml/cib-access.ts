@@ -1,7 +1,7 @@
 /**
- * The access control lists of a CIB, read and printed.
+ * Parses and prints the access control lists of a CIB.
  *
- * Lists of groups, and of schemas before pacemaker-2.0, are passed over with a warning: they give nobody any right here.
+ * Group ACLs and ACLs from schemas before pacemaker-2.0 are ignored with a warning, so they grant no access.
  */
 import { subjectOf, xpathOf } from "../../core/cib/acl-permission.js";
 import type { AclRole, AclTarget, Configuration } from "../../core/cib/configuration.js";

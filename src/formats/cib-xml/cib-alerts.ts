@@ -1,8 +1,8 @@
 /**
- * The alerts section of a CIB, read and printed.
+ * Parses and prints the alerts section of a CIB.
  *
- * Options of an alert that hold only while a rule is true, or stand in several sets, are passed over with a warning: an
- * alert of ours has one set of each.
+ * A Quorate alert has one set of attributes and one of meta-attributes. Multiple sets and sets with rules are ignored
+ * with a warning.
  */
 import { ALERT_SUBJECTS, type Alert, type AlertRecipient, type Values } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";

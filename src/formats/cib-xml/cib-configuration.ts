@@ -1,4 +1,4 @@
-/** The configuration section of a CIB. */
+/** Parses the configuration section of a CIB. */
 import type { Configuration, FencingLevel, NodeConfig, Tag } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
@@ -88,7 +88,7 @@ export class ConfigurationReader {
   }
 }
 
-/** Very old configurations know a node by its id alone. */
+/** In very old configurations, a node has only an id. */
 export function nameOf(node: XmlElement): string {
   return node.attributes.uname || node.attributes.id || "";
 }

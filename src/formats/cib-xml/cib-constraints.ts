@@ -1,4 +1,4 @@
-/** The constraints section: locations, colocations, orders and tickets, between two resources or between sets. */
+/** Parses the constraints section of a CIB. */
 import type {
   ColocationConstraint,
   ColocationSetConstraint,
@@ -136,7 +136,7 @@ export class ConstraintReader {
     };
   }
 
-  /** Older configurations say it by a score: none, or one above 0, is mandatory. */
+  /** Older configurations use a score instead of a kind. A missing or positive score means Mandatory. */
   private orderKind(element: XmlElement): OrderConstraint["orderKind"] {
     const kind = this.read.choice(element, "kind", ORDER_KINDS);
     if (kind || element.attributes.kind !== undefined) return kind ?? "Mandatory";

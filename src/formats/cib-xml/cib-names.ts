@@ -1,6 +1,6 @@
-/** Ids of what our model does not name: as crmsh would make them up. */
+/** Generates crmsh-style XML ids for elements that have no id in the model. */
 
-/** Of an nvpair, and of a set in its owner: what an XML id cannot hold becomes `_`. */
+/** Joins the parts with `-` and replaces characters that are invalid in an XML id with `_`. */
 export function idOf(...parts: readonly string[]): string {
   const joined = parts.join("-").replace(/[^-\w.]/g, "_");
   return /^[A-Za-z_]/.test(joined) ? joined : `_${joined}`;

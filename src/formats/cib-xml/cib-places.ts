@@ -1,7 +1,4 @@
-/**
- * Where the parts of a configuration stand in the CIB that it was read from, by the paths that validation speaks of
- * (core/cib/path.ts). Parts that are not noted are shown at the part above them.
- */
+/** Records the source position of each configuration path (core/cib/path.ts) in a CIB, for validation errors. */
 import type { Path } from "../../core/cib/path.js";
 import type { Places } from "../common/places.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
@@ -12,7 +9,7 @@ export function notePlaces(section: XmlElement, places: Places, problems: CibPro
   new PlaceNotes(places, problems).configuration(section);
 }
 
-/** Attributes of constraints by what the cluster document calls them, where that is another word. */
+/** Maps constraint attributes to path components, where the two names differ. */
 const CONSTRAINT_PARTS: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
   rsc_location: { rsc: ["location"], "rsc-pattern": ["location"] },
   rsc_colocation: { rsc: ["colocation"], "with-rsc": ["with"], "rsc-role": ["role"], "with-rsc-role": ["with-role"] },
@@ -58,13 +55,13 @@ class PlaceNotes {
     }
   }
 
-  /** At an attribute if there is one of that name, else at the element. */
+  /** Records the position of the attribute if it exists, and otherwise of the element. */
   private note(path: Path, at: XmlElement, attribute?: string): void {
     const whole = this.problems.place(at);
     this.places.note(path, attribute === undefined ? whole : this.problems.place(at, attribute));
   }
 
-  /** Plain values below the path itself, several sets numbered. */
+  /** Plain values are recorded directly under `path`, and multiple sets under their index. */
   private sets(path: Path, parent: XmlElement | undefined, tag: string): void {
     const sets = childrenOf(parent, tag);
     for (const [index, set] of sets.entries()) {

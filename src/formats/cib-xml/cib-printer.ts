@@ -1,8 +1,8 @@
 /**
- * A configuration as the <configuration> of a Pacemaker CIB.
+ * Prints a Configuration as a Pacemaker CIB.
  *
- * Whatever was read from a CIB is printed as it was written: the same elements, attributes and ids in the same order
- * (xml-notes.ts). What was configured otherwise gets ids as crmsh makes them up, and defaults are not written.
+ * Objects that came from a CIB keep their original elements, attributes, ids and order (see xml-notes.ts). Other
+ * objects get crmsh-style ids, and their default values are omitted.
  */
 import type { Configuration, FencingLevel, NodeConfig, Tag } from "../../core/cib/configuration.js";
 import type { RevisionVersion } from "../../core/cib/revision.js";
@@ -19,15 +19,15 @@ import { printSets } from "./print-sets.js";
 import { withNotes } from "./xml-notes.js";
 
 export interface PrintContext {
-  /** Numeric ids of cluster nodes; a node that is not among them has its name for an id. */
+  /** Numeric ids of the cluster nodes. A node that is not listed uses its name as its id. */
   readonly nodeIds?: Readonly<Record<NodeName, number | string>>;
   readonly version?: RevisionVersion;
 }
 
-/** The words in which everything is written, whatever it was read from. */
+/** The schema of all printed CIBs, regardless of the schema that was read. */
 export const SCHEMA = "pacemaker-3.10";
 
-/** A whole CIB with an empty status. */
+/** Prints a complete CIB with an empty status section. */
 export function printCib(configuration: Configuration, context: PrintContext = {}): string {
   const section = withNotes(configurationElement(configuration, context), configuration.xmlNotes ?? []);
   const { epoch, number } = context.version ?? { epoch: 1, number: 0 };
@@ -40,7 +40,7 @@ export function printCib(configuration: Configuration, context: PrintContext = {
   return printXml(element("cib", versions, [section, element("status")]));
 }
 
-/** As we would write it ourselves. */
+/** The `<configuration>` element in canonical form, without XML notes applied. */
 export function configurationElement(configuration: Configuration, context: PrintContext): XmlElement {
   const { properties, rscDefaults, opDefaults, templates = [], tags = [], alerts = [] } = configuration;
   const defaults = (set: XmlElement["children"], tag: string) => element(tag, {}, set);
@@ -61,7 +61,7 @@ export function configurationElement(configuration: Configuration, context: Prin
   ]);
 }
 
-/** Every cluster node, whether or not there is something to say about it. */
+/** Includes the cluster nodes that have no configured attributes. */
 function printNodes({ nodes }: Configuration, { nodeIds = {} }: PrintContext): readonly XmlElement[] {
   const unmentioned = Object.keys(nodeIds).filter((name) => !Object.hasOwn(nodes, name));
   return [

@@ -1,6 +1,6 @@
 /**
- * What is wrong with a CIB while it is read: mistakes, for which it is refused, and what is only strange, which is
- * reported and passed over as Pacemaker does. Each stands at its element, or at the attribute that it is about.
+ * Collects errors and warnings while a CIB is parsed. An error rejects the CIB. A warning marks something that is
+ * ignored, as Pacemaker ignores it.
  */
 import { type Position, type Problem, problemList, sortedProblems } from "../common/problem.js";
 import { LineTable, type XmlElement } from "../xml/element.js";
@@ -38,7 +38,7 @@ export class CibProblems {
     this.oddities.report(this.place(at, attribute), message);
   }
 
-  /** Of the element's start, or of one of its attributes. */
+  /** The position of the attribute if it is given and exists, and otherwise of the start tag. */
   place(at: XmlElement, attribute?: string): Position {
     if (attribute === undefined) return this.position(at.offset);
     const end = this.text.indexOf(">", at.offset);

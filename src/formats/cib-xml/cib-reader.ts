@@ -1,9 +1,8 @@
 /**
- * A Pacemaker CIB as text -> the configuration and the scheduler's question.
+ * Parses a Pacemaker CIB into a configuration and a cluster status.
  *
- * Every schema from pacemaker-1.0 on is read: what an older one said otherwise is first put into the words of the
- * newest (cib-upgrade.ts), as Pacemaker itself does before it schedules. Total: a text that is no CIB, or that says what
- * cannot be read, is answered with problems and their places, and never with half a configuration.
+ * Every schema from pacemaker-1.0 on is accepted and is first upgraded to the current one (upgrade.ts). Invalid input
+ * never throws and never yields a partial configuration: the result lists the problems instead.
  */
 
 import type { Configuration, Values } from "../../core/cib/configuration.js";
@@ -28,29 +27,29 @@ import { upgraded } from "./cib-upgrade.js";
 import { learnNotes } from "./xml-notes.js";
 
 export interface CibDocument {
-  /** Why it cannot be used, with places: then the rest is empty. `data`: it is no XML, or no CIB; else the configuration is wrong. */
+  /** If there are errors, the other fields are empty. `problemKind` is `data` if the text is not XML or not a CIB. */
   readonly problems: readonly Problem[];
   readonly problemKind?: "data" | "configuration";
-  /** What is passed over, as Pacemaker passes it over. */
+  /** Parts that were ignored, as Pacemaker ignores them. */
   readonly warnings: readonly Problem[];
-  /** Of the `<cib>` element: `validate-with`, `epoch`, `crm_feature_set`... */
+  /** The attributes of `<cib>`, such as `validate-with`, `epoch` and `crm_feature_set`. */
   readonly attributes: Values;
   readonly configuration: Configuration;
-  /** Cluster nodes in the order of the text; none that only a Pacemaker Remote connection makes. */
+  /** Cluster nodes in document order, without Pacemaker Remote nodes. */
   readonly nodes: ScheduleInput["nodes"];
   readonly states: readonly NodeStateInput[];
   readonly tickets: Readonly<Record<string, TicketState>>;
   readonly quorate: boolean;
   readonly dc?: NodeName;
   readonly haveWatchdog: boolean;
-  /** Milliseconds: the time that the cluster was at, where the CIB was kept for being looked at later. */
+  /** The time at which a saved scheduler input was recorded, in milliseconds since the Unix epoch. */
   readonly executionDate?: number;
 }
 
 export interface CibReading {
-  /** Learns where the parts of the configuration stand. */
+  /** Receives the source position of each configuration path. */
   readonly places?: Places;
-  /** False: it will not be written again, so it need not be kept how it was written. */
+  /** Whether to record XML notes (default: true). They are needed only to print the configuration as XML again. */
   readonly notes?: boolean;
   /** If given, bundles are reported here and skipped. Otherwise a CIB that contains one is refused. */
   readonly reportBundle?: Report;
@@ -81,7 +80,7 @@ export function readCib(
   return { ...document, problems: [], warnings };
 }
 
-/** What the scheduler is asked. `now`: what was asked for, else `executionDate`, else the clock. */
+/** `now` is the time at which rules are evaluated, in milliseconds since the Unix epoch. */
 export function schedulingOf(document: CibDocument, now: number): ScheduleInput {
   const { attributes, configuration, nodes, states, tickets, quorate, dc, haveWatchdog } = document;
   return {
@@ -129,7 +128,7 @@ function readRoot(text: string, histories: Histories, problems: CibProblems): Xm
   return undefined;
 }
 
-/** Of a section that stands in no text: what is wrong in it is for validation to say. */
+/** Converts a `<configuration>` element that was built in memory. Errors are not reported, so validate the result. */
 export function configurationOf(section: XmlElement): Configuration {
   return readSection(section, new CibProblems("", "")).configuration;
 }

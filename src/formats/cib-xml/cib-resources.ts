@@ -1,4 +1,4 @@
-/** The resources section: primitives, templates, groups and clones. */
+/** Parses the resources section of a CIB: primitives, templates, groups and clones. */
 import type {
   AgentClass,
   AgentName,
@@ -75,7 +75,7 @@ export class ResourceReader {
     return { ...body, kind: "template" };
   }
 
-  /** What every kind of resource may say. */
+  /** The fields that all resource types share. */
   private options(element: XmlElement) {
     const params = this.sets.valuesOrSets(element, "instance_attributes");
     const meta = this.sets.valuesOrSets(element, "meta_attributes");
@@ -111,7 +111,7 @@ export class ResourceReader {
     );
   }
 
-  /** The one parameter that operations commonly have stands among their options. */
+  /** If `OCF_CHECK_LEVEL` is the only instance attribute, it is stored with the operation's options. */
   private operation(element: XmlElement, id: string | undefined): OperationConfig {
     const { id: _id, name: _name, interval: _interval, ...attributes } = element.attributes;
     const params = this.sets.sets(element, "instance_attributes");
@@ -145,7 +145,7 @@ export class ResourceReader {
     return [{ kind: "clone", ...this.shared(element), child: copied }];
   }
 
-  /** Groups and clones have parameters only where somebody wrote them. */
+  /** The fields of a group or clone. `params` is set only if there are any. */
   private shared(element: XmlElement) {
     const { params, ...options } = this.options(element);
     return { ...options, ...(Object.keys(params).length > 0 ? { params } : {}) };

@@ -1,7 +1,6 @@
 /**
- * Which elements the configuration of a CIB may hold where, and that ids are unique: what Pacemaker's schemas check before
- * anything is read. What only looks strange, such as a constraint about a resource that there is not, is a warning:
- * Pacemaker passes over it.
+ * Structural checks of a CIB's configuration: elements must be allowed in their parent, and ids must be unique. A
+ * constraint on an unknown resource is only a warning, because Pacemaker ignores it.
  */
 import { quoted } from "../common/problem.js";
 import type { XmlElement } from "../xml/element.js";
@@ -56,10 +55,10 @@ const CHILDREN: Readonly<Record<string, readonly string[]>> = {
 /** The content of these elements is not checked. */
 const OPAQUE: ReadonlySet<string> = new Set(["acls", "bundle"]);
 
-/** Their ids are not their own: nodes count for themselves, references name others. */
+/** Exempt from the uniqueness check: node ids have their own namespace, and a reference's id names its target. */
 const FOREIGN_IDS: ReadonlySet<string> = new Set(["node", "resource_ref", "obj_ref"]);
 
-/** Every element of the configuration that has an id of its own. */
+/** Checks the configuration and returns its elements by id. */
 export function checkedIds(configuration: XmlElement, problems: CibProblems): ReadonlyMap<string, XmlElement> {
   const byId = new Map<string, XmlElement>();
   checkElement(configuration, byId, problems);
@@ -97,7 +96,7 @@ function checkReferences(element: XmlElement, byId: ReadonlyMap<string, XmlEleme
   }
 }
 
-/** Histories of older versions number the copies of a clone; so do constraints that were made for one of them. */
+/** A constraint may name a clone instance, such as `web:0`. */
 function checkReference(
   from: XmlElement,
   attribute: string,

@@ -1,6 +1,6 @@
 /**
- * Sets of name-value pairs and rules (Pacemaker Explained, "Rules", "Reusing Parts of the Configuration"): what refers
- * to another part by `id-ref` is read as if it said the same again.
+ * Parses attribute sets and rules (Pacemaker Explained, "Rules" and "Reusing Parts of the Configuration"). An element
+ * with `id-ref` is replaced by a copy of its target.
  */
 import type {
   AttributeCondition,
@@ -18,7 +18,7 @@ import { childOf, type XmlElement } from "../xml/element.js";
 import type { AttributeReader } from "./attribute-values.js";
 import type { CibProblems } from "./cib-problems.js";
 
-/** A single set without a rule is plain values. */
+/** A single set without a rule is returned as `plain`. Anything else is returned as `sets`. */
 export interface ValuesOrSets {
   readonly plain: Values;
   readonly sets?: readonly AttributeSet[];
@@ -68,7 +68,7 @@ export class SetReader {
     };
   }
 
-  /** The first of several values of one name counts. */
+  /** If a name occurs more than once, the first value wins. */
   private pairs(set: XmlElement): Values {
     const values: Record<string, string> = {};
     for (const written of set.children) {
@@ -168,13 +168,13 @@ export class SetReader {
   }
 }
 
-/** Of a copy: the ids are those of what it was copied from. */
+/** Clears the ids of a copied condition, which would otherwise duplicate those of the original. */
 function withoutIds<T extends Condition>(condition: T): T {
   const anonymous = { ...condition, id: "" };
   return anonymous.kind === "rule" ? { ...anonymous, conditions: anonymous.conditions.map(withoutIds) } : anonymous;
 }
 
-/** What an element with `id-ref` stands for; itself where it has none, or where nothing of its kind has that id. */
+/** Returns the target of the element's `id-ref`, or the element itself if there is no target with the same tag. */
 export function referenced(from: XmlElement, byId: ReadonlyMap<string, XmlElement>): XmlElement {
   const reference = from.attributes["id-ref"];
   const found = reference === undefined ? undefined : byId.get(reference);

@@ -1,7 +1,4 @@
-/**
- * The status section of a CIB (Pacemaker Explained, "Status"): what is known of the nodes, what they
- * ran, and tickets. What a record does not say is left out, never guessed.
- */
+/** Parses the status section of a CIB (Pacemaker Explained, "Status"): node states, operation history and tickets. */
 import type { AgentClass, Values } from "../../core/cib/configuration.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { append } from "../../core/model/collections.js";
@@ -54,18 +51,18 @@ function readNodeState(
   };
 }
 
-/** `true`, `false`, or since when (0: not). */
+/** The value is a boolean or, in newer CIBs, the Unix time since which it has been true (0 for false). */
 function sinceWhen(text: string | undefined): boolean | number | undefined {
   const number = optionalInteger(text);
   return number !== undefined && number !== 1 ? number : parseBoolean(text ?? "");
 }
 
-/** Of a node until it restarts. */
+/** Transient attributes last until the node restarts. */
 function transientValues(state: XmlElement, tag: "instance_attributes" | "utilization"): Values {
   return pairsOf(childrenOf(state, "transient_attributes").flatMap((all) => childrenOf(all, tag)));
 }
 
-/** The first of several values of one name counts. */
+/** If a name occurs more than once, the first value wins. */
 function pairsOf(sets: readonly XmlElement[]): Values {
   const values: Record<string, string> = {};
   for (const pair of sets.flatMap((set) => childrenOf(set, "nvpair"))) {
@@ -132,7 +129,7 @@ function words(text: string | undefined): readonly string[] | undefined {
   return text?.split(/\s+/).filter((word) => word !== "");
 }
 
-/** Tickets as `<ticket_state>`, and as the attributes (`granted-ticket-NAME`) that older versions kept. */
+/** Reads `<ticket_state>` elements and the `granted-ticket-NAME` attributes that older versions used. */
 export function readTickets(section: XmlElement | undefined): Readonly<Record<string, TicketState>> {
   const tickets: Record<string, TicketState> = {};
   const legacy = pairsOf(childrenOf(section, "instance_attributes"));

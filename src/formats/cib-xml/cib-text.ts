@@ -1,4 +1,4 @@
-/** A CIB as one of the forms in which a configuration is given to a cluster: what `crm configure load` and `import` take. */
+/** Parses and validates a CIB for `crm configure load` and `crm configure import`. */
 import { type ConfigurationContext, type ConfigurationResult, judged } from "../common/configuration-result.js";
 import { Places } from "../common/places.js";
 import { problemList, type Report, sortedProblems } from "../common/problem.js";

@@ -1,11 +1,10 @@
 /**
- * Older schemas in the words of the newest, element by element (Pacemaker's release notes, "Upgrading"): what
- * `cibadmin --upgrade` does. An element that says nothing in an old way stays the very same element, at its place in
- * the text.
+ * Upgrades a CIB to the current schema, like `cibadmin --upgrade` (Pacemaker's release notes, "Upgrading"). Elements
+ * keep their source offsets.
  *
- * Before pacemaker-3.0: defaults of resources and operations among the cluster's properties, properties with `_`,
- * orders with a score, what an operation needs as its own attribute, options of operations among their parameters.
- * Before 4.0: `master` for a promotable clone.
+ * Schemas before pacemaker-3.0 had resource and operation defaults among the cluster properties, property names with
+ * `_`, scores on order constraints, `requires` on operations, and operation options among instance attributes. Schemas
+ * before 4.0 had `<master>` for promotable clones.
  */
 import type { Values } from "../../core/cib/configuration.js";
 import { parseScore } from "../../core/model/score.js";
@@ -26,7 +25,7 @@ function changedChildren(parent: XmlElement, change: (child: XmlElement) => XmlE
   return children.every((child, index) => child === parent.children[index]) ? parent : { ...parent, children };
 }
 
-/** Children first, then the element itself. */
+/** Applies `change` to every element, children first. */
 function changedThroughout(from: XmlElement, change: (element: XmlElement) => XmlElement): XmlElement {
   if (from.children.length === 0) return change(from);
   return change(changedChildren(from, (child) => changedThroughout(child, change)));
@@ -79,14 +78,14 @@ const DEFAULTS: Readonly<Record<string, readonly ["rsc_defaults" | "op_defaults"
   "default-action-timeout": ["op_defaults", "timeout"],
 };
 
-/** Renamed with 2.0 of Pacemaker. */
+/** Cluster properties that Pacemaker 2.0 renamed. */
 const PROPERTIES: Readonly<Record<string, string>> = {
   "crmd-integration-timeout": "join-integration-timeout",
   "crmd-finalization-timeout": "join-finalization-timeout",
   "crmd-transition-delay": "transition-delay",
 };
 
-/** Once written with `_`. */
+/** Cluster properties that could once be written with `_`. */
 const HYPHENATED: ReadonlySet<string> = new Set([
   ...Object.keys(DEFAULTS),
   ...["no-quorum-policy", "symmetric-cluster", "stonith-enabled", "stonith-action", "startup-fencing", "cluster-delay"],
@@ -119,7 +118,7 @@ function withDefaultsMoved(configuration: XmlElement): XmlElement {
   );
 }
 
-/** What was said as a default already counts more. */
+/** Adds the pairs to a defaults section. Existing defaults take precedence. */
 function withDefaults(configuration: XmlElement, tag: string, pairs: readonly XmlElement[]): XmlElement {
   if (pairs.length === 0) return configuration;
   const section = childOf(configuration, tag);
@@ -136,7 +135,7 @@ function withOrderKind(order: XmlElement): XmlElement {
   return { ...order, attributes: { ...attributes, kind: kind ?? derived } };
 }
 
-/** Options of an operation that stood among its parameters. */
+/** Operation options that used to be instance attributes. */
 const OPTIONS: ReadonlySet<string> = new Set([
   ...["timeout", "on-fail", "on_fail", "start-delay", "start_delay", "enabled", "role", "record-pending", "requires"],
   ...["interval-origin"],
@@ -158,7 +157,7 @@ function withOptionsMoved(operation: XmlElement): XmlElement {
   return { ...changed, attributes: { ...options, ...changed.attributes }, children };
 }
 
-/** What a start needs became something that its resource needs. */
+/** Moves `requires` from the start operation to the resource's meta-attributes. */
 function withRequirementMoved(resource: XmlElement): XmlElement {
   const { id = "" } = resource.attributes;
   const needs = childrenOf(resource, "operations")
@@ -181,7 +180,7 @@ function withoutRequirement(operation: XmlElement): XmlElement {
   return requires === undefined && prereq === undefined ? operation : { ...operation, attributes };
 }
 
-// ---- sets of pairs ----
+// ---- attribute sets ----
 
 function pair(id: string, name: string, value: string): XmlElement {
   return element("nvpair", { id, name, value });
@@ -204,7 +203,7 @@ function changedPairs(set: XmlElement, change: (from: XmlElement) => readonly Xm
   return same ? set : { ...set, children };
 }
 
-/** Into the first set without a rule, where it does not have them; into a new one where there is none. */
+/** Adds the missing pairs to the first set without a rule, or to a new set if there is none. */
 function withPairs(
   children: readonly XmlElement[],
   tag: string,

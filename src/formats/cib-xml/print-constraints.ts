@@ -1,4 +1,4 @@
-/** Constraints as CIB XML: the counterpart of cib-constraints.ts. Defaults are not written. */
+/** Prints constraints as CIB XML. Default values are omitted. */
 import type {
   Constraint,
   LocationConstraint,
@@ -61,7 +61,7 @@ function printLocation({ id, resource, node, score, role, discovery }: LocationC
   return element("rsc_location", defined(attributes));
 }
 
-/** A constraint that ends is a rule of the node and the date, as crm_resource writes it. */
+/** A constraint with an expiry time is printed as a date rule, as crm_resource does. */
 function printPin({ id, resource, node, score, role, discovery }: LocationConstraint, until: string): XmlElement {
   const rule: Rule = {
     kind: "rule",
@@ -100,7 +100,7 @@ function printLifetime(id: string, rule: Rule | undefined): readonly XmlElement[
   return rule ? [element("lifetime", {}, [printRule(rule, idOf(id, "lifetime"))])] : [];
 }
 
-/** `id`: of their constraint. Crm lines and YAML do not name sets. */
+/** Sets from crm text or YAML may have no id, so one is derived from `id`, the constraint's id. */
 function printResourceSets(id: string, sets: readonly ResourceSet[]): readonly XmlElement[] {
   return sets.map((set, index) => {
     const attributes = {

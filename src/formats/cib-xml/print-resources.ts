@@ -1,4 +1,4 @@
-/** Resources as CIB XML: the counterpart of cib-resources.ts. */
+/** Prints resources as CIB XML. */
 import type { Clone, Group, OperationConfig, Primitive, Resource, Template } from "../../core/cib/configuration.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/operation-attributes.js";
 import { formatDuration } from "../../core/model/duration.js";

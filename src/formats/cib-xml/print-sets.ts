@@ -1,4 +1,4 @@
-/** Sets of name-value pairs and rules as CIB XML: the counterpart of cib-sets.ts. */
+/** Prints attribute sets and rules as CIB XML. */
 import type { AttributeSet, Condition, Rule, Values } from "../../core/cib/configuration.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { formatScore } from "../../core/model/score.js";
@@ -6,7 +6,7 @@ import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { idOf } from "./cib-names.js";
 
-/** Plain values are one set; none at all where there are no values. */
+/** Plain values become one set, or none if there are no values. */
 export function printSets(
   tag: string,
   id: string,

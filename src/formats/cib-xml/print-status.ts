@@ -1,7 +1,4 @@
-/**
- * A whole CIB, status and all: what the scheduler was asked, as text that `readCib` reads to the same question. The configuration is
- * printed as it was written; of the status what is known, in today's form.
- */
+/** Prints a scheduler input as a complete CIB, including its status, that `readCib` parses back to the same input. */
 import type { Values } from "../../core/cib/configuration.js";
 import type {
   NodeStateInput,
@@ -20,7 +17,7 @@ export function printQuestion(input: ScheduleInput, attributes: Values): string 
   return printXml(questionElement(input, attributes));
 }
 
-/** `attributes`: of the `<cib>` element, beside what the question itself says. */
+/** `attributes` are added to the `<cib>` element. */
 export function questionElement(input: ScheduleInput, attributes: Values): XmlElement {
   const { configuration, nodes, states, tickets, quorate, dc } = input;
   const nodeIds = Object.fromEntries(nodes.map(({ name, id }) => [name, id]));
@@ -122,7 +119,9 @@ function printOperation(operation: OperationHistory): XmlElement {
   });
 }
 
-/** Nobody's transition is the field's -1; an owner is always named, for who reads it takes the first three only with it. */
+/**
+ * Unknown action and transition ids are printed as -1. Readers ignore a key without an owner, so one is always printed.
+ */
 function keyText({ actionId, transitionId, expectedRc, transitionOwner }: OperationHistory): string | undefined {
   if (actionId === undefined && transitionId === undefined && expectedRc === undefined) return undefined;
   return `${actionId ?? -1}:${transitionId ?? -1}:${expectedRc ?? 0}:${transitionOwner ?? NOBODY}`;

@@ -1,10 +1,10 @@
 /**
- * What XML says in several ways, and our model in one: ids, the order of elements, defaults that were written out, the
- * spelling of a score, parts that we do not know.
+ * Preserves XML details that the model does not represent: ids, element order, explicit defaults, the spelling of
+ * scores, and unknown elements.
  *
- * Notes are the difference between a configuration as it was written in XML and as we would write it, learnt when it is
- * read and applied when it is printed. A note about an attribute or about something left out holds only as long as the
- * model still says what it said then; so notes never bring back what was changed since, and never decide anything.
+ * Notes are the difference between the original XML and our canonical XML. They are computed when a CIB is read and
+ * applied when it is printed. A note applies only while the model still has the value that it had then, so notes never
+ * undo a later change and never affect scheduling.
  */
 import { keyedChildren } from "../../core/access/cib-element.js";
 import type { XmlNote } from "../../core/cib/configuration.js";
@@ -12,7 +12,7 @@ import type { XmlElement } from "../xml/element.js";
 import { printXmlFlat } from "../xml/printer.js";
 import { readXml } from "../xml/reader.js";
 
-/** `resolve`: what an element with `id-ref` stands for. */
+/** Compares the original XML with the canonical XML. `resolve` returns the target of an `id-ref`. */
 export function learnNotes(
   written: XmlElement,
   ours: XmlElement,
@@ -60,9 +60,9 @@ export function withNotes(root: XmlElement, notes: readonly XmlNote[]): XmlEleme
 
 class NotedTree {
   private readonly byPath: ReadonlyMap<string, XmlNote>;
-  /** By the id with which it is written. */
+  /** Canonical elements by the id under which they are printed. */
   private readonly ownById = new Map<string, XmlElement>();
-  /** What is written as a reference: it may stay one only while both say the same. */
+  /** Elements that were written as `id-ref`. A reference is kept only while it is still equal to its target. */
   private readonly references: { readonly own: XmlElement; readonly path: string; readonly to: string }[] = [];
   private readonly broken = new Set<string>();
 
@@ -94,7 +94,7 @@ class NotedTree {
   }
 }
 
-/** What was left out is there still, and says what it said; a reference leaves out all that there is. */
+/** A note applies if the children that the original omitted are unchanged and, for an `id-ref`, none were added. */
 function holds({ attributes = [], without = [] }: XmlNote, keys: ReadonlyMap<string, XmlElement>): boolean {
   const same = without.every(({ key, xml }) => {
     const child = keys.get(key);
@@ -104,7 +104,7 @@ function holds({ attributes = [], without = [] }: XmlNote, keys: ReadonlyMap<str
   return same && (!refers || keys.size === without.length);
 }
 
-/** But for ids, which are those of two different elements. */
+/** Compares two elements, ignoring their ids. */
 function sameMeaning(one: XmlElement, other: XmlElement): boolean {
   const { id: _, ...attributes } = one.attributes;
   const { id: __, ...others } = other.attributes;
@@ -135,7 +135,7 @@ function writtenAttributes(own: XmlElement, { attributes = [] }: XmlNote): XmlEl
   return result;
 }
 
-/** In the written order; what has come since stands after what it follows in ours. */
+/** Restores the original order. A child that was added since stays after its canonical predecessor. */
 function ordered(
   kept: readonly (readonly [string, XmlElement])[],
   noted: NonNullable<XmlNote["children"]>,

@@ -1,5 +1,5 @@
 /**
- * Alerts in the cluster document.
+ * Parses and prints alerts in cluster YAML.
  *
  *     alerts:
  *       log: { path: /srv/alert.sh, recipients: [/var/log/cluster-alerts.log] }

@@ -1,4 +1,4 @@
-/** Constraints as parts of the cluster document: the counterpart of constraints.ts. */
+/** Converts constraints to YAML trees for printing. */
 import type {
   Constraint,
   LocationSubject,

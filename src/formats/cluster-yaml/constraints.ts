@@ -1,8 +1,10 @@
 /**
- * Constraints in the cluster document.
+ * Parses constraints in cluster YAML.
  *
  *     l-web: { location: web, node: lb1, score: 100 }
- *     l-net: { location: { pattern: ^web }, rules: [{ score: -INFINITY, and: [{ attribute: pingd, operation: not_defined }] }] }
+ *     l-net:
+ *       location: { pattern: ^web }
+ *       rules: [{ score: -INFINITY, and: [{ attribute: pingd, operation: not_defined }] }]
  *     c-web: { colocation: web, with: cl-api, score: INFINITY }
  *     o-all: { order: { sets: [{ resources: [a, b], sequential: false }, { resources: [c] }] } }
  *     t-web: { ticket: site-a, resource: web, loss-policy: stop }
@@ -77,7 +79,7 @@ export class YamlConstraints {
     };
   }
 
-  /** A resource by its name; `{ pattern: REGEX }`; `{ sets: [...] }`. */
+  /** A resource id, `{ pattern: REGEX }` or `{ sets: [...] }`. */
   private subject(item: YamlItem, path: Path): LocationSubject | undefined {
     if (item.kind !== "mapping") {
       const id = readText(item, "location", this.fields.report);
@@ -134,7 +136,7 @@ export class YamlConstraints {
       return undefined;
     }
     const before = this.orderEnd(first[0]);
-    // An action that is not said is the one of the first resource (Pacemaker Explained, "Ordering Properties").
+    // The second action defaults to the first (Pacemaker Explained, "Ordering Properties").
     const after = this.orderEnd(then[0], before?.action);
     if (!before || !after) return undefined;
     return { first: before.resource, firstAction: before.action, then: after.resource, thenAction: after.action };
@@ -170,7 +172,7 @@ export class YamlConstraints {
     return this.fields.score(item);
   }
 
-  /** Undefined where it is no mapping: then it names a resource. */
+  /** Returns undefined if the item is not a mapping, in which case it names resources directly. */
   private setsOf(item: YamlItem, what: string, path: Path): readonly ResourceSet[] | undefined {
     if (item.kind !== "mapping") return undefined;
     const found = this.fields.record(item, what, [...path, what], ["sets"]);

@@ -1,4 +1,4 @@
-/** Options and rules as parts of the cluster document: the counterpart of options.ts. */
+/** Converts attribute sets and rules to YAML trees for printing. */
 import type { AttributeSet, Condition, Rule, Values } from "../../core/cib/configuration.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { formatScore } from "../../core/model/score.js";
@@ -8,7 +8,7 @@ export function valuesTree(values: Values): ReadonlyMap<string, Tree> {
   return new Map(Object.entries(values));
 }
 
-/** Plain values as a mapping, several sets as a list. */
+/** Plain values become a mapping, and attribute sets become a list. */
 export function optionsTree(plain: Values | undefined, sets: readonly AttributeSet[] | undefined): Tree {
   return sets ? sets.map(setTree) : valuesTree(plain ?? {});
 }

@@ -1,5 +1,5 @@
 /**
- * Options in the cluster document: a mapping, or a list of sets with scores and rules.
+ * Parses options in cluster YAML: either a mapping, or a list of attribute sets with scores and rules.
  *
  *     meta: { priority: 5 }
  *     meta:
@@ -99,7 +99,7 @@ export class OptionsReader {
     };
   }
 
-  /** Reported before, where it is there and cannot be read. */
+  /** Reports `key` only if it is absent, because an invalid value has been reported already. */
   private missing<T>(item: YamlMapping, key: string, instead: T): T {
     if (!item.entries.some((entry) => entry.key === key)) this.fields.report(item.at, `"${key}" is missing`);
     return instead;

@@ -1,5 +1,5 @@
 /**
- * The cluster document: a Configuration as YAML.
+ * Parses cluster YAML, the YAML form of a Configuration.
  *
  *     properties: { stonith-enabled: true }
  *     resources:
@@ -9,10 +9,8 @@
  *     constraints:
  *       l-web: { location: web, node: lb1, score: 100 }
  *
- * This file and its neighbours (resources, constraints, options) know its shape: which keys are where, and what a score, an
- * interval or a role looks like. Whether the whole makes sense is for core/cib/validation.ts; both kinds of problems are
- * reported together, each with its place.
- * A part with a mistake is kept as far as it was read, so that what refers to it is not reported as unknown.
+ * This folder checks the syntax, and core/cib/validation.ts checks the meaning. Both kinds of errors are reported in
+ * one run. An object with an error is kept as far as it was parsed, so that references to it cause no further errors.
  */
 import {
   type Configuration,
@@ -59,7 +57,7 @@ export function parseClusterYaml(text: string, file: string, context: Configurat
   return judged(read.configuration, context, { file, places: read.places, problems, report });
 }
 
-/** Only as far as the text goes: whether a cluster could carry it out is not asked. Empty where there are problems. */
+/** Parses without validating. The configuration is empty if there are syntax errors. */
 export function readClusterYaml(
   text: string,
   file: string,
@@ -69,7 +67,7 @@ export function readClusterYaml(
   return { configuration: problems.length === 0 && read ? read.configuration : EMPTY_CONFIGURATION, problems };
 }
 
-/** Each line with a comment that says where it comes from; `sourceOf` is asked by the paths that validation speaks of. */
+/** Prints the configuration with a comment on each line that names its source. `findSource` takes validation paths. */
 export function printWithSources(configuration: Configuration, sourceOf: (path: Path) => Source | undefined): string {
   const text = printClusterYaml(configuration);
   const read = readDocument(text, () => undefined);

@@ -1,7 +1,7 @@
 /**
- * Prints a Configuration as the cluster document, so that reading it again gives the same Configuration.
+ * Prints a Configuration as cluster YAML that parses back to the same Configuration.
  *
- * Resources, constraints and options stay in the order in which they are; nodes are sorted.
+ * Resources, constraints and options keep their order. Nodes are sorted.
  */
 import {
   type Configuration,
@@ -90,7 +90,7 @@ function bodyTree(body: Primitive | Template): Tree {
   });
 }
 
-/** By name, unless that would change their order. */
+/** Groups operations by name, or prints a flat list if grouping would reorder them. */
 function operationsTree(operations: readonly OperationConfig[]): Tree {
   const byName = new Map<string, OperationConfig[]>();
   for (const operation of operations) byName.set(operation.name, [...(byName.get(operation.name) ?? []), operation]);
@@ -114,7 +114,7 @@ function operationTree({ id, interval, options, paramSets, metaSets }: Operation
 
 // ---- fencing topology ----
 
-/** By target; what a plain list of devices cannot say is spelt out. */
+/** Groups levels by target. A level is a plain list of devices unless it has an id or a non-consecutive index. */
 function topologyTree(levels: readonly FencingLevel[]): Tree {
   const byTarget = new Map<string, Tree[]>();
   for (const level of [...levels].sort((a, b) => a.index - b.index)) {

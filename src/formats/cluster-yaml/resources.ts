@@ -1,5 +1,5 @@
 /**
- * Resources in the cluster document: primitives, templates, groups, clones.
+ * Parses primitives, templates, groups and clones in cluster YAML.
  *
  *     db: { template: t-db, params: { port: 5432 }, utilization: { memory: 4096 } }
  *     cl-api: { clone: { api: { agent: ocf:heartbeat:nginx } }, meta: { interleave: true } }
@@ -29,7 +29,7 @@ const WRAPPING_KEYS = ["params", "meta", "description"] as const;
 type Wrapping = { readonly [K in (typeof WRAPPING_KEYS)[number]]?: YamlItem };
 
 export class YamlResources {
-  /** Templates are read first: whoever names one has its agent. */
+  /** The agent of each template. Templates are parsed before the primitives that use them. */
   private readonly agents = new Map<string, AgentName>();
 
   constructor(
@@ -79,7 +79,7 @@ export class YamlResources {
     };
   }
 
-  /** That there is no such template is for validation. */
+  /** An unknown template is reported later, by validation. */
   private agent(entry: YamlEntry, { agent: item, template }: { agent?: YamlItem; template?: YamlItem }): AgentName {
     if (!item) {
       const message = `resource ${entry.key} needs an agent, a template, a group or a clone`;
@@ -103,7 +103,7 @@ export class YamlResources {
     };
   }
 
-  /** Groups and clones have parameters only where somebody wrote them. */
+  /** The options of a group or clone. `params` is set only if the text has it. */
   private wrapping(found: Wrapping, path: Path) {
     const params = this.options.valuesOrSets(found.params, "params", [...path, "params"]);
     const meta = this.options.valuesOrSets(found.meta, "meta", [...path, "meta"]);
@@ -138,8 +138,8 @@ export class YamlResources {
   // ---- operations ----
 
   /**
-   * Of each name one mapping, or a list of mappings (several monitors with different intervals); or a list of all, each
-   * with its `name`, where their order is to be kept.
+   * Accepts a mapping from operation name to one operation or to a list (several monitors). Also accepts a flat list of
+   * operations with `name` keys, which preserves their order.
    */
   private operations(item: YamlItem | undefined, path: Path): OperationConfig[] {
     if (item?.kind === "list") return this.listedOperations(item.items, path);

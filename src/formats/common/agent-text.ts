@@ -1,11 +1,11 @@
-/** What to say of an agent's name that cannot be taken. */
+/** Error handling for invalid agent names. */
 import type { AgentName } from "../../core/cib/configuration.js";
 import { quoted } from "./problem.js";
 
-/** Stands for an agent that could not be read, which was reported. */
+/** A placeholder for an invalid agent name, so that parsing can continue after the error is reported. */
 export const UNREADABLE_AGENT: AgentName = { class: "ocf", provider: "heartbeat", type: "" };
 
-/** For a text that `parseAgent` does not take. */
+/** The error message for a name that `parseAgent` rejects. */
 export function agentComplaint(text: string): string {
   const [first = ""] = text.split(":");
   if (["upstart", "nagios"].includes(first))

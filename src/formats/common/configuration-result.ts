@@ -1,7 +1,8 @@
 /**
- * What every reader of a configuration answers, and how it comes to it: mistakes of the text and mistakes of the
- * meaning are put into one list, in the order of the text. A mistake of the text often leads to one of the meaning at
- * the same place; only the first is shown.
+ * The result type of all configuration parsers, and the validation step that they share.
+ *
+ * Syntax and validation errors go into one list, sorted by position. A syntax error often causes a validation error at
+ * the same position; only the former is reported.
  */
 import { type Configuration, EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
 import { withoutErrors } from "../../core/cib/prune-invalid.js";
@@ -15,13 +16,13 @@ import { type Position, type Problem, problemList, type Report, sortedProblems }
 export interface ConfigurationContext {
   /** All nodes of the cluster with their numeric ids. */
   readonly nodeIds: Readonly<Record<NodeName, number>>;
-  /** In force now: passwords that were shown as `******` are taken from it. */
+  /** The current configuration. Supplies the passwords that were printed as `******`. */
   readonly base?: Configuration;
-  /** What no cluster of ours carries out yet is no mistake: it is only asked what would be decided. */
+  /** Accept features that the scheduler supports but the cluster cannot execute. Used for simulations. */
   readonly decideOnly?: boolean;
-  /** What is wrong with the meaning is left out, with a warning, instead of refusing the whole. */
+  /** Drop invalid objects with a warning instead of rejecting the whole configuration. */
   readonly leaveOut?: boolean;
-  /** The text is laid over `base` instead of taking its place: what comes out of it, given what was read. */
+  /** Merges the parsed configuration into `base`. If absent, the parsed configuration replaces `base`. */
   readonly merge?: (read: Configuration) => Configuration;
 }
 
@@ -30,17 +31,17 @@ export type ConfigurationResult =
       readonly kind: "ok";
       readonly configuration: Configuration;
       readonly warnings: readonly Problem[];
-      /** Turns what someone else finds (agents, for one) into a problem with its place in the text. */
+      /** Adds a source position to an issue that is found later, for example by checking agent metadata. */
       readonly place: (issue: Issue) => Problem;
     }
   | {
       readonly kind: "problems";
       readonly problems: readonly Problem[];
-      /** The text is not even of the form that it was taken for. */
+      /** The text is not in the expected format at all. */
       readonly data?: boolean;
     };
 
-/** `text`: where the parts of the configuration stand, and what its reader has complained about so far. */
+/** Validates a parsed configuration. `text` has the source positions of its parts and the syntax errors so far. */
 export function judged(
   read: Configuration,
   context: ConfigurationContext,
@@ -75,7 +76,7 @@ export function judged(
   return { kind: "ok", configuration, warnings: sortedProblems(warnings.problems), place };
 }
 
-/** With what a text that was shown and given back does not say: passwords, ids, and how a CIB was written. */
+/** Copies from `base` the details that printed text omits: passwords, ids and XML notes. */
 function completed(configuration: Configuration, base: Configuration): Configuration {
   const { xmlNotes = base.xmlNotes } = configuration;
   return { ...restoreIds(restoreSecrets(configuration, base), base), ...(xmlNotes ? { xmlNotes } : {}) };

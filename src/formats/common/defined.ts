@@ -1,4 +1,4 @@
-/** The fields that are defined: an absent one is no key of what is read. */
+/** Returns a copy of the object without the fields that are undefined. */
 export function defined<T extends object>(fields: T): { [K in keyof T]: Exclude<T[K], undefined> } {
   const found: Record<string, unknown> = {};
   for (const key of Object.keys(fields)) {

@@ -1,12 +1,9 @@
-/**
- * A location that ends, as the field's tools write it: a rule of the node and of a date. It is the same as a location
- * constraint with `until`.
- */
+/** Location constraints that expire. Pacemaker's tools write them as a rule that tests the node name and the date. */
 import type { LocationConstraint, LocationRuleConstraint } from "../../core/cib/configuration.js";
 import { parseTime } from "../../core/model/iso8601.js";
 import { defined } from "./defined.js";
 
-/** Undefined for any other location. */
+/** Converts such a rule to a plain location constraint with `until`. Returns undefined for any other rule. */
 export function endingPin(location: LocationRuleConstraint): LocationConstraint | undefined {
   const { id, of, rules, discovery, lifetime } = location;
   const [rule] = rules;

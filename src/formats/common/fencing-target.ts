@@ -1,7 +1,7 @@
-/** Whom a fencing level is for, as it is written in front of its devices. */
+/** The target of a fencing level: `NODE`, `pattern:REGEX` or `attr:NAME=VALUE`. */
 import type { FencingLevel } from "../../core/cib/configuration.js";
 
-/** The counterpart of `targetName`. */
+/** The inverse of `targetName`. */
 export function targetOf(name: string): Pick<FencingLevel, "target" | "targetPattern" | "targetAttribute"> {
   if (name.startsWith("pattern:")) return { target: "", targetPattern: name.slice("pattern:".length) };
   const [, attribute, value] = /^attr:([^=]+)=(.*)$/s.exec(name) ?? [];

@@ -1,7 +1,6 @@
 /**
- * Where each part of a configuration stands in the text that it was read from, by its path: `resources`, `web`, `vip`,
- * `params`, `ip`. Validation speaks of paths, people of lines; a part that was never written (a missing parameter)
- * is shown at the nearest part above it that was.
+ * Maps configuration paths, such as `resources`, `web`, `vip`, `params`, `ip`, to positions in the source text.
+ * Validation reports paths, but users need line numbers.
  */
 import type { Path } from "../../core/cib/path.js";
 import { type Position, START } from "./problem.js";
@@ -18,14 +17,16 @@ export class Places {
     this.byPath.set(pathKey(path), { key, value });
   }
 
-  /** Of the name or of the value at that path; for a part that is not in the text, of the name above it. */
+  /**
+   * The position of the key or value at `path`. For a path that is not in the text, that of its nearest ancestor's key.
+   */
   find(path: Path, part: "key" | "value" = "value"): Position {
     const place = this.byPath.get(pathKey(path));
     if (place) return place[part];
     return path.length > 0 ? this.find(path.slice(0, -1), "key") : START;
   }
 
-  /** Every path that is in the text, with the place of its name. */
+  /** Every recorded path, with the position of its key. */
   *names(): Iterable<readonly [Path, Position]> {
     for (const [path, { key }] of this.byPath) yield [path.split("\n"), key];
   }

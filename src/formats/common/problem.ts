@@ -1,13 +1,13 @@
 /**
- * Problems in a text that a person wrote: where, what, and the name that was probably meant.
+ * Errors and warnings about an input file, each with a position and an optional "did you mean" hint.
  *
- * A reader collects all of them and goes on, so that one run shows everything that is to be corrected. It stops
- * counting at MOST_PROBLEMS: a binary file read by mistake is one mistake, not a million.
+ * Parsers collect problems and continue, so that one run reports them all. The list is capped, because a binary file
+ * that is read by accident would produce millions.
  */
 export interface Position {
-  /** From 1. */
+  /** 1-based. */
   readonly line: number;
-  /** From 1, in UTF-16 code units. */
+  /** 1-based, in UTF-16 code units. */
   readonly column: number;
 }
 
@@ -18,7 +18,7 @@ export interface Problem extends Position {
   readonly hint?: string;
 }
 
-/** Notes a problem at a place; the reader goes on. */
+/** Records a problem and returns, so that parsing continues. */
 export type Report = (at: Position, message: string, hint?: string) => void;
 
 export const START: Position = { line: 1, column: 1 };
@@ -39,17 +39,17 @@ export function formatProblem(problem: Problem): string {
   return `${problem.file}:${problem.line}:${problem.column}: ${problemText(problem)}`;
 }
 
-/** Where its place is plain to see. */
+/** Formats a problem without its position. */
 export function problemText({ message, hint }: Pick<Problem, "message" | "hint">): string {
   return hint === undefined ? message : `${message} (did you mean "${hint}"?)`;
 }
 
-/** In the order of the text. */
+/** Sorts by position. */
 export function sortedProblems(problems: readonly Problem[]): Problem[] {
   return [...problems].sort((a, b) => a.line - b.line || a.column - b.column);
 }
 
-/** A piece of someone's input, safe and short enough to stand in a message. */
+/** Quotes, escapes and truncates user input for a message. */
 export function quoted(text: string): string {
   const shown = text.length > 60 ? `${text.slice(0, 60)}...` : text;
   return JSON.stringify(shown);

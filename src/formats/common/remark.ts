@@ -1,4 +1,4 @@
-/** What is said of other people's configuration while it is taken over: nothing of it is passed over in silence. */
+/** Notes about settings that an import from keepalived or corosync could not translate directly. */
 import type { Position } from "./problem.js";
 
 export interface Place extends Position {
@@ -7,24 +7,28 @@ export interface Place extends Position {
 
 export interface Remark {
   /**
-   * `unknown`: it says nothing to the program that it is for either. `mistake`: it does nothing there, or not what it seems to. `lost`: it did something that the cluster does not do.
-   * `assumed`: the files do not say it. `needless`: the cluster does that anyway, or has no use for it.
+   * The category of the note:
+   * - `unknown`: the original program does not understand the setting either.
+   * - `ineffective`: the setting has no effect in the original program, or not the apparent one.
+   * - `unsupported`: the setting had an effect that the cluster does not provide.
+   * - `assumed`: the files lack information, so the import made an assumption.
+   * - `unneeded`: the cluster does this by default, or has no use for it.
    */
   readonly kind: "unknown" | "mistake" | "lost" | "assumed" | "needless";
   readonly at: Place;
-  /** What it is about, as it is written there. */
+  /** The setting, as written in the file. */
   readonly subject: string;
   readonly message: string;
   readonly hint?: string;
 }
 
-/** One line for each thing to say: who said the same in several places hears it once. */
+/** Formats notes as lines. Identical notes from several positions are merged into one line. */
 export function remarkLines(
   remarks: readonly Remark[],
 ): readonly { readonly kind: Remark["kind"]; readonly text: string }[] {
   const alike = new Map<string, Remark[]>();
   for (const remark of remarks) {
-    // what is needless is needless for one reason, whatever it is called
+    // Unneeded settings are merged by reason, even if their names differ.
     const key = [remark.kind, remark.message, remark.kind === "needless" ? "" : remark.subject].join("\n");
     alike.set(key, [...(alike.get(key) ?? []), remark]);
   }

@@ -1,5 +1,5 @@
 /**
- * Which lines of other people's files a document was made from, as comments behind its own lines:
+ * Annotates an imported configuration with comments that name the original file and line:
  *
  *     VI_1-on-lb1: { location: VI_1, node: lb1, score: 101 }  # lb1:14 priority 101
  */
@@ -7,13 +7,13 @@ import type { Path } from "../../core/cib/path.js";
 import type { Position } from "./problem.js";
 
 export interface Source {
-  /** File and line; empty for what no file says. */
+  /** `FILE:LINE`, or empty for a setting that the import added. */
   readonly at: string;
-  /** What stands there. */
+  /** The original statement, or the reason for an added setting. */
   readonly words?: string;
 }
 
-/** What each part of a document comes from; a part of which nothing is said comes from where the part around it does. */
+/** The source of each configuration path. A path without an entry inherits the source of its parent. */
 export class Sources {
   private readonly byPath = new Map<string, Source>();
 
@@ -28,7 +28,10 @@ export class Sources {
 
 const WIDEST_MARGIN = 70;
 
-/** `names`: the paths in the text, with their places. Comments stand below each other where the lines are not too long for that. */
+/**
+ * Appends source comments to the lines of `text`, aligned in one column where the line length permits. `keys` lists the
+ * paths in the text with their positions.
+ */
 export function withSources(
   text: string,
   names: Iterable<readonly [Path, Position]>,
@@ -53,7 +56,7 @@ export function withSources(
     .join("\n");
 }
 
-/** What was just said is not said again. */
+/** Omits the statement if the previous comment has already quoted it. */
 function shown({ at, words = "" }: Source, wasAbove: boolean): string {
   return wasAbove ? at : `${at} ${words}`.trim();
 }

@@ -1,6 +1,6 @@
 /**
- * Fields of a YAML document: each is read with its complaint and its place is noted, so that every reader of a part of
- * the cluster document says only which fields there are.
+ * Typed access to the fields of a cluster YAML document. Each method reports invalid values, and the methods for
+ * mappings and lists record source positions.
  */
 import type { Values } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
@@ -25,7 +25,7 @@ export class YamlFields {
     return readRecord(item, what, keys, this.report);
   }
 
-  /** The entries of a mapping from names that the administrator chose. */
+  /** The entries of a mapping whose keys are user-defined names. */
   named(item: YamlItem | undefined, what: string, path: Path): readonly YamlEntry[] {
     if (!item) return [];
     this.noteEntries(item, path);
@@ -37,7 +37,7 @@ export class YamlFields {
     for (const { key, at, value } of item.entries) this.places.note([...path, key], at, value.at);
   }
 
-  /** Items with their paths. */
+  /** The items of a list, each with its path. */
   list(item: YamlItem | undefined, what: string, path: Path): readonly (readonly [YamlItem, Path])[] {
     if (!item) return [];
     return readList(item, what, this.report).map((each, index) => {
@@ -86,7 +86,7 @@ export class YamlFields {
     return this.parsed(item, key, "a time, such as 10s or 500ms", parseDuration);
   }
 
-  /** In any case of letters. */
+  /** Matches case-insensitively. */
   choice<T extends string>(item: YamlItem | undefined, key: string, words: readonly T[]): T | undefined {
     const find = (text: string) => words.find((word) => word.toLowerCase() === text.toLowerCase());
     return this.parsed(item, key, `one of ${words.join(", ")}`, find, words);

@@ -1,9 +1,9 @@
 /**
- * YAML as a tree of texts, lists and mappings, each with its place in the file.
+ * Parses YAML into a tree of scalars, lists and mappings, each with its source position.
  *
- * Every scalar is kept as it was written (`yes`, `010`, `1.10` are texts): what a value means is decided by the option
- * that it is for, never by YAML's guess. Aliases are followed, with a budget for the size of the whole and for its
- * depth, so that a small file cannot unfold into a huge one. Tags are refused, and so is a key that is there twice.
+ * Scalars stay strings (`yes`, `010`, `1.10`), because their meaning depends on the option. Aliases are expanded,
+ * within limits on size and depth, so that a small file cannot expand into a huge one. Tags and duplicate keys are
+ * errors.
  */
 import { type Document, isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseAllDocuments } from "yaml";
 import { nearestName } from "../../core/model/nearest-name.js";
@@ -14,7 +14,7 @@ export type YamlItem = YamlScalar | YamlList | YamlMapping;
 export interface YamlScalar {
   readonly kind: "scalar";
   readonly text: string;
-  /** Nothing was written: `key:` and then the end of the line. */
+  /** True for a key without a value. */
   readonly absent: boolean;
   readonly at: Position;
 }
@@ -42,7 +42,7 @@ const MOST_ITEMS = 200_000;
 const DEEPEST = 40;
 const TOO_DEEP = "this is nested too deeply to be read";
 
-/** Undefined when there is nothing to read on with; then something has been reported. */
+/** Returns undefined, after reporting the reason, if the text is not a single valid YAML document. */
 export function readYaml(text: string, report: Report): YamlItem | undefined {
   if (text.length > LARGEST_TEXT) {
     report(START, `the file is larger than ${LARGEST_TEXT / 1024 / 1024} MiB`);
@@ -81,7 +81,7 @@ function singleDocument(text: string, lines: LineCounter, report: Report): Docum
       report({ line, column: col }, "a second document begins here; only one can be read");
     } else return first;
   } catch (error) {
-    // The composer recurses, so that many thousands of brackets exhaust the stack; it reports that itself in most places.
+    // The yaml package is recursive and overflows the stack on deep nesting. It catches most such errors itself.
     if (!(error instanceof RangeError)) throw error;
     report(START, TOO_DEEP);
   }
@@ -92,10 +92,10 @@ function oneLine(message: string): string {
   return message.split("\n")[0] ?? message;
 }
 
-/** Turns nodes of the yaml package into items, within a budget. */
+/** Converts nodes of the yaml package to items and expands aliases, within the size and depth limits. */
 class Unfolding {
   private left = MOST_ITEMS;
-  /** As they come along: an alias means the last node above it that has its anchor. */
+  /** An alias refers to the most recent node with its anchor. */
   private readonly anchors = new Map<string, unknown>();
 
   constructor(
@@ -153,7 +153,7 @@ class Unfolding {
 
   private exhausted(at: Position, depth: number): boolean {
     if (depth > DEEPEST) this.report(at, `this is nested more than ${DEEPEST} levels deep`);
-    // Reported once: whatever comes after the last item of the budget is left out without a word.
+    // Reported only once; all further items are dropped.
     else if (this.left-- === 0) this.report(at, `this unfolds to more than ${MOST_ITEMS} items`);
     return depth > DEEPEST || this.left < 0;
   }
@@ -164,7 +164,7 @@ function scalar(node: { value: unknown; type?: string }, at: Position): YamlScal
   return { kind: "scalar", text, absent: text === "" && (node.type === undefined || node.type === "PLAIN"), at };
 }
 
-// ---- reading items, each with its complaint ----
+// ---- typed access ----
 
 const KINDS = { scalar: "a single value", list: "a list", mapping: "a mapping" } as const;
 
@@ -173,14 +173,14 @@ export function reportWrongKind(item: YamlItem, what: string, kind: keyof typeof
   report(item.at, `${what} must be ${KINDS[kind]}, but ${found}`);
 }
 
-/** No entries when it is no mapping, which is reported. Nothing written counts as an empty mapping. */
+/** Treats a missing value as an empty mapping. Reports any other non-mapping and returns no entries. */
 export function readMapping(item: YamlItem, what: string, report: Report): readonly YamlEntry[] {
   if (item.kind === "mapping") return item.entries;
   if (!(item.kind === "scalar" && item.absent)) reportWrongKind(item, what, "mapping", report);
   return [];
 }
 
-/** As readMapping, for a mapping that has these keys and no others. */
+/** Like `readMapping`, but reports keys that are not in `keys`. */
 export function readRecord<Key extends string>(
   item: YamlItem,
   what: string,
@@ -202,7 +202,7 @@ export function readList(item: YamlItem, what: string, report: Report): readonly
   return [];
 }
 
-/** Undefined, and reported, when it is no single value or nothing was written. */
+/** Reports anything but a scalar with a value, and returns undefined for it. */
 export function readText(item: YamlItem, what: string, report: Report): string | undefined {
   if (item.kind === "scalar" && !item.absent) return item.text;
   reportWrongKind(item, what, "scalar", report);

@@ -1,12 +1,12 @@
 /**
- * Lays out a YAML document: what fits on a line is printed in one (`{ ip: 198.18.0.100 }`); what any YAML reader could
- * take for something else than text is quoted.
+ * Prints YAML. Short collections use flow style (`{ ip: 198.18.0.100 }`), and scalars with special characters are
+ * quoted.
  */
 
-/** A document before it is laid out; a Map keeps its order whatever the keys are. */
+/** A YAML value. Mappings are Maps because an object would reorder numeric keys. */
 export type Tree = string | readonly Tree[] | ReadonlyMap<string, Tree>;
 
-/** Leaves out what is not there, and mappings without entries. */
+/** Builds a mapping, omitting undefined values and empty mappings. */
 export function sections(parts: Readonly<Record<string, Tree | undefined>>): ReadonlyMap<string, Tree> {
   return new Map(
     Object.entries(parts).flatMap(([key, tree]): [string, Tree][] =>
@@ -31,7 +31,7 @@ function block(tree: Tree, indent: number): string[] {
   return (tree as readonly Tree[]).flatMap((item) => child(`${margin}-`, item, indent));
 }
 
-/** After its key or dash if it fits there, else in lines of its own. */
+/** Prints a value after its key or dash if it fits, and otherwise as an indented block. */
 function child(head: string, tree: Tree, indent: number): string[] {
   const line = `${head} ${flow(tree)}`;
   const inOneLine = isEmpty(tree) || (isFlat(tree) && line.length <= WIDEST_LINE && indent > 0);
@@ -50,14 +50,14 @@ function isEmpty(tree: Tree): boolean {
   return typeof tree !== "string" && (tree instanceof Map ? tree.size : (tree as readonly Tree[]).length) === 0;
 }
 
-/** No mapping below it: reads well in one line. */
+/** True if the tree has no nested mapping. */
 function isFlat(tree: Tree): boolean {
   if (typeof tree === "string") return true;
   const below = tree instanceof Map ? [...tree.values()] : (tree as readonly Tree[]);
   return below.every((item) => !(item instanceof Map) && isFlat(item as Tree));
 }
 
-/** JSON's strings are YAML's double-quoted scalars. */
+/** A JSON string is a valid double-quoted YAML scalar. */
 function scalar(text: string, part: "key" | "value" = "value"): string {
   const plain = /^-?[A-Za-z0-9_./+][A-Za-z0-9_./+:@%=-]*$/.test(text) && !text.endsWith(":") && !/^null$/i.test(text);
   return plain && (part === "value" || !text.includes(":")) ? text : JSON.stringify(text);

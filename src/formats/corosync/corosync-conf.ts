@@ -1,11 +1,7 @@
 /**
- * corosync.conf(5) -> quorate.yaml: the nodes with their links, the quorum, the token.
+ * Translates corosync.conf(5) to quorate.yaml: the nodes and their links, the quorum options and the token timeout.
  *
- *     totem { cluster_name: web }
- *     nodelist { node { name: lb1  nodeid: 1  ring0_addr: 198.18.0.11 } }      each of them on a line of its own
- *     quorum { provider: corosync_votequorum  two_node: 1 }
- *
- * What is read is checked by the reader of quorate.yaml; its complaints are shown where their cause stands.
+ * The output is validated by the quorate.yaml parser, and its errors are mapped back to lines of corosync.conf.
  */
 import type { Values } from "../../core/cib/configuration.js";
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
@@ -32,13 +28,13 @@ import { parseQuorateYaml } from "../node-config/quorate-yaml.js";
 import { printQuorateYaml } from "../node-config/quorate-yaml-printer.js";
 
 export interface ImportedMembership {
-  /** A quorate.yaml, each line with the one that it comes from; empty where there are problems. */
+  /** The quorate.yaml, with a comment on each line that names its source. Empty if there are problems. */
   readonly text: string;
   readonly problems: readonly Problem[];
   readonly remarks: readonly Remark[];
 }
 
-/** `addressOf`: of a host name. */
+/** `resolveHost` returns the address of a host name, or undefined if it is unknown. */
 export function importCorosync(
   text: string,
   file: string,
@@ -53,7 +49,7 @@ export function importCorosync(
     if (item) noteNames(item, [], names);
     const result = parseQuorateYaml(printed, file);
     const causes = result.kind === "problems" ? result.problems : [];
-    // Some name another line of what was printed, too.
+    // Some messages mention a second line of the generated YAML, which must be mapped as well.
     const inText = (message: string) =>
       message.replace(/(?<=in line )\d+/, (line) => String(translation.causeOf(Number(line), names).line));
     for (const { line, message, hint } of causes) report(translation.causeOf(line, names), inText(message), hint);
@@ -74,7 +70,7 @@ function noteNames(item: YamlItem, path: Path, names: Places): void {
   for (const [index, each] of items.entries()) noteNames(each, [...path, String(index)], names);
 }
 
-// ---- the text ----
+// ---- parsing ----
 
 interface Entry {
   readonly key: string;
@@ -113,9 +109,9 @@ function readSections(text: string, report: Report): Section {
   return whole;
 }
 
-// ---- its meaning ----
+// ---- translation ----
 
-/** What becomes of keys that are not used; in `quorum` whatever votequorum(5) has is known to the reader of quorum options. */
+/** Keys that are not imported, with the reason, by section. `readQuorumOptions` handles the other keys of `quorum`. */
 const NEEDLESS: Readonly<Record<string, readonly (readonly [keys: string, why: string])[]>> = {
   totem: [
     [
@@ -190,7 +186,7 @@ class Translation {
     });
   }
 
-  /** Of a line of what was printed. */
+  /** Maps a line of the generated YAML to its position in corosync.conf. */
   causeOf(line: number, names: Places): Position {
     const [path] = [...names.names()].flatMap(([each, at]) => (at.line === line ? [each] : []));
     return this.places.find(path ?? []);
@@ -264,7 +260,7 @@ class Translation {
 
   // ---- entries ----
 
-  /** Those that are used. Of the others it is said why not. */
+  /** Returns the sections' entries by key, and adds a note for each one that is not imported. */
   private entries(sections: readonly Section[], name: string, pattern?: RegExp): ReadonlyMap<string, Entry> {
     const used = USED[name] ?? [];
     const needless = NEEDLESS[name] ?? [];

@@ -1,8 +1,8 @@
 /**
- * The layout of a cluster as keys of corosync.conf(5), which operators know: `quorum.two_node`, `nodelist.node.0.quorum_votes`,
- * `quorum.device.net.host`. Read as values, as sections, and back as changes.
+ * Presents the membership configuration as corosync.conf(5) keys, such as `quorum.two_node` and
+ * `nodelist.node.0.quorum_votes`, and translates changes to those keys.
  *
- * It is a view of what Quorate has and no file: what corosync knows beyond that (its timeouts, its logging) is not here.
+ * No such file exists. Corosync's other settings, such as timeouts and logging, are not included.
  */
 import { type MembershipConfig, nodesById } from "../../core/cib/membership-config.js";
 import { QUORUM_OPTIONS, quorumValues } from "../../core/cib/quorum-options.js";
@@ -10,7 +10,7 @@ import type { NodeName } from "../../core/model/names.js";
 import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
 import { mostWitnessVotes } from "../../core/quorum/quorum.js";
 
-/** What corosync calls the options of a witness. */
+/** Maps corosync's quorum device keys to witness options. */
 const DEVICE: Readonly<Record<string, string>> = {
   "quorum.device.net.host": "witness",
   "quorum.device.net.port": "witness_port",
@@ -18,7 +18,7 @@ const DEVICE: Readonly<Record<string, string>> = {
   "quorum.device.net.tie_breaker": "witness_tie_breaker",
 };
 
-/** All keys with their values, in the order of the file. */
+/** All keys with their values, in corosync.conf order. */
 export function corosyncValues(cluster: string, layout: MembershipConfig): ReadonlyMap<string, string> {
   const values = new Map([["totem.cluster_name", cluster]]);
   for (const [index, node] of nodesById(layout).entries()) {
@@ -50,7 +50,7 @@ function quorumPaths(layout: MembershipConfig): readonly (readonly [string, stri
   return [...plain, ...(device.length > 0 ? [...model, ...device] : [])];
 }
 
-/** Switches are 1 and 0 there, times are milliseconds, and nodes are ids. */
+/** Corosync writes booleans as 1 and 0, durations in milliseconds, and nodes as ids. */
 function inCorosync(name: string, value: string, layout: MembershipConfig): string {
   if (name === "last_man_standing_window") return String(layout.quorum.lastManStandingWindowMs);
   if (name === "auto_tie_breaker_node") {
@@ -62,7 +62,7 @@ function inCorosync(name: string, value: string, layout: MembershipConfig): stri
   return value === "true" ? "1" : value === "false" ? "0" : value;
 }
 
-/** As sections in braces. */
+/** Prints the keys in corosync.conf syntax, one line per array element. */
 export function corosyncText(cluster: string, layout: MembershipConfig): readonly string[] {
   const lines: string[] = [];
   let open: readonly string[] = [];
@@ -72,7 +72,7 @@ export function corosyncText(cluster: string, layout: MembershipConfig): readonl
     const key = words.at(-1) ?? "";
     const shared = sections.findIndex((word, index) => open[index] !== word);
     const common = shared < 0 ? sections.length : shared;
-    // `node.0` is one section called `node`
+    // The two components `node.0` form one section, named `node`.
     for (let depth = open.length; depth > common; depth -= 1)
       if (isSection(open, depth - 1)) lines.push(closing(open, depth));
     for (let depth = common; depth < sections.length; depth += 1) {
@@ -85,7 +85,7 @@ export function corosyncText(cluster: string, layout: MembershipConfig): readonl
   return lines;
 }
 
-/** The word before a number waits for it: the number is what tells two sections of one name apart. */
+/** False for a component that is followed by an index: in `node.0`, the index opens the section. */
 function isSection(sections: readonly string[], depth: number): boolean {
   return !/^\d+$/.test(sections[depth + 1] ?? "");
 }

@@ -1,5 +1,5 @@
 /**
- * Access control lists in crm lines.
+ * Parses and prints access control lists in crm syntax.
  *
  *     role operator write meta:vip:target-role read cib
  *     acl_target joe operator
@@ -10,7 +10,7 @@ import type { Position, Report } from "../common/problem.js";
 import { isThere, isWord } from "./pairs.js";
 import { printedValue, type Word } from "./words.js";
 
-/** With the place of each permission. */
+/** Also returns the source position of each permission. */
 export function readRole(
   first: Word,
   words: readonly Word[],
@@ -41,7 +41,7 @@ export function targetLines({ id, roles }: AclTarget): readonly string[] {
   return [["acl_target", id, ...roles].join(" ")];
 }
 
-/** Quoted where a shell would read it otherwise. */
+/** Quotes an XPath that contains special characters. */
 function permissionWords(text: string): string {
   const [, before = "", xpath] = /^(.*? xpath:)(.*)$/s.exec(text) ?? [];
   return xpath === undefined ? text : `${before}${printedValue(xpath)}`;

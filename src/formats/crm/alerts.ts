@@ -1,11 +1,11 @@
 /**
- * Alerts in crm lines.
+ * Parses and prints alerts in crm syntax.
  *
  *     alert ID PATH [description=T] [attributes NAME=VALUE...] [meta NAME=VALUE...]
  *       [select nodes fencing resources attributes { NAME... }]
  *       [to RECIPIENT | to { RECIPIENT [description=T] [attributes NAME=VALUE...] [meta NAME=VALUE...] }]...
  *
- * `attributes` is a section of its own, and after `select` something to be told of.
+ * The keyword `attributes` normally starts a section, but after `select` it is an event type.
  */
 import { ALERT_SUBJECTS, type Alert, type AlertRecipient, type AlertSubject } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
@@ -20,7 +20,7 @@ import { printedValue, type Word } from "./words.js";
 
 export interface ReadAlert {
   readonly alert: Alert;
-  /** Below the alert. */
+  /** Source positions, with paths relative to the alert. */
   readonly notes: readonly Note[];
 }
 
@@ -42,7 +42,7 @@ export function readAlert(first: Word, words: readonly Word[], report: Report): 
   return { alert, notes: [...notes, ...recipients.flatMap((each) => each?.notes ?? [])] };
 }
 
-/** The words between those that are the keyword. */
+/** Splits the words at each occurrence of the keyword. */
 function splitAt(words: readonly Word[], keyword: string): readonly Word[][] {
   const parts: Word[][] = [[]];
   for (const word of words) {
@@ -107,7 +107,7 @@ function readAlertOptions(words: readonly Word[], path: Path, report: Report) {
   };
 }
 
-// ---- printed ----
+// ---- printing ----
 
 export function alertLines(alert: Alert): readonly string[] {
   const [description, ...options] = optionWords(alert);

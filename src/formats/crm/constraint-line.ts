@@ -1,4 +1,4 @@
-/** A constraint as a crm line: the counterpart of constraints.ts and resource-sets.ts. */
+/** Prints constraints in crm syntax. */
 import type {
   Constraint,
   LocationConstraint,
@@ -48,7 +48,7 @@ export function constraintLine(constraint: Constraint): string {
   }
 }
 
-/** A pin that ends is a rule with a date, as the field's tools write it. */
+/** A constraint with an expiry time is printed as a date rule, as Pacemaker's tools do. */
 function locationWords({ id, resource, node, score, role, until, discovery }: LocationConstraint): string[] {
   const head = ["location", id, resource, ...locationOptions(role, discovery)];
   if (until === undefined) return [...head, `${printedScore(score)}:`, node];
@@ -123,7 +123,7 @@ function withSuffix(id: string, suffix: string | undefined): string {
 
 // ---- sets ----
 
-/** Without brackets only where that cannot be taken for a pair, or for a part of the set before it. */
+/** Omits the brackets only for a single set without options that is too long to be mistaken for a pair. */
 function setsWords(sets: readonly ResourceSet[]): string[] {
   const [only] = sets;
   if (only && sets.length === 1 && only.members.length > 2 && optionWords(only, []).length === 0)
@@ -135,7 +135,7 @@ function setsWords(sets: readonly ResourceSet[]): string[] {
   });
 }
 
-/** `said`: options that the brackets say already. */
+/** `implied` lists the options that the bracket type already expresses. */
 function setWords(set: ResourceSet, open: string, close: string, said: readonly string[] = []): string[] {
   return [open, ...set.members, ...optionWords(set, said), close];
 }

@@ -1,4 +1,4 @@
-/** Constraints in crm lines: location, colocation, order, rsc_ticket. */
+/** Parses constraints in crm syntax: location, colocation, order and rsc_ticket. */
 import type {
   ColocationSetConstraint,
   LocationRuleConstraint,
@@ -179,7 +179,7 @@ export class ConstraintReader {
 
   private orderEnds(before: Word, after: Word, path: Path) {
     const from = this.orderEnd(before, "start");
-    // An action that is not said is the one of the first resource (Pacemaker Explained, "Ordering Properties").
+    // The second action defaults to the first (Pacemaker Explained, "Ordering Properties").
     const to = this.orderEnd(after, from?.action ?? "start");
     this.places.note([...path, "order", "0"], before.at);
     this.places.note([...path, "order", "1"], after.at);
@@ -208,9 +208,9 @@ export class ConstraintReader {
     this.draft.constrain({ kind: "ticket", id: id.text, ticket, ...subject, ...defined({ lossPolicy }) }, id.at);
   }
 
-  // ---- parts of several kinds ----
+  // ---- shared by several constraint types ----
 
-  /** What a constraint is between, its options, and the rule while which it holds. */
+  /** Splits the rest of a constraint into its resources, its options and its lifetime rule. */
   private ends(words: readonly Word[], { lifetimeOfPair = false } = {}) {
     const cut = words.findIndex((word) => isWord(word, "lifetime"));
     const before = (cut < 0 ? words : words.slice(0, cut)).flatMap(detachBrackets);
@@ -260,7 +260,7 @@ export class ConstraintReader {
     return found;
   }
 
-  /** Older configurations write a score: above zero for Mandatory, zero for Optional. */
+  /** Older configurations use a score instead of a kind: positive for Mandatory, zero for Optional. */
   private orderKind(word: Word): OrderConstraint["orderKind"] | undefined {
     const text = word.text.slice(0, -1);
     const kind = ORDER_KINDS.find((name) => name.toLowerCase() === text.toLowerCase());
@@ -308,12 +308,12 @@ export class ConstraintReader {
   }
 }
 
-/** Brackets, or more than two resources. */
+/** True unless the words are exactly two resources without brackets. */
 function isOfSets(members: readonly Word[]): boolean {
   return members.length !== 2 || members.some((word) => !word.quoted && /^[()[\]{}]$/.test(word.text));
 }
 
-/** Behind the last bracket of sets that stand at the beginning. */
+/** The index of the first word after the leading bracketed sets. */
 function endOfSets(words: readonly Word[]): number {
   let depth = 0;
   for (const [index, word] of words.entries()) {
@@ -324,7 +324,7 @@ function endOfSets(words: readonly Word[]): number {
   return words.length;
 }
 
-/** Where the options of the constraint begin: the first pair outside brackets that is not an option of a set. */
+/** The index of the constraint's first option: the first pair outside brackets that is not a set option. */
 function optionsFrom(words: readonly Word[]): number {
   let depth = 0;
   for (const [index, word] of words.entries()) {

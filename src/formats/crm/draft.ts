@@ -1,9 +1,9 @@
 /**
- * A configuration under construction from crm lines: resources are defined one by one and refer to each other by id
- * (`group web vip haproxy`), also to those of a configuration that the lines are laid over.
+ * Collects resources and constraints while crm text is parsed, and builds the resource tree at the end.
  *
- * Only when all lines are read do the references become a tree. A resource is in one place; what a new group leaves
- * out of an older one of the same id stays, at the top level, so that no definition is ever lost without a word.
+ * Groups and clones refer to their members by id (`group web vip haproxy`). The members may be defined later in the
+ * text, or in the base configuration. If a redefined group omits a former member, that member becomes a top-level
+ * resource, so no definition is lost.
  */
 import type { Clone, Configuration, Constraint, Group, Primitive, Resource } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
@@ -16,7 +16,7 @@ export interface Reference {
   readonly at: Position;
 }
 
-/** Where a part of a resource stands, by its path below the resource. */
+/** The source position of a part of an object. `path` is relative to the object. */
 export interface Note {
   readonly path: Path;
   readonly key: Position;
@@ -37,7 +37,7 @@ interface Definition {
 export class CrmDraft {
   private readonly definitions = new Map<string, Definition>();
   private readonly constraints = new Map<string, Constraint>();
-  /** Of the objects that the lines define: each once. */
+  /** The ids that the text defines, for detecting duplicates. */
   private readonly defined = new Map<string, Position>();
 
   constructor(
@@ -76,7 +76,7 @@ export class CrmDraft {
     this.constraints.set(constraint.id, constraint);
   }
 
-  /** Of an object that is kept elsewhere: whether its id is still free. */
+  /** Reserves an id. Reports an error and returns false if the text has already defined it. */
   claim(id: string, at: Position): boolean {
     const before = this.defined.get(id);
     if (before) this.report(at, `${quoted(id)} is already defined in line ${before.line}`);
@@ -84,7 +84,7 @@ export class CrmDraft {
     return !before;
   }
 
-  // ---- from references to a tree ----
+  // ---- building the tree ----
 
   finish(): Pick<Configuration, "resources" | "constraints"> {
     const parents = this.parents();
@@ -94,7 +94,7 @@ export class CrmDraft {
     return { resources, constraints: [...this.constraints.values()] };
   }
 
-  /** Who holds whom, after everything that cannot be held was reported. */
+  /** Maps each member's id to its group or clone. Invalid references are reported and omitted. */
   private parents(): ReadonlyMap<string, string> {
     const parents = new Map<string, string>();
     for (const { draft } of this.definitions.values()) {
@@ -147,7 +147,7 @@ export class CrmDraft {
     }
   }
 
-  /** What could not be held was reported where it is named; that it is empty now need not be said again. */
+  /** Points `path` at the invalid reference, so that validation's "empty group" error is dropped as a duplicate. */
   private standIn(path: Path, missing: Reference | undefined): void {
     if (missing) this.places.note(path, missing.at);
   }

@@ -1,8 +1,8 @@
 /**
- * Options in crm lines: `params [$id=ID] [SCORE:] [rule ...] NAME=VALUE...`.
+ * Parses attribute sets in crm syntax: `params [$id=ID] [SCORE:] [rule ...] NAME=VALUE...`.
  *
- * Without an id, a score and a rule all that stands under one keyword is one mapping, however often the keyword comes. With
- * one of them each keyword begins a set of its own.
+ * Repeated sections with the same keyword are merged, unless one of them has an id, a score or a rule. In that case
+ * each section is a separate set.
  */
 import type { AttributeSet, Rule, Values } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
@@ -27,7 +27,7 @@ interface WrittenSet {
   readonly pairs: readonly Pair[];
 }
 
-/** `path`: of the options below their owner, for the notes. */
+/** `path` is relative to the object that owns the options, and prefixes the returned source positions. */
 export function readOptions(sections: readonly Section[], path: Path, report: Report): ReadOptions {
   const written = sections.map(({ words }) => readSet(words, report));
   if (!written.some(isSet)) {
@@ -51,7 +51,7 @@ export function readSet(words: readonly Word[], report: Report): WrittenSet {
     if (score !== undefined) set.score = score;
     else if (isWord(word, "rule")) {
       const read = readRule(words, index + 1, word, report);
-      // What follows a rule that cannot be read would only be misunderstood.
+      // After an invalid rule, the remaining words would only cause misleading errors.
       if (!read) return { ...set, pairs };
       set.rule = read.rule;
       index = read.next - 1;
@@ -76,7 +76,7 @@ export function notesOf(path: Path, pairs: readonly Pair[]): readonly Note[] {
   return pairs.map(({ name, at }) => ({ path: [...path, name], key: at, value: at }));
 }
 
-/** `property`, `rsc_defaults` and `op_defaults`: a statement each set. */
+/** Collects `property`, `rsc_defaults` or `op_defaults` statements. Each statement is one attribute set. */
 export class OptionStatements {
   private sets: AttributeSet[];
 
@@ -88,7 +88,7 @@ export class OptionStatements {
     this.sets = sets ? [...sets] : Object.keys(plain).length > 0 ? [{ id: usualId, score: 0, values: plain }] : [];
   }
 
-  /** What is said of a set that is there already is added to it; a score or a rule makes it a new one. */
+  /** Merges the values into the set with the same id. With `isNew` (the set has a score or rule), replaces that set. */
   add(set: AttributeSet, isNew: boolean): void {
     const id = set.id || (isNew ? "" : this.usualId);
     const before = this.sets.find((each) => each.id === id && id !== "");
@@ -105,7 +105,7 @@ export class OptionStatements {
   }
 }
 
-/** What a node can give, or a resource takes. */
+/** Parses the capacity of a node or the requirements of a resource. */
 export function readUtilization(sections: readonly Section[], report: Report) {
   const found = sectionsOf(sections, "utilization");
   const { plain, sets, notes } = readOptions(found, ["utilization"], report);

@@ -1,11 +1,11 @@
-/** NAME=VALUE pairs in crm lines, and the sections that they stand in: `params a=1 b=2 meta c=3`. */
+/** NAME=VALUE pairs in crm syntax, and the sections that contain them: `params a=1 b=2 meta c=3`. */
 import type { Values } from "../../core/cib/configuration.js";
 import { type Position, quoted, type Report } from "../common/problem.js";
 import type { Word } from "./words.js";
 
 export interface Section {
   readonly keyword: string;
-  /** The keyword, or the first word where that is left out. */
+  /** The position of the keyword, or of the first word if the keyword is omitted. */
   readonly at: Position;
   readonly words: Word[];
 }
@@ -48,13 +48,14 @@ export function readValues(pairs: readonly Pair[], report: Report): Values {
   return Object.fromEntries(pairs.map(({ name, value }) => [name, value]));
 }
 
+/** Reports that `description` is missing, at the word `before`, if `word` is undefined. */
 export function isThere(word: Word | undefined, before: Word, what: string, report: Report): word is Word {
   if (word) return true;
   report(before.at, `${before.text}: ${what} is missing`);
   return false;
 }
 
-/** Sections begin with a keyword; what stands before the first one belongs to `initial`. */
+/** Starts a section at each keyword. Words before the first keyword belong to the section `initial`. */
 export function readSections(words: readonly Word[], initial: string, keywords: readonly string[]): Section[] {
   const sections: Section[] = [];
   for (const word of words) {

@@ -1,16 +1,16 @@
 /**
- * Reads crm lines, as `crm configure` takes and `crm configure show` prints them, into a Configuration.
+ * Parses crm syntax, which `crm configure` accepts and `crm configure show` prints, into a Configuration.
  *
  *     primitive vip ocf:quorate:vip params ip=198.18.0.100 op monitor interval=1s
  *     group web vip haproxy
  *     location l-web web 100: lb1
  *
- * Whether the whole makes sense is for core/cib/validation.ts; both kinds of problems
- * are reported together.
+ * This folder checks the syntax, and core/cib/validation.ts checks the meaning. Both kinds of errors are reported in
+ * one run.
  *
- * The text takes the place of what is in force, or is laid over it when `context.merge` is there: then groups and
- * clones can name resources that the text does not define. Resources that are in force keep their order, which breaks
- * ties between them: the printed order, by id, is for people.
+ * The text replaces the current configuration or, with `context.merge`, is merged into it. When merging, groups and
+ * clones may name existing resources. Existing resources keep their order, because the scheduler uses it to break ties,
+ * whereas printed text is sorted by id.
  */
 
 import {
@@ -54,7 +54,7 @@ export function parseCrmText(text: string, file: string, context: ConfigurationC
   return judged(configuration, judging, { file, places: reader.places, problems, report });
 }
 
-/** Only as far as the text goes: whether a cluster could carry it out is not asked. */
+/** Parses without validating. */
 export function readCrmText(
   text: string,
   file: string,
@@ -71,7 +71,7 @@ export function readCrmText(
   return { configuration, problems };
 }
 
-/** Of all objects that the text defines, wherever it is right. */
+/** The ids of the objects that the text defines. Syntax errors are ignored. */
 export function definedIds(text: string): readonly string[] {
   const statements = splitStatements(text, () => undefined);
   return statements.flatMap(([first, ...words]) => {
@@ -88,13 +88,13 @@ function readWhole(
   report: Report,
 ): Configuration {
   const statements = splitStatements(text, report);
-  // To take it for "no resources any more" would stop everything because a file was cut short.
+  // A truncated file must not be taken for an empty configuration, which would stop every resource.
   if (statements.length === 0 && problems.length === 0) report(START, "the file is empty");
   for (const statement of withoutReferences(statements, over, report)) reader.statement(statement);
   return reader.finish();
 }
 
-/** What `base` has keeps its order; what is new follows. */
+/** Sorts resources and constraints as in `base`, with new ones last. */
 function inOrderOf(base: Configuration, configuration: Configuration): Configuration {
   return {
     ...configuration,
@@ -348,7 +348,7 @@ class CrmReader {
     this.aclRoles.set(read.role.id, read.role);
   }
 
-  /** Its name is a user's: an object may have the same. */
+  /** The id is a user name, so it may equal the id of another object. */
   private target(first: Word, words: readonly Word[]): void {
     const target = readTarget(first, words, this.report);
     if (!target) return;

@@ -1,6 +1,6 @@
 /**
- * Prints a Configuration as crm lines, in the order and the form of `crm configure show`: kinds in a fixed order, by id
- * inside a kind, a tab before each continued line. Passwords are printed as `******` unless they are asked for.
+ * Prints a Configuration like `crm configure show`: object types in a fixed order, sorted by id within each type, and
+ * continuation lines indented by a tab. Passwords are printed as `******` by default.
  */
 import {
   type AttributeSet,
@@ -28,13 +28,13 @@ import { optionSections, printedValues, weightedWords } from "./rule-words.js";
 import { printedValue } from "./words.js";
 
 export interface CrmPrintOptions {
-  /** Only the objects of these ids: nodes, resources, constraints, `cib-bootstrap-options`... */
+  /** Print only the objects with these ids, such as a node name, a resource id or `cib-bootstrap-options`. */
   readonly ids?: readonly string[];
-  /** Print passwords as they are. */
+  /** Print passwords in clear text. */
   readonly secrets?: boolean;
 }
 
-/** `nodeIds`: every node of the cluster is printed, also one without attributes. Empty for an empty selection. */
+/** Prints every node in `nodeIds`, even one without attributes. Returns "" if no object is selected. */
 export function printCrmText(
   configuration: Configuration,
   nodeIds: Readonly<Record<NodeName, number>> = {},
@@ -50,7 +50,7 @@ export interface PrintedStatement {
   readonly lines: readonly string[];
 }
 
-/** Each object with the line that says all of it, and its continuations. Passwords are as they are. */
+/** One statement per object, split into its continuation lines. Passwords are not hidden. */
 export function crmStatements(
   configuration: Configuration,
   nodeIds: Readonly<Record<NodeName, number>>,
@@ -155,19 +155,19 @@ function members(group: Group): string {
   return group.members.map(({ id }) => reference(id)).join(" ");
 }
 
-/** A resource may be called like a keyword that could follow it. */
+/** Quotes an id that would be parsed as a keyword. */
 function reference(id: string): string {
   return id === "meta" || id === "params" ? `"${id}"` : id;
 }
 
-// ---- the rest ----
+// ---- fencing topology and cluster options ----
 
 function topology({ fencingTopology }: Configuration): PrintedStatement[] {
   if (fencingTopology.length === 0) return [];
   const targets = [...new Set(fencingTopology.map(targetName))];
   const lines = targets.map((target) => {
     const levels = fencingTopology.filter((level) => targetName(level) === target).sort((a, b) => a.index - b.index);
-    // What stands for several nodes needs no colon, unless it has one at its end.
+    // A pattern or attribute target needs a trailing colon only if its text ends in one.
     const text = /^(attr|pattern):.*[^:]$/s.test(target) ? target : `${target}:`;
     const name = /^[^\s"'\\]+$/.test(text) ? text : `"${text.replace(/["\\]/g, "\\$&")}"`;
     return `${name} ${levels.map(({ devices }) => devices.join(",")).join(" ")}`;
@@ -175,7 +175,7 @@ function topology({ fencingTopology }: Configuration): PrintedStatement[] {
   return [{ id: "fencing_topology", lines: ["fencing_topology", ...lines] }];
 }
 
-/** A statement for each set; what is in one alone has the usual name. */
+/** One statement per attribute set. Plain values are printed under `defaultId`. */
 function optionSet(
   kind: string,
   usualId: string,

@@ -1,9 +1,10 @@
 /**
- * What is said once and used again: `$NAME:key=value`, then `@NAME` or `@NAME:otherkey`; `$id=NAME ...`, then `$id-ref=NAME`.
+ * Expands references in crm syntax. `$NAME:key=value` defines a value for `@NAME` or `@NAME:otherkey`, and `$id=NAME`
+ * defines a set for `$id-ref=NAME`.
  *
- * What refers to another part is read as if it said the same again, as in a CIB. A value that is given a name becomes a set of its own with
- * that name, so it stays in the configuration, and later lines can refer to it, too. Operations have no such name there: what refers to
- * those must be in the same text.
+ * A reference is replaced by a copy of its target. A named value becomes an attribute set with that id, so it is stored
+ * in the configuration and later commands can refer to it. Operation lists have no stored id, so they can be referenced
+ * only within the same text.
  */
 import { type AttributeSet, allResources, type Configuration } from "../../core/cib/configuration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
@@ -12,16 +13,16 @@ import { isKeyword, isPair } from "./pairs.js";
 import { setWords } from "./rule-words.js";
 import { type Statement, splitStatements, type Word } from "./words.js";
 
-/** Where a set can have a name. */
+/** The sections whose attribute sets can have an id. */
 const SETS = ["params", "meta", "utilization", "attributes"];
 const BODY = [...SETS, "op", "operations", "op_params", "op_meta"];
-/** Before the first keyword. */
+/** The section of the words before the first keyword, by statement. Default: `params`. */
 const INITIAL: Readonly<Record<string, string>> = { node: "attributes" };
 
 const NAMED_VALUE = /^\$([\w.-]+):([^=]+)=/;
 const REFERENCE = /^@([\w.-]+)(?::(.+))?$/;
 
-/** `base`: what the text is laid over. */
+/** References may also name attribute sets of `base`. */
 export function withoutReferences(
   statements: readonly Statement[],
   base: Configuration,
@@ -49,7 +50,7 @@ function wordsOf(set: AttributeSet): readonly Word[] {
   return splitStatements(words.join(" "), nothing).flat();
 }
 
-/** Names and what they stand for: a value, a set up to the next keyword, or the operations of a resource. */
+/** The names that a statement defines, each with its words: one pair, one attribute set or a list of operations. */
 function named(statement: Statement): readonly (readonly [string, readonly Word[]])[] {
   return statement.flatMap((word, index): readonly (readonly [string, readonly Word[]])[] => {
     const [, name, key = ""] = isPair(word) ? (NAMED_VALUE.exec(word.text) ?? []) : [];
@@ -62,7 +63,7 @@ function named(statement: Statement): readonly (readonly [string, readonly Word[
   });
 }
 
-/** The value of that pair under another name. */
+/** Returns the pair with its name replaced by `key`. */
 function pair(word: Word, key: string): Word {
   const text = `${key}${word.text.slice(word.equals)}`;
   return { ...word, text, equals: key.length };
@@ -81,13 +82,13 @@ class Resolver {
     const words = rest.flatMap((word, index): readonly Word[] => {
       if (isKeyword(word) && BODY.includes(word.text)) section = word.text;
       if (isPair(word)) return this.pairOrSet(word, section, sets);
-      // The second word behind `primitive` is its template.
+      // In `primitive ID @NAME`, the word names a template and is not a reference.
       return index < 2 || word.quoted || !word.text.startsWith("@") ? [word] : this.value(word);
     });
     return [first, ...words, ...sets];
   }
 
-  /** A value with a name goes into `sets`, where it can have one. */
+  /** Moves a named value into a new attribute set in `sets`, if its section supports sets. */
   private pairOrSet(word: Word, section: string, sets: Word[]): readonly Word[] {
     if (word.text.startsWith("$id-ref=")) return this.find(word, word.text.slice("$id-ref=".length));
     const [, name, key = ""] = NAMED_VALUE.exec(word.text) ?? [];

@@ -1,10 +1,11 @@
 /**
- * Sets of resources in crm lines: `a b c` one after the other, `( a b )` without an order, `[ a b ]` any of them, and
- * `{ a b }` with whatever stands inside: `sequential=`, `require-all=`, `role=`, `action=`, `score=`, `kind=`, `ordering=`.
+ * Parses resource sets in crm syntax: `a b c` is sequential, `( a b )` is unordered, and `[ a b ]` requires any one
+ * member. `{ a b }` has no implied options. The options are `sequential=`, `require-all=`, `role=`, `action=`,
+ * `score=`, `kind=` and `ordering=`.
  *
- * `:ROLE` or `:ACTION` applies only to the resource that carries it. A set has a single role or action, so a new set starts
- * wherever the suffix changes, and inherits the options seen so far in the same brackets. This matches the XML that
- * crmsh 4.4 produces.
+ * `:ROLE` or `:ACTION` applies only to the resource that carries it. A set has a single role or action, so a new set
+ * starts wherever the suffix changes, and inherits the options seen so far in the same brackets. This matches the XML
+ * that crmsh 4.4 produces.
  */
 
 import type { OrderAction, ResourceSet } from "../../core/cib/configuration.js";
@@ -24,7 +25,7 @@ const OPTIONS = ["sequential", "require-all", "ordering", "action", "role", "sco
 
 export interface ReadSets {
   readonly sets: readonly ResourceSet[];
-  /** Of each member of each set. */
+  /** Source positions, indexed by set and member. */
   readonly places: readonly (readonly Position[])[];
 }
 

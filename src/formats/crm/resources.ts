@@ -1,4 +1,4 @@
-/** Resources in crm lines: primitive, rsc_template, group, clone (and ms). */
+/** Parses resources in crm syntax: primitive, rsc_template, group, clone and ms. */
 import {
   type Clone,
   type OperationConfig,
@@ -33,7 +33,7 @@ export class CrmResources {
     this.byId = new Map(templates.map((template) => [template.id, template]));
   }
 
-  /** Undefined for none. */
+  /** Undefined if there are no templates. */
   get templates(): readonly Template[] | undefined {
     return this.byId.size > 0 ? [...this.byId.values()] : undefined;
   }
@@ -95,7 +95,7 @@ export class CrmResources {
     return { id, notes, parts, template };
   }
 
-  /** It stands before the first keyword; afterwards `description` is a name like any other. */
+  /** Extracts `description=`. After the first keyword, `description` is an ordinary parameter name. */
   private description(words: readonly Word[]): { description: { description?: string }; others: readonly Word[] } {
     const end = words.findIndex((word) => isKeyword(word));
     const index = words.findIndex(
@@ -109,7 +109,9 @@ export class CrmResources {
     };
   }
 
-  /** Takes `op NAME NAME=VALUE... [op_params ...] [op_meta ...]` out of the words of a primitive. */
+  /**
+   * Separates the `op NAME NAME=VALUE... [op_params ...] [op_meta ...]` clauses from the other words of a primitive.
+   */
   private splitOperations(words: readonly Word[]) {
     const plain: Word[] = [];
     const operations: { name: Word; words: Word[] }[] = [];
@@ -180,7 +182,7 @@ export class CrmResources {
     this.draft.define({ kind: "clone", id: id.text, child: reference(child), ...parts, meta }, id.at, notes);
   }
 
-  /** What follows the members of a group, or the child of a clone. */
+  /** Parses the options of a group or clone. */
   private wrapping(words: readonly Word[]) {
     const { description, others } = this.description(words);
     const sections = readSections(others, "params", ["params", "meta"]);
@@ -204,7 +206,7 @@ function reference(word: Word): Reference {
   return { id: word.text, at: word.at };
 }
 
-/** A primitive of a template has its agent; that there is no such template is for validation. */
+/** Gives each primitive the agent of its template. An unknown template is reported later, by validation. */
 function withAgents(resource: Resource, templates: ReadonlyMap<string, Template>): Resource {
   const primitive = (from: Primitive): Primitive => {
     if (from.template === undefined) return from;

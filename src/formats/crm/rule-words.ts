@@ -1,4 +1,4 @@
-/** Rules and options as words of crm lines: the counterpart of rules.ts and options.ts. */
+/** Prints rules and attribute sets in crm syntax. */
 import type { AttributeSet, Condition, DateCondition, Rule, Values } from "../../core/cib/configuration.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
@@ -14,7 +14,7 @@ export function printedValues(values: Values): string[] {
   return Object.entries(values).map(([name, value]) => `${name}=${printedValue(value)}`);
 }
 
-/** Plain values as one section, sets as one each; nothing where there are none. */
+/** One section for plain values, or one per attribute set. Returns nothing if there are no values. */
 export function optionSections(
   keyword: string,
   plain: Values | undefined,
@@ -25,13 +25,13 @@ export function optionSections(
   return words.length === 0 ? [] : [[keyword, ...words].join(" ")];
 }
 
-/** `$id=ID SCORE: rule ... NAME=VALUE...`, so that it can be told from plain values. */
+/** `$id=ID SCORE: rule ... NAME=VALUE...`. At least one of id, score and rule is printed, to mark this as a set. */
 export function setWords({ id, score, rule, values }: AttributeSet): string[] {
   const named = id ? [`$id=${printedValue(id)}`] : [];
   return [...named, ...weightedWords({ id, score, rule, values })];
 }
 
-/** Without the id. What could be taken for a part of the rule stands in front of it. */
+/** Like `setWords`, but without the id. Pairs that could be parsed as part of the rule are printed before it. */
 export function weightedWords({ id, score, rule, values }: AttributeSet): string[] {
   const weight = score !== 0 || (!id && !rule) ? [`${printedScore(score)}:`] : [];
   const rules = rule ? ["rule", ...ruleWords(rule)] : [];
@@ -40,7 +40,7 @@ export function weightedWords({ id, score, rule, values }: AttributeSet): string
   return doubtful ? [...weight, ...pairs, ...rules] : [...weight, ...rules, ...pairs];
 }
 
-/** Ids of rules and of their conditions are left out: what reads them back takes them from the configuration in force. */
+/** Omits the ids of rules and conditions. The parser restores them from the current configuration. */
 export function ruleWords({ role, score, scoreAttribute, boolean, conditions }: Rule): string[] {
   const weight = scoreAttribute ?? (score === undefined ? undefined : printedScore(score));
   return [
@@ -95,14 +95,14 @@ function dateWords({ operation, start, end, duration, spec }: DateCondition): st
 }
 
 const RULE_WORDS = ["date", "defined", "not_defined", "resource", "operation", "and", "or", "rule", "lifetime"];
-/** Where one of these stands in a resource's line, something else begins. */
+/** Keywords that start a new section of a resource statement. */
 const SECTION_WORDS = [
   ...["params", "meta", "utilization", "attributes", "operations", "op", "op_params", "op_meta"],
   ...["docker", "podman", "rkt", "network", "port-mapping", "storage", "storage-mapping", "primitive"],
 ];
 const TAKEN = new Set([...RULE_WORDS, ...SECTION_WORDS]);
 
-/** Quoted where it could be taken for something else. */
+/** Quotes an attribute name that would be parsed as a keyword or a score. */
 function printedAttribute(attribute: string): string {
   const plain = /^[#A-Za-z_][\w#.:-]*$/.test(attribute) && !attribute.endsWith(":") && !TAKEN.has(attribute);
   return plain ? attribute : `"${attribute.replace(/["\\]/g, "\\$&")}"`;

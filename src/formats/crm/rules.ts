@@ -1,11 +1,11 @@
 /**
- * Rules in crm lines.
+ * Parses rules in crm syntax.
  *
  *     rule [$id=ID] [$role=ROLE] [SCORE:|ATTRIBUTE:] EXPRESSION [and|or EXPRESSION...]
  *
- * An expression is `ATTRIBUTE [TYPE:]OPERATION VALUE`, `defined ATTRIBUTE`, `date lt END`, `date gt START`,
- * `date in start=START end=END`, `date spec hours=9-16`; of ours are `resource CLASS:PROVIDER:TYPE`, `operation NAME
- * [interval=TIME]`, and a rule in parentheses.
+ * An expression is `ATTRIBUTE [TYPE:]OPERATION VALUE`, `defined ATTRIBUTE`, `date lt END`, `date gt START`, `date in
+ * start=START end=END` or `date spec hours=9-16`. Quorate adds `resource CLASS:PROVIDER:TYPE`, `operation NAME
+ * [interval=TIME]` and nested rules in parentheses.
  */
 import type {
   AttributeCondition,
@@ -37,7 +37,7 @@ const DATE_OPERATIONS: Readonly<Record<string, DateCondition["operation"]>> = {
   date_spec: "date_spec",
 };
 
-/** Parts of a date, which can follow a date expression; other pairs end the rule. */
+/** The pairs that may follow a date expression. Any other pair ends the rule. */
 export const DATE_PARTS: readonly string[] = [
   ...["hours", "monthdays", "weekdays", "yeardays", "months", "weeks", "years", "weekyears", "moon"],
   ...["days", "minutes", "seconds", "start", "end"],
@@ -45,11 +45,11 @@ export const DATE_PARTS: readonly string[] = [
 
 export interface ReadRule {
   readonly rule: Rule;
-  /** Of the first word that is no part of it. */
+  /** The index of the first word after the rule. */
   readonly next: number;
 }
 
-/** What stands from `start` on, after the word `rule`. Undefined, and reported, where it cannot be read. */
+/** Parses from index `start`, which follows the keyword `before`. Returns undefined after reporting a syntax error. */
 export function readRule(words: readonly Word[], start: number, before: Word, report: Report): ReadRule | undefined {
   return new RuleReader(words, start, before, report).whole();
 }
@@ -153,7 +153,7 @@ class RuleReader {
     return { kind: "attribute", id: "", attribute: first.text, ...comparison, value, ...defined({ valueSource }) };
   }
 
-  /** `eq`, `number:gt`. */
+  /** Parses `[TYPE:]OPERATION`, such as `eq` or `number:gt`. */
   private comparison(word: Word): Pick<AttributeCondition, "operation" | "type"> {
     const [, typeText, operationText = ""] = /^(?:([^:]*):)?(.*)$/s.exec(word.text) ?? [];
     const type = TYPES.find((name) => name === typeText);
@@ -200,7 +200,7 @@ class RuleReader {
     return parts;
   }
 
-  /** `CLASS:PROVIDER:TYPE`, with `*` for any. */
+  /** `CLASS:PROVIDER:TYPE`, where `*` matches anything. */
   private resource(): ResourceCondition {
     this.take("resource");
     const { text, at } = this.take("CLASS:PROVIDER:TYPE");

@@ -1,9 +1,10 @@
 /**
- * Splits crm lines into statements and words, with their places.
+ * Splits crm text into statements and words, with source positions.
  *
- * A statement ends with its line unless that ends in `\`; a line that begins with `#` is a comment, also between
- * continued lines. Words are quoted as in a shell: within "..." a backslash keeps `"` and `\`, within '...' nothing is
- * special. A quote must end on its line: one that was forgotten would swallow the rest of the file.
+ * A statement ends at the end of the line, unless the line ends in `\`. A line that starts with `#` is a comment, even
+ * between continuation lines. Quoting works as in a shell: inside "..." a backslash escapes `"` and `\`, and inside
+ * '...' nothing is special. A quote must be closed on the same line, so that a missing one cannot swallow the rest of
+ * the file.
  */
 import type { Position, Report } from "../common/problem.js";
 import { START } from "../common/problem.js";
@@ -11,13 +12,12 @@ import { START } from "../common/problem.js";
 export interface Word {
   readonly text: string;
   readonly at: Position;
-  /** Where the name of NAME=VALUE ends; -1 when there is no `=` outside of quotes, or nothing before it. */
+  /** The index of the `=` in NAME=VALUE; -1 if there is no unquoted `=` after a name. */
   readonly equals: number;
-  /** Some of it was quoted: never a keyword. */
+  /** True if any part of the word was quoted. A quoted word is never a keyword. */
   readonly quoted: boolean;
 }
 
-/** At least one word. */
 export type Statement = readonly [Word, ...Word[]];
 
 const LARGEST_TEXT = 4 * 1024 * 1024;
@@ -43,12 +43,12 @@ export function splitStatements(text: string, report: Report): readonly Statemen
   return statements;
 }
 
-/** Of lines that come one by one: whether the next belongs to the same statement. `open`: this one did so with the last. */
+/** For line-by-line input: whether the statement continues after `line`. `open` is the result for the previous line. */
 export function goesOn(line: string, open: boolean): boolean {
   return /^\s*#/.test(line) ? open : isContinued(line);
 }
 
-/** Two backslashes are one that is meant; the last of three continues the line. */
+/** An odd number of trailing backslashes continues the line. A pair is one literal backslash. */
 function isContinued(line: string): boolean {
   const text = line.trimEnd();
   let backslashes = 0;
@@ -105,7 +105,7 @@ function scanQuoted(line: string, start: number, quote: string): { text: string;
   return { text, next: line.length, closed: false };
 }
 
-/** A word that reads back as this text: quoted when it holds anything but letters, digits, `.`, `-` and `_`. */
+/** Quotes the text if it contains anything but letters, digits, `.`, `-` and `_`. */
 export function printedValue(text: string): string {
   return /^[A-Za-z0-9._-]+$/.test(text) ? text : `"${text.replace(/["\\]/g, "\\$&")}"`;
 }

@@ -1,4 +1,6 @@
-/** The addresses and routes of an instance as resources: addresses that share interface and prefix length are one. */
+/**
+ * Translates an instance's addresses and routes. Addresses with the same interface and prefix length share a resource.
+ */
 import type { Primitive } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
 import type { Draft, Member } from "./draft.js";
@@ -40,7 +42,7 @@ function addressMember(addresses: readonly Address[], instance: Instance, isLeas
   return [{ name: `${instance.name}-ip`, primitive, from: first.from, details }];
 }
 
-/** `[src A] [to] NETWORK via GATEWAY dev NIC table N`: with anything else the route is lost. */
+/** Supports `[src A] [to] NETWORK via GATEWAY dev NIC table N`. Any other route is dropped with a note. */
 function routeMember(from: Statement, instance: Instance, draft: Draft): readonly Member[] {
   const words = [from.keyword, ...from.values].filter((word) => word !== "no_track");
   const params: Record<string, string> = {};

@@ -1,6 +1,9 @@
 /**
- * What must be well where an address is, as resources that run on every node, once for all addresses that ask for them: programs (programs.ts),
- * and commands whose answer becomes an attribute of the node (ocf:quorate:check), for rules to follow.
+ * Translates tracked scripts, processes and interfaces to clones and constraints. All addresses that track a check
+ * share one clone.
+ *
+ * A known service becomes a clone of that service (programs.ts). Any other check becomes an ocf:quorate:check clone,
+ * which sets a node attribute for location rules.
  */
 import type { AttributeCondition, Constraint, Primitive, Rule } from "../../core/cib/configuration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
@@ -12,7 +15,7 @@ import type { Check, Tracked } from "./settings.js";
 import type { Statement } from "./statements.js";
 
 const CHECK = { class: "ocf", provider: "quorate", type: "check" } as const;
-/** Seconds between two looks at how long a node is back. */
+/** The monitor interval of the check that implements `preempt_delay`. */
 const PATIENCE = 10;
 
 export class Checks {
@@ -23,7 +26,7 @@ export class Checks {
     private readonly readScript: ReadScript,
   ) {}
 
-  /** The address is drawn to where the program runs. */
+  /** Colocates the address with the program. */
   followProgram(address: ResourceId, program: Program, { check, from }: Tracked, score: Score): void {
     const { draft } = this;
     const clone = this.once(`program ${program.name}`, () =>
@@ -37,7 +40,7 @@ export class Checks {
     draft.constraint({ kind: "colocation", id, resource: address, with: clone, score }, from);
   }
 
-  /** The address is drawn to where the command succeeds; with INFINITY it goes nowhere else. */
+  /** Makes the address prefer nodes where the check passes. A score of INFINITY bans all other nodes. */
   followAttribute(address: ResourceId, { check, reverse, from }: Tracked, score: Score): void {
     const attribute = this.once(`check ${check.name}`, () => this.ask(check));
     const [well, ill] = reverse ? ["0", "1"] : ["1", "0"];
@@ -48,7 +51,7 @@ export class Checks {
     this.draft.constraint(ruled(this.draft.id(`${address}-${check.name}`), address, rule), from);
   }
 
-  /** The address is drawn to that node when it has been back for so many seconds. */
+  /** Makes the address prefer `node` once that node has been up for `seconds`. */
   followReturn(address: ResourceId, node: NodeName, seconds: number, score: Score, from: Statement): void {
     const { draft } = this;
     const attribute = this.once(`back ${seconds}`, () => {
@@ -70,7 +73,7 @@ export class Checks {
     return name;
   }
 
-  /** The id of the clone. */
+  /** Clones the primitive and returns the clone's id. */
   private everywhere(child: Primitive, from: Statement, details: readonly Detail[] = []): ResourceId {
     const id = this.draft.id(`${child.id}-clone`);
     this.draft.resource({ kind: "clone", id, child, meta: {} }, from);
@@ -78,7 +81,7 @@ export class Checks {
     return id;
   }
 
-  /** The name of the attribute, which is that of the resource. */
+  /** Adds the check as a clone. Returns the name of its node attribute, which is the primitive's id. */
   private ask(check: Check): string {
     const { asks, rise, fall, initFail, interval, timeout } = check;
     const script = this.readScript(asks.what, asks.from.at.file);
@@ -133,14 +136,14 @@ function equals(attribute: string, value: string | undefined): AttributeConditio
   return { ...about(attribute), operation: "eq", value: value ?? "" };
 }
 
-/** On any node but that one. */
+/** A location constraint that gives `score` to every node except `node`. */
 export function elsewhere(id: string, address: ResourceId, node: NodeName, score: Score): Constraint {
   return ruled(id, address, allOf(score, [{ ...about("#uname"), operation: "ne", value: node }]));
 }
 
 // ---- commands ----
 
-/** keepalived's scripts were often written where sh is bash. */
+/** Wraps commands with bash syntax in `bash -c`, because many were written on systems where sh is bash. */
 function commandOf({ kind, what }: Check["asks"]): string {
   if (kind === "interface") return `grep -qx 1 /sys/class/net/${oneWord(what)}/carrier`;
   if (kind === "program") return `pidof ${oneWord(what)}`;

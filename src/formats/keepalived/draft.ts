@@ -1,4 +1,4 @@
-/** The configuration while it is made: its parts, each with the line that it comes from, under names that are there once. */
+/** Builds the imported configuration, assigning unique ids and recording the source line of each object. */
 import {
   type Alert,
   type Configuration,
@@ -13,12 +13,12 @@ import type { Remark } from "../common/remark.js";
 import { Sources } from "../common/sources.js";
 import type { Statement } from "./statements.js";
 
-/** Of what moves together. */
+/** A member of the group that holds an address. */
 export interface Member {
   readonly name: string;
   readonly primitive: Omit<Primitive, "id">;
   readonly from: Statement;
-  /** Parts of it that come from elsewhere. */
+  /** The sources of individual settings, where they differ from `from`. */
   readonly details?: readonly Detail[];
 }
 
@@ -32,10 +32,10 @@ export class Draft {
   private readonly constraints: Constraint[] = [];
   private readonly alerts: Alert[] = [];
 
-  /** `labels`: how the files are called in comments. */
+  /** `labels` maps each file to its name in source comments. */
   constructor(private readonly labels: ReadonlyMap<string, string>) {}
 
-  /** The name itself, or what is left of it that an id may have; with a number behind it if it is taken. */
+  /** Turns a name into a valid, unused id, with a numeric suffix if necessary. */
   id(wanted: string): string {
     const plain = wanted.replace(/[^A-Za-z0-9_.-]/g, "_").slice(0, 60);
     const base = /^[A-Za-z_]/.test(plain) ? plain : `r-${plain}`;
@@ -50,7 +50,7 @@ export class Draft {
     this.from(["resources", resource.id], from);
   }
 
-  /** One as a resource by itself, several as a group. Answers with its id and that of its first member. */
+  /** Adds a group, or a plain primitive if there is only one member. Returns its id and the id of its first member. */
   together(name: string, members: readonly Member[], meta: Values, from: Statement): readonly [string, string] {
     const id = this.id(name);
     const [only] = members;
@@ -79,7 +79,7 @@ export class Draft {
     this.from(["alerts", alert.id], from);
   }
 
-  /** Where that part comes from, and what is in it. */
+  /** Records the statement that the setting at `path` comes from. */
   from(path: Path, { at, keyword, values }: Statement): void {
     const label = this.labels.get(at.file) ?? at.file.replace(/^.*\//, "");
     this.sources.note(path, { at: `${label}:${at.line}`, words: shortened([keyword, ...values].join(" ")) });
@@ -93,7 +93,7 @@ export class Draft {
     this.remarks.push({ kind, at, subject: [keyword, ...values].join(" "), message });
   }
 
-  /** `isLeased`: the addresses have leases, so that two nodes never have one, also without fencing. */
+  /** `isLeased` is true if the addresses use leases, which keep them on one node at a time without fencing. */
   configuration(isLeased: boolean): Configuration {
     const { resources, constraints, alerts } = this;
     const safety = isLeased ? "an address is given up by lease" : "two nodes that lose each other both hold an address";

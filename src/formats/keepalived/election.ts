@@ -1,11 +1,14 @@
 /**
- * Who holds an address: what VRRP elects by, as scores.
+ * Translates VRRP's election rules to scores.
  *
- * In keepalived the machine with the highest priority has it. A check that is well adds its weight, one that is not takes it away, and one
- * without a weight keeps the machine out. Here the priority is the score of a location, and what is well gives its weight to the node where
- * it is: of two nodes the same one is ahead, by as much.
- * `nopreempt` and `preempt_delay` say that an address which moved stays, whatever the priorities are, as long as nothing fails. So there are
- * steps between the scores: being well counts more than being back long enough, that more than staying, and that more than any priority.
+ * In keepalived, the node with the highest priority holds the address. A passing check adds a positive weight, a
+ * failing check subtracts a negative one, and a failing check without a weight excludes the node. Here the priority
+ * becomes a location score, and each check adds its absolute weight where it passes. The difference between two nodes
+ * is the same.
+ *
+ * With `nopreempt` or `preempt_delay`, an address that has moved stays regardless of priorities until something fails.
+ * The scores therefore form tiers. From highest to lowest: a passing check, an expired `preempt_delay`, stickiness,
+ * priority.
  */
 import type { NodeName } from "../../core/model/names.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
@@ -13,27 +16,27 @@ import { INFINITY, type Score } from "../../core/model/score.js";
 export interface Candidate {
   readonly node: NodeName;
   readonly priority: number;
-  /** It does not take the address back when it returns. */
+  /** The node does not take the address back when it returns. */
   readonly nopreempt: boolean;
-  /** Or only after a while. */
+  /** The node takes the address back only after `preempt_delay`. */
   readonly returnsLater: boolean;
-  /** Of its checks by name; 0: it must be well. */
+  /** Weights by check name. A weight of 0 means that the check must pass. */
   readonly weights: ReadonlyMap<string, number>;
 }
 
 export interface Election {
   readonly locations: ReadonlyMap<NodeName, Score>;
-  /** For the node where the address is. */
+  /** The resource-stickiness of the address. */
   readonly staying: Score;
-  /** For that one when it is back long enough. */
+  /** The score that the preferred node gains when its `preempt_delay` expires. */
   readonly returning?: { readonly node: NodeName; readonly score: Score };
-  /** Of each check, for the nodes where it is well; INFINITY: nowhere else. */
+  /** The score that each check adds where it passes. INFINITY means that it must pass. */
   readonly checks: ReadonlyMap<string, Score>;
-  /** Checks that change nothing when they fail by themselves where the address usually is. */
+  /** Checks whose failure on the preferred node is not enough to move the address. */
   readonly idle: ReadonlySet<string>;
 }
 
-/** More than priorities and weights can be together. */
+/** Exceeds any sum of priority and weights. */
 const STAYING = 1000;
 const BACK = 2000;
 const WELL = 10_000;
@@ -61,7 +64,7 @@ export function elect(candidates: readonly Candidate[]): Election {
   };
 }
 
-/** Its priority when all is well there. */
+/** The effective priority when all checks pass. */
 function whenWell({ priority, weights }: Candidate): number {
   return [...weights.values()].reduce((sum, weight) => sum + Math.max(0, weight), priority);
 }
@@ -70,7 +73,10 @@ function weightOf({ weights }: Candidate, name: string): number {
   return Math.abs(weights.get(name) ?? 0);
 }
 
-/** What a failure takes away was there before: so much less is the priority by itself. What all have less nobody has. */
+/**
+ * A negative weight becomes a bonus for passing, so it is subtracted from the priority to compensate. The part that all
+ * nodes have in common is not subtracted.
+ */
 function locations(candidates: readonly Candidate[]): ReadonlyMap<NodeName, Score> {
   const less = candidates.map(({ weights }) =>
     [...weights.values()].reduce((sum, weight) => sum - Math.min(0, weight), 0),

@@ -1,6 +1,6 @@
 /**
- * Every keyword of keepalived.conf(5) by the block that it stands in, with what becomes of it: it is used, or nothing is lost without
- * it, or it is lost, and something else serves instead. What is in no list is a slip of the hand.
+ * Classifies every keyword of keepalived.conf(5), by block, as imported, unneeded or unsupported. A keyword that is not
+ * listed is reported as unknown.
  */
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
@@ -8,7 +8,7 @@ import type { Remark } from "../common/remark.js";
 import type { Statement } from "./statements.js";
 
 type Fate = { readonly kind: "used" } | { readonly kind: "lost" | "needless"; readonly message: string };
-/** The name of the table below for what stands in its braces; absent: a list, and no keywords. */
+/** `block` names the table for the keyword's own block. It is absent if that block is a list of values. */
 type Entry = { readonly fate: Fate; readonly block?: Block };
 type Block = "top" | "global" | "script" | "process" | "instance" | "group" | "lvs";
 type Entries = Readonly<Record<string, Entry>>;
@@ -156,7 +156,7 @@ const BLOCKS: Readonly<Record<Block, Entries>> = {
       needless("what one address waits for the whole group waits for"),
     ),
   },
-  /** All levels of it in one: nothing of it is used. */
+  /** One table covers all nesting levels, because no LVS setting is imported. */
   lvs: each(
     "lvs_sched lb_algo lvs_method lb_kind flag-1 flag-2 flag-3 sh-port sh-fallback mh-port mh-fallback ops persistence_engine " +
       "persistence_timeout persistence_granularity protocol ha_suspend smtp_alert virtualhost snmp_name alpha omega quorum hysteresis " +
@@ -171,7 +171,7 @@ const BLOCKS: Readonly<Record<Block, Entries>> = {
   ),
 };
 
-/** What is not used of the statements, and what nobody knows. A block that is not used is spoken of as a whole. */
+/** Returns notes for statements that are unknown or not imported. A block that is not imported gets a single note. */
 export function remarksOn(statements: readonly Statement[], block: Block = "top"): readonly Remark[] {
   const known = BLOCKS[block];
   return statements.flatMap((statement): readonly Remark[] => {

@@ -1,7 +1,7 @@
 /**
- * Whom keepalived tells of its states: scripts (notify_master...) and mails, as alerts about the address.
+ * Translates notify scripts and e-mail notifications to alerts.
  *
- * A script that does no more than start or stop what the cluster runs itself now, or keepalived, has nothing left to do.
+ * A script that starts or stops keepalived, or a program that the cluster now manages, is dropped.
  */
 import type { Values } from "../../core/cib/configuration.js";
 import type { ResourceId } from "../../core/model/names.js";
@@ -13,7 +13,7 @@ import { isOn } from "./settings.js";
 import type { Statement } from "./statements.js";
 import type { Unit } from "./units.js";
 
-/** What alert-agents/notify calls the states. */
+/** Maps each keyword to the corresponding attribute of alert-agents/notify. */
 const STATES: ReadonlyMap<string, string> = new Map([
   ["notify_master", "master"],
   ["notify_backup", "backup"],
@@ -23,11 +23,11 @@ const STATES: ReadonlyMap<string, string> = new Map([
 
 export interface Notifying {
   readonly readScript: ReadScript;
-  /** The folder of our alert agents. */
+  /** The directory of Quorate's alert agents. */
   readonly alertAgents: string;
 }
 
-/** `address`: the resource whose start makes a node MASTER. `programs`: those that run where it is. */
+/** `address` is the resource whose start corresponds to becoming MASTER. `programs` are the services that it tracks. */
 export function addAlerts(
   unit: Unit,
   address: ResourceId,
@@ -60,7 +60,7 @@ export function addAlerts(
   addMail(unit, address, draft, alertAgents);
 }
 
-/** Of groups and instances alike. */
+/** The sync groups and instances of a unit. Both can have notify scripts. */
 function notifyingParts({ parts, groups }: Unit) {
   return [...groups.map(([, group]) => group), ...parts.map(({ instance }) => instance)];
 }
@@ -70,7 +70,7 @@ function isDoneByCluster(script: string, programs: readonly Program[]): boolean 
   return stops(script, "keepalived") || programs.some(manages);
 }
 
-/** An alert is the same on all nodes. */
+/** Alerts are cluster-wide, so the first node's command is used for all nodes. */
 function takeFirst(commands: Map<string, Statement>, each: Statement, draft: Draft): void {
   const before = commands.get(each.keyword);
   if (!before) commands.set(each.keyword, each);

@@ -1,7 +1,7 @@
 /**
- * Programs that keepalived only watches, as resources: the cluster starts them, watches them, and starts them again.
+ * Turns services that keepalived only watches into resources that the cluster starts, monitors and restarts.
  *
- * A script may be read to see what it is about, because many of them do more than ask (script-text.ts).
+ * Check scripts are inspected to find the service, and whether they restart it (script-analysis.ts).
  */
 import type { OperationConfig, Primitive } from "../../core/cib/configuration.js";
 import type { Detail } from "./draft.js";
@@ -9,7 +9,7 @@ import { isOnlyAsking, programAskedFor, startsProgram } from "./script-text.js";
 import type { Check } from "./settings.js";
 import type { Unit } from "./units.js";
 
-/** Those that have an agent of ours, by the name of their process. */
+/** Maps process names to ocf:quorate agents. */
 const AGENTS: ReadonlyMap<string, string> = new Map([
   ["haproxy", "haproxy"],
   ["nginx", "nginx"],
@@ -17,17 +17,20 @@ const AGENTS: ReadonlyMap<string, string> = new Map([
   ["apache2", "httpd"],
 ]);
 
-/** The text of the script that a command begins with; undefined where it is none, or cannot be read here. `from`: the file that has it. */
+/**
+ * Returns the text of the script that `command` runs, or undefined if it is not a readable script. `from` is the
+ * configuration file that contains the command.
+ */
 export type ReadScript = (command: string, from: string) => string | undefined;
 
 export interface Program {
   readonly name: string;
   readonly agent: string;
-  /** A dead one is given a second chance before the address moves. */
+  /** The check script restarts the program, so the cluster tries one restart before it moves the address. */
   readonly restarts: boolean;
 }
 
-/** What a check is about, if it is a program that the cluster can run. */
+/** Returns the program that a check watches, if Quorate has an agent for it. */
 export function programOf({ asks }: Check, readScript: ReadScript): Program | undefined {
   if (asks.kind === "interface") return undefined;
   if (asks.kind === "program") return known(asks.what.replace(/^.*\//, ""), false);
@@ -42,7 +45,7 @@ function known(name: string | undefined, restarts: boolean): Program | undefined
   return name === undefined || agent === undefined ? undefined : { name, agent, restarts };
 }
 
-/** Whether it is started where the address comes to, and runs nowhere else. */
+/** True if a `notify_master` script starts the program, which means that it runs only with the address. */
 export function isStartedWith({ parts }: Unit, program: Program, readScript: ReadScript): boolean {
   const scripts = parts.flatMap(({ instance }) => instance.notify.filter(({ keyword }) => keyword === "notify_master"));
   return scripts.some(({ values, at }) => startsProgram(readScript(values.join(" "), at.file) ?? "", program.name));
@@ -58,7 +61,7 @@ export function programPrimitive({ agent, restarts }: Program, { interval }: Che
   };
 }
 
-/** Where its parts come from. */
+/** The source statements of a check's agent, parameters and monitor. */
 export function checkDetails({ asks, intervalFrom }: Check): readonly Detail[] {
   return [
     [["agent"], asks.from],

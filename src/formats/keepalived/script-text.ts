@@ -1,8 +1,8 @@
 /**
- * What a script is about, as far as its text shows it: the program that it asks for, and what it does to it and to keepalived.
+ * Heuristics that find out which program a shell script checks, starts or stops.
  *
- * `killall -0 haproxy` asks whether a program runs. Longer scripts of this kind start it again, and stop keepalived when that does not
- * help, which gives the address up. All of that a cluster does by itself for a program that is a resource of its own.
+ * A typical check is `killall -0 haproxy`. Longer scripts restart the program and, if that fails, stop keepalived to
+ * release the address. The cluster does all of this itself once the program is a resource.
  */
 
 const NAME = String.raw`["']?([\w.-]+?)(?:\.service)?["']?(?=[\s\`;|)&]|$)`;
@@ -14,7 +14,7 @@ const QUESTIONS: readonly RegExp[] = [
   String.raw`\bkill\s+-0\s+(?:\$\(|\`)\s*cat\s+(?:\S*/)?(?=[\w-]+\.pid)`,
 ].map((question) => new RegExp(question + NAME));
 
-/** The program whose life is asked for. */
+/** Returns the name of the program that the script tests for. */
 export function programAskedFor(text: string): string | undefined {
   const commands = withoutComments(text);
   for (const question of QUESTIONS) {
@@ -24,7 +24,7 @@ export function programAskedFor(text: string): string | undefined {
   return undefined;
 }
 
-/** Nothing but that question: its answer is the exit code. */
+/** True if the command only tests whether a program is running. */
 export function isOnlyAsking(command: string): boolean {
   const rest = command
     .replace(/^\s*\S*\/(?=\w+\s)/, "")
@@ -33,7 +33,7 @@ export function isOnlyAsking(command: string): boolean {
   return QUESTIONS.some((question) => question.exec(rest)?.index === rest.search(/\S/)) && !/[;|&]/.test(rest);
 }
 
-/** By its service, its init script, or itself with options. */
+/** True if the script starts the program, as a service, by its init script or directly. */
 export function startsProgram(text: string, program: string): boolean {
   const name = program.replace(/[^\w]/g, "\\$&");
   const ways = [
@@ -44,7 +44,7 @@ export function startsProgram(text: string, program: string): boolean {
   return new RegExp(ways.join("|"), "m").test(withoutComments(text));
 }
 
-/** It ends the program, or keepalived: both are what a cluster does itself when it takes a resource from a node. */
+/** True if the script stops or kills the program. */
 export function stops(text: string, program: string): boolean {
   const name = program.replace(/[^\w]/g, "\\$&");
   const commands = withoutComments(text);

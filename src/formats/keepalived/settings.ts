@@ -1,6 +1,6 @@
 /**
- * What the keepalived of one machine is told to do, with the statement that each thing comes from: the addresses that it would hold, how
- * much it wants them, and what must be well there. What is missing has keepalived's default; what makes no sense is said, and has it, too.
+ * Extracts one node's instances, sync groups and checks from keepalived.conf statements. Each setting keeps the
+ * statement that it comes from. A missing value gets keepalived's default, and so does an invalid one, with a note.
  */
 import { parseIpAddress } from "../../core/model/ip-address.js";
 import type { NodeName } from "../../core/model/names.js";
@@ -15,24 +15,24 @@ export interface Settings {
   readonly instances: readonly Instance[];
   readonly groups: readonly SyncGroup[];
   readonly mail: MailSettings;
-  /** Its own address, where the instances name it, and those of the others. */
+  /** The node's own address, from `unicast_src_ip` or `mcast_src_ip`. */
   readonly address?: string;
   readonly peers: readonly Statement[];
 }
 
-/** `vrrp_instance`: addresses that are together on one machine. */
+/** A `vrrp_instance`: addresses that are always on the same node. */
 export interface Instance extends Notifying {
   readonly name: string;
   readonly from: Statement;
-  /** By its state at the start it is meant to wait for another one. */
+  /** The initial state is BACKUP. */
   readonly isBackup: boolean;
-  /** Tells instances of one network apart: the same on all machines. */
+  /** `virtual_router_id`, which identifies the instance across nodes. */
   readonly routerId?: string;
   readonly priority: number;
   readonly priorityFrom: Statement;
-  /** It leaves the address where it is, although its own priority is higher. */
+  /** The node does not take the address from a node with a lower priority. */
   readonly nopreempt?: Statement;
-  /** Seconds until it takes the address back. */
+  /** The delay before the node takes the address back. */
   readonly preemptDelay?: { readonly seconds: number; readonly from: Statement };
   readonly interface?: Statement;
   readonly addresses: readonly Address[];
@@ -59,11 +59,11 @@ export interface Address {
   readonly from: Statement;
 }
 
-/** Something that must be well where the address is (`weight` 0), or that counts for or against a machine. */
+/** A check that an instance tracks. With `weight` 0 it must pass; otherwise it adjusts the node's priority. */
 export interface Tracked {
   readonly check: Check;
   readonly weight: number;
-  /** It counts when it is not well. */
+  /** Inverts the result of the check. */
   readonly reverse: boolean;
   readonly from: Statement;
 }
@@ -76,16 +76,16 @@ export interface Check {
     readonly what: string;
     readonly from: Statement;
   };
-  /** Seconds, as written. */
+  /** In seconds. */
   readonly interval: string;
   readonly intervalFrom?: Statement;
   readonly timeout?: string;
-  /** In a row, until it counts. */
+  /** The number of consecutive successes (`rise`) or failures (`fall`) that change the check's state. */
   readonly rise: number;
   readonly fall: number;
   readonly weight: number;
   readonly reverse: boolean;
-  /** Not well until it was seen to be. */
+  /** The check starts in the failed state. */
   readonly initFail: boolean;
 }
 
@@ -93,7 +93,7 @@ export interface MailSettings {
   readonly to: readonly Statement[];
   readonly sender?: string;
   readonly server?: string;
-  /** For all instances that do not say otherwise. */
+  /** The global `smtp_alert`, which is the default for all instances. */
   readonly alert?: Statement;
 }
 
@@ -107,7 +107,7 @@ export function readSettings(
 
 class SettingsReader {
   private readonly checks: ReadonlyMap<string, Check>;
-  /** Whose each address is, by its canonical form. */
+  /** Maps each canonical address to the instance that has it. */
   private readonly holders = new Map<string, string>();
 
   constructor(
@@ -147,7 +147,7 @@ class SettingsReader {
     return this.statements.filter((statement) => statement.keyword === keyword);
   }
 
-  // ---- instances and their groups ----
+  // ---- instances and sync groups ----
 
   private instance(from: Statement): Instance {
     const { block = [] } = from;
@@ -169,7 +169,7 @@ class SettingsReader {
     };
   }
 
-  /** keepalived.conf(5): both need an initial state that is not MASTER, and are passed over otherwise. */
+  /** `nopreempt` and `preempt_delay` have no effect if the initial state is MASTER (keepalived.conf(5)). */
   private preemption(block: readonly Statement[]): Pick<Instance, "nopreempt" | "preemptDelay"> {
     const nopreempt = last(block, "nopreempt");
     const delay = last(block, "preempt_delay");
@@ -223,7 +223,7 @@ class SettingsReader {
     return { name: from.values[0] ?? "", from, members, tracked: this.tracked(block), ...notifying(block) };
   }
 
-  // ---- what is looked at ----
+  // ---- checks ----
 
   private tracked(block: readonly Statement[]): readonly Tracked[] {
     const named = [...listed(block, "track_script"), ...listed(block, "track_process")];
@@ -269,7 +269,7 @@ class SettingsReader {
     ];
   }
 
-  // ---- single values ----
+  // ---- values ----
 
   private seconds(statement: Statement | undefined): string | undefined {
     const value = statement?.values[0];
@@ -298,7 +298,7 @@ class SettingsReader {
   }
 }
 
-/** Whether an interface has a carrier. */
+/** A check that passes while the interface has a carrier. */
 function linkCheck(from: Statement): Check {
   const asks = { kind: "interface", what: from.keyword, from } as const;
   return {
@@ -328,7 +328,7 @@ export function isOn({ values }: Statement): boolean {
   return !/^(off|false|no)$/i.test(values[0] ?? "on");
 }
 
-/** What is said later counts. */
+/** If a keyword is repeated, the last statement wins. */
 function last(block: readonly Statement[], keyword: string): Statement | undefined {
   return block.filter((statement) => statement.keyword === keyword).at(-1);
 }

@@ -1,14 +1,14 @@
 /**
- * keepalived.conf as statements: a keyword, its values, and perhaps a block of more statements (keepalived.conf(5), "Configuration parser").
+ * Parses keepalived.conf into statements: a keyword, its values and an optional block (keepalived.conf(5),
+ * "Configuration parser").
  *
  *     vrrp_instance VI_1 {          # comments begin with # or !
  *         priority 101
  *         virtual_ipaddress { 198.18.0.100/24 }
  *     }
  *
- * Blank and brace may stand where they like, but a line has one keyword. Included files are read in their place, lines for another
- * machine (`@lb2 priority 100`) are left out, parameters (`$NAME=VALUE`) are put in. Whatever cannot be read is said with its place, and
- * the rest is read on. What the keywords mean is for others (keywords.ts, settings.ts).
+ * Includes and parameters (`$NAME=VALUE`) are expanded, and lines for other nodes (`@lb2 priority 100`) are skipped.
+ * Parsing continues after an error. keywords.ts and settings.ts interpret the statements.
  */
 import type { NodeName } from "../../core/model/names.js";
 import { quoted } from "../common/problem.js";
@@ -16,7 +16,7 @@ import type { Place } from "../common/remark.js";
 
 export interface Statement {
   readonly keyword: string;
-  /** Without the quotes that they were written in. */
+  /** With quotes removed. */
   readonly values: readonly string[];
   readonly at: Place;
   readonly block?: readonly Statement[];
@@ -30,17 +30,17 @@ export interface TextFile {
 export type Complain = (at: Place, message: string, hint?: string) => void;
 
 export interface ReadingContext {
-  /** The machine that the file is for: what `@NAME` is compared with. */
+  /** The node that the file belongs to, for `@NAME` conditions. */
   readonly node: NodeName;
-  /** What an include in the file `from` names: a path, perhaps with wildcards. */
+  /** Returns the files that match an include pattern in the file `from`. */
   readonly include: (pattern: string, from: string) => readonly TextFile[];
   readonly complain: Complain;
 }
 
-/** Of all files together: a few that include each other twice would grow without end. */
+/** The limit for all files together. Files that include others repeatedly would grow exponentially. */
 const MOST_LINES = 100_000;
 const MOST_REPLACEMENTS = 100;
-// biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern detects control characters
 const CONTROL_CHARACTER = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/;
 
 export function readStatements(file: TextFile, context: ReadingContext): readonly Statement[] {
@@ -59,7 +59,7 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 class StatementReader {
   private readonly whole: Statement[] = [];
-  /** The innermost last. */
+  /** The open blocks, innermost last. */
   private readonly open: { readonly at: Place; readonly keyword: string; readonly block: Statement[] }[] = [];
   private readonly parameters = new Map<string, string>();
   private linesLeft = MOST_LINES;
@@ -93,14 +93,14 @@ class StatementReader {
     return this.whole;
   }
 
-  /** Without the condition in front; nothing when it does not hold. */
+  /** Evaluates a leading `@NAME` or `@^NAME`. Returns the remaining words, or none if the condition is false. */
   private meant(words: readonly Word[]): readonly Word[] {
     const [, not, name] = /^@(\^?)(.*)$/.exec(words[0]?.text ?? "") ?? [];
     if (name === undefined) return words;
     return (name === this.context.node) === (not === "") ? words.slice(1) : [];
   }
 
-  /** False when it cannot be read, and neither can the lines that continue it. */
+  /** Returns false for an unsupported line, whose continuation lines must be skipped as well. */
   private line(words: readonly Word[], within: readonly string[], goesOn: boolean): boolean {
     const [first] = words;
     const [, parameter, beginning = ""] = /^\$(\w+)=(.*)$/s.exec(first?.text ?? "") ?? [];
@@ -144,7 +144,7 @@ class StatementReader {
     return this.open.at(-1)?.block ?? this.whole;
   }
 
-  /** `follows`: a statement on the same line; else the brace belongs to the last line that had one. */
+  /** `follows` is true if the brace is on the same line as its statement. Otherwise it belongs to the previous one. */
   private openBlock(at: Place, follows: boolean): void {
     const owner: Mutable<Statement> | undefined = this.current.at(-1);
     const block: Statement[] = [];
@@ -167,7 +167,7 @@ class StatementReader {
     }
   }
 
-  /** With the values of parameters in it, which may make several words of it. */
+  /** Substitutes parameters. The result may be several words. */
   private replaced(word: Word, file: string): readonly Word[] {
     if (!word.text.includes("$")) return [word];
     let { text } = word;
@@ -193,7 +193,7 @@ class StatementReader {
   }
 }
 
-/** Blanks (also those that a web page puts in), a comment, a brace, or a word: quoted parts of it may have anything in them. */
+/** Matches whitespace (including non-breaking spaces), a comment, a brace, or a word with optional quoted parts. */
 const TOKEN = /\s+|[#!].*|[{}]|(?:\$\{\w*\}|"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|\\.?|[^\s"'{}#!\\])+/gsu;
 const QUOTED = /"((?:\\.|[^"\\])*)("?)|'((?:\\.|[^'\\])*)('?)|\\(.?)/gsu;
 

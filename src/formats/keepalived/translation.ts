@@ -1,9 +1,9 @@
 /**
- * The keepalived.conf of each machine -> one configuration of a cluster that behaves the same.
+ * Translates the keepalived.conf files of all nodes to one equivalent cluster configuration.
  *
- * An instance (or a synchronization group) becomes its addresses, which are together on one node; who has them is worked out in election.ts;
- * what must be well there becomes resources and rules (checks.ts), and whom keepalived told is told by alerts (notifications.ts). Nothing is
- * passed over in silence: what is not used has a remark.
+ * Each instance or sync group becomes a group of addresses. Priorities become scores (election.ts), tracked checks
+ * become resources and rules (checks.ts), and notifications become alerts (notifications.ts). Every statement that is
+ * not imported gets a note.
  */
 import type { Configuration, Values } from "../../core/cib/configuration.js";
 import { DEFAULT_QUORUM, type MembershipConfig } from "../../core/cib/membership-config.js";
@@ -34,11 +34,11 @@ export interface ImportContext extends Notifying {
 
 export interface ImportedCluster {
   readonly configuration: Configuration;
-  /** The nodes, where the files say their addresses. */
+  /** Present if every file names its node's address. */
   readonly layout?: MembershipConfig;
   readonly sources: Sources;
   readonly remarks: readonly Remark[];
-  /** What could not be read: with any of them the configuration says less than the files. */
+  /** Syntax errors. If there are any, the configuration is incomplete. */
   readonly problems: readonly Problem[];
 }
 
@@ -66,7 +66,7 @@ export function importKeepalived(files: readonly MachineFile[], context: ImportC
   };
 }
 
-/** Undefined unless each machine says where it is. */
+/** Returns undefined unless there are several nodes and the addresses of all are known. */
 function layoutOf(machines: readonly Settings[]): MembershipConfig | undefined {
   const nodes = machines.flatMap(({ node, address }, index) =>
     address === undefined ? [] : [[node, { id: index + 1, addresses: [address], votes: 1 }] as const],
@@ -91,7 +91,7 @@ interface Watched {
 }
 
 class Translation {
-  /** A lease needs a third voice. */
+  /** Leases need a third vote. */
   readonly isLeased: boolean;
   private readonly checks: Checks;
 
@@ -128,7 +128,7 @@ class Translation {
     addAlerts(unit, address, programs, draft, this.context);
   }
 
-  // ---- who wants it how much ----
+  // ---- priorities ----
 
   private candidates(unit: Unit): readonly Candidate[] {
     const all = this.machines.flatMap((machine): readonly Candidate[] => {
@@ -143,7 +143,7 @@ class Translation {
     return only && this.machines.length === 1 ? [only, this.another(only, unit)] : all;
   }
 
-  /** Of a machine whose file is not here it is assumed that it wants the address a little less, or more where this one is the backup. */
+  /** With only one file, the other nodes are assumed to have a priority that is lower by 1, or higher for a BACKUP. */
   private another(only: Candidate, { parts }: Unit): Candidate {
     const [part] = parts;
     const isBackup = part?.instance.isBackup === true && !only.nopreempt;
@@ -181,7 +181,7 @@ class Translation {
     if (delay) this.checks.followReturn(id, returning.node, delay.seconds, returning.score, delay.from);
   }
 
-  // ---- what must be well ----
+  // ---- checks ----
 
   private watched(unit: Unit, { checks }: Election): readonly Watched[] {
     const { readScript } = this.context;
@@ -209,7 +209,7 @@ class Translation {
     );
   }
 
-  // ---- what moves ----
+  // ---- group members ----
 
   private members({ parts }: Unit, watched: readonly Watched[]): readonly Member[] {
     const [first] = parts;
@@ -231,10 +231,10 @@ class Translation {
   }
 }
 
-/** The name of a machine of which there is no file. */
+/** The name of the candidate that represents the nodes without a file. */
 const ANOTHER = "";
 
-/** What says that the address stays where it is. */
+/** The statement that causes the address to be sticky. */
 function stayingFrom({ parts }: Unit): Statement | undefined {
   const [first] = parts.flatMap(({ instance: { nopreempt, preemptDelay } }) => nopreempt ?? preemptDelay?.from ?? []);
   return first;

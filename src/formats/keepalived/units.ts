@@ -1,12 +1,13 @@
 /**
- * What moves together: an instance of VRRP, or a synchronization group of them, with what each machine says of it.
+ * Matches instances and sync groups across the nodes' files. A failover unit is one instance, or one sync group, whose
+ * addresses move together.
  *
- * Instances of two machines are the same by their name, or else by the number that they have in VRRP.
+ * Instances on different nodes are matched by name or, failing that, by `virtual_router_id`.
  */
 import type { Instance, Settings, SyncGroup, Tracked } from "./settings.js";
 import type { Statement } from "./statements.js";
 
-/** An instance as one machine has it. */
+/** One node's definition of an instance. */
 export interface Part {
   readonly machine: Settings;
   readonly instance: Instance;
@@ -60,7 +61,10 @@ function sameInstance({ name, routerId }: Instance, others: readonly Instance[])
   );
 }
 
-/** Each check once. In a group those of its members have no weights (keepalived.conf(5), "VRRP synchronization group"). */
+/**
+ * Returns each check once. Weights on the members of a sync group are ignored (keepalived.conf(5), "VRRP
+ * synchronization group").
+ */
 export function trackedOn({ parts, groups }: Unit, machine: Settings): readonly Tracked[] {
   const group = groups.find(([other]) => other === machine)?.[1];
   const own = parts.flatMap((part) => (part.machine === machine ? part.instance.tracked : []));

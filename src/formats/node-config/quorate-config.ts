@@ -1,39 +1,38 @@
-/** What `quorate.yaml` says: which nodes form the cluster, how they reach each other, and where this one keeps things. */
+/** The settings in `quorate.yaml` and their defaults. */
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 
 export interface QuorateConfig {
   readonly cluster: string;
-  /** Which of the nodes this machine is; absent: the one with the machine's host name, else the one whose address it has. */
+  /** The local node. Default: the node whose name is the host name or, failing that, whose address is local. */
   readonly node?: NodeName;
   /** 256 random bits as 64 hexadecimal digits; readable by root only. */
   readonly keyFile: string;
   readonly tokenMs: Millis;
-  /** UDP (heartbeats) and TCP (messages) alike. */
+  /** Used for both UDP (heartbeats) and TCP (messages). */
   readonly port: number;
-  /** Over one link at a time, the best that works, or over all that work. */
+  /** `passive` sends over the best working link, `active` over all working links. */
   readonly linkMode: "passive" | "active";
-  /** In force until the cluster has one of its own. */
+  /** The initial membership configuration, used until the cluster has stored one. */
   readonly layout: MembershipConfig;
-  /** Survives a restart of the machine: epochs and the configuration's history. */
+  /** Holds epochs and configuration revisions. Must survive a reboot. */
   readonly stateDir: string;
-  /** Sockets, pids, agents' temporary files. */
+  /** Holds sockets, pid files and the temporary files of agents. */
   readonly runDir: string;
   readonly watchdog?: WatchdogConfig;
-  /** A shell's command that resets this machine at once. */
+  /** A shell command that reboots this node immediately, for `fence-reaction=panic`. */
   readonly reboot?: string;
   readonly logLevel: "debug" | "info" | "warn" | "error";
 }
 
 export interface WatchdogConfig {
-  /** `/dev/watchdog`, say. */
+  /** For example, `/dev/watchdog`. */
   readonly device: string;
-  /** What it is, where the system does not say. */
+  /** The device's timeout, for systems that do not report it. */
   readonly timeoutMs?: Millis;
 }
 
-/** Where things are on a machine on which nobody wants them elsewhere. */
 export const STANDARD_PLACES = {
   configFile: "/etc/quorate/quorate.yaml",
   keyFile: "/etc/quorate/key",

@@ -1,7 +1,4 @@
-/**
- * Writes a `quorate.yaml`: a new one, where what is as it would be anyway is left out; or other nodes and quorum options into one that
- * is there, where everything else stays as somebody wrote it.
- */
+/** Prints a new `quorate.yaml` without default values, or updates the membership in an existing one. */
 import { Document, isMap, isSeq, parseDocument } from "yaml";
 import { DEFAULT_QUORUM, type MembershipConfig, nodesById } from "../../core/cib/membership-config.js";
 import { quorumValues } from "../../core/cib/quorum-options.js";
@@ -24,7 +21,7 @@ export function printQuorateYaml({ cluster, tokenMs, port, linkMode, layout, wat
   return printWithMembership(document, layout);
 }
 
-/** The same text where it says the same. */
+/** Replaces `nodes` and `quorum`. Other settings and comments are preserved. */
 export function withMembership(text: string, layout: MembershipConfig): string {
   return printWithMembership(parseDocument(text), layout);
 }
