@@ -29,22 +29,22 @@ export const CLUSTER: Commands = {
   rename: RENAME,
   quorum: {
     arguments: "[show|set|unset|cancel-wait] [words...]",
-    summary: "the quorum and its options: set NAME VALUE..., unset NAME...; cancel-wait ends wait_for_all",
+    summary: "Show or change the quorum options: set NAME VALUE..., unset NAME..., or cancel-wait to end wait_for_all.",
     run: quorum,
   },
   add: {
     arguments: "<node> <addresses> [id] [votes]",
-    summary: "a new node, with one address a link (A,B); its vote counts from when it joins",
+    summary: "Add a node, with one address per link (A,B). Its vote counts once it has joined.",
     run: add,
   },
   remove: {
     arguments: "[nodes...]",
-    summary: "take stopped nodes out of the cluster, after asking, and rotate the cluster key",
-    options: [{ flags: "--qdevice", summary: "ask the witness for votes no longer" }],
+    summary: "Remove stopped nodes from the cluster and rotate the cluster key. Asks for confirmation.",
+    options: [{ flags: "--qdevice", summary: "Stop using the witness." }],
     run: async (call) => {
       const exitCode = call.options.qdevice === true ? await removeWitness(call) : await removeNodes(call);
       if (exitCode === ExitCode.ok && quorumForSize((await call.session.state()).layout)) {
-        call.session.info("two nodes are left; for one to go on alone: crm cluster quorum set two_node=true");
+        call.session.info("two nodes remain; to let one continue without the other, run: crm cluster quorum set two_node=true");
       }
       return exitCode;
     },
@@ -52,7 +52,7 @@ export const CLUSTER: Commands = {
 };
 
 async function removeNodes(call: Call): Promise<number> {
-  if (call.words.length === 0) throw usageError("which nodes? or --qdevice");
+  if (call.words.length === 0) throw usageError("specify the nodes to remove, or --qdevice");
   for (const node of call.words) {
     const exitCode = await removeNode(call, node);
     if (exitCode !== ExitCode.ok) return exitCode;
@@ -64,13 +64,13 @@ async function quorum({ words, session, line }: Call): Promise<number> {
   const [action = "show", ...rest] = words;
   switch (action) {
     case "show":
-      if (rest.length > 0) throw usageError(`too much: '${rest[0]}' behind show`);
+      if (rest.length > 0) throw usageError(`unexpected argument '${rest[0]}' after show`);
       session.print(quorumLines(await session.state()));
       return ExitCode.ok;
     case "set":
       return change({ set: quorumSettings(rest), remove: [] });
     case "unset":
-      if (rest.length === 0) throw usageError("which option goes back to its default?");
+      if (rest.length === 0) throw usageError("specify the options to reset: crm cluster quorum unset NAME...");
       return change({ set: {}, remove: rest.map(knownOption) });
     case "cancel-wait":
       return cancelWait();
@@ -87,8 +87,8 @@ async function quorum({ words, session, line }: Call): Promise<number> {
   }
 
   async function cancelWait() {
-    const danger = "If a node that was not seen yet is up after all, two parts of the cluster may act at once.";
-    if (!(await session.confirm("Do you confirm that all nodes that are not here are off", [danger]))) {
+    const danger = "If one of the missing nodes is running, two partitions may start resources at the same time.";
+    if (!(await session.confirm("Do you confirm that all missing nodes are powered off", [danger]))) {
       session.info("nothing was done");
       return ExitCode.error;
     }
@@ -101,7 +101,7 @@ async function add({ words, session, line }: Call): Promise<number> {
   const said = await session.request(membershipChangeRequest(addNodeEdit(words), line, session.options.force));
   if (said) session.info(said);
   session.info(
-    `${words[0]} is a node of this cluster: start quorated on it, with the current key file and a quorate.yaml that lists all nodes`,
+    `added ${words[0]} to the cluster; give it the current key file and a quorate.yaml that lists all nodes, then run \`crm cluster start\` there`,
   );
   return ExitCode.ok;
 }

@@ -24,116 +24,116 @@ const BODY = "[params NAME=VALUE...] [meta NAME=VALUE...] [op NAME interval=TIME
 
 const SIMULATE: Command = {
   arguments: "[what...]",
-  summary: "what the cluster would do with these changes: [scores] [actions] [utilization]",
+  summary: "Show what the cluster would do after the pending changes. Syntax: [scores] [actions] [utilization]",
   run: async (call) => (await import("./configure/what-if.js")).simulate(call),
 };
 
 export const CONFIGURE: Commands = {
-  primitive: defining("primitive", `ID [CLASS:[PROVIDER:]]TYPE ${BODY}`, "a resource"),
-  rsc_template: defining("rsc_template", `ID [CLASS:[PROVIDER:]]TYPE ${BODY}`, "what primitives have in common"),
-  group: defining("group", "ID RSC... [meta NAME=VALUE...]", "resources that run together, in this order"),
-  clone: defining("clone", "ID RSC [meta NAME=VALUE...]", "copies of a resource, one on each node"),
-  ms: defining("ms", "ID RSC [meta NAME=VALUE...]", "copies of which some are promoted"),
-  location: defining("location", "ID RSC SCORE: NODE", "where a resource likes to run"),
-  colocation: defining("colocation", "ID SCORE: RSC WITH", "which resource follows which"),
-  order: defining("order", "ID [Mandatory|Optional|Serialize:] FIRST THEN", "what starts before what"),
-  tag: defining("tag", "ID: RSC...", "one name for several objects"),
+  primitive: defining("primitive", `ID [CLASS:[PROVIDER:]]TYPE ${BODY}`, "Define a resource"),
+  rsc_template: defining("rsc_template", `ID [CLASS:[PROVIDER:]]TYPE ${BODY}`, "Define a template with settings that primitives can share"),
+  group: defining("group", "ID RSC... [meta NAME=VALUE...]", "Define a group of resources that run on one node and start in order"),
+  clone: defining("clone", "ID RSC [meta NAME=VALUE...]", "Define a clone, which runs instances of a resource on several nodes"),
+  ms: defining("ms", "ID RSC [meta NAME=VALUE...]", "Define a promotable clone"),
+  location: defining("location", "ID RSC SCORE: NODE", "Define a location constraint"),
+  colocation: defining("colocation", "ID SCORE: RSC WITH", "Define a colocation constraint, which places RSC relative to WITH"),
+  order: defining("order", "ID [Mandatory|Optional|Serialize:] FIRST THEN", "Define an ordering constraint"),
+  tag: defining("tag", "ID: RSC...", "Define a tag, which names a set of objects"),
   role: defining(
     "role",
     "ID {read|write|deny} {cib|status|meta:RSC[:NAME]|ref:ID...}...",
-    "what those who have it may do",
+    "Define an ACL role",
   ),
-  acl_target: defining("acl_target", "USER ROLE...", "what a user may do, when enable-acl is on"),
-  alert: defining("alert", "ID PATH [select nodes|fencing|resources|attributes...] [to RECIPIENT]...", "whom to tell"),
+  acl_target: defining("acl_target", "USER ROLE...", "Assign ACL roles to a user (effective when enable-acl is true)"),
+  alert: defining("alert", "ID PATH [select nodes|fencing|resources|attributes...] [to RECIPIENT]...", "Define an alert agent and its recipients"),
   node: {
     arguments: "<name> [words...]",
-    summary: "attributes of a node: NAME attributes NAME=VALUE...",
+    summary: "Set node attributes. Syntax: NAME attributes NAME=VALUE...",
     run: defineNode,
   },
   fencing_topology: {
     arguments: "<words...>",
-    summary: "which devices fence whom, level by level: [NODE:] DEVICE[,DEVICE] [DEVICE]...",
+    summary: "Define fencing levels. Syntax: [NODE:] DEVICE[,DEVICE] [DEVICE]...",
     run: (call) => addStatement("fencing_topology", call),
   },
-  property: settings("property", "cluster options"),
-  rsc_defaults: settings("rsc_defaults", "meta-attributes for all resources"),
-  op_defaults: settings("op_defaults", "options for all operations"),
+  property: settings("property", "cluster properties"),
+  rsc_defaults: settings("rsc_defaults", "default meta-attributes of resources"),
+  op_defaults: settings("op_defaults", "default options of operations"),
   get_property: {
     arguments: "[name]",
-    summary: "the value of a cluster option, or all their names",
-    options: [{ flags: "-t, --true", summary: "true or false instead of the value" }],
+    summary: "Show the value of a cluster property, or list all property names.",
+    options: [{ flags: "-t, --true", summary: "Print the value as true or false." }],
     run: getProperty,
   },
   delete: {
     arguments: "<id...>",
-    summary: "remove resources, constraints, templates, tags, alerts, roles",
+    summary: "Delete resources, constraints, templates, tags, alerts or roles.",
     run: deleteObjects,
   },
-  rename: { arguments: "<old> <new>", summary: "give an object another id", run: rename },
-  set: { arguments: "<path> <value>", summary: "one value: ID.NAME, ID.OP.NAME or ID.OP.INTERVAL.NAME", run: set },
+  rename: { arguments: "<old> <new>", summary: "Change the ID of an object.", run: rename },
+  set: { arguments: "<path> <value>", summary: "Set one value. The path is ID.NAME, ID.OP.NAME or ID.OP.INTERVAL.NAME.", run: set },
   monitor: {
     arguments: "<rsc> <interval>",
-    summary: "watch a resource: RSC[:ROLE] INTERVAL[:TIMEOUT]",
+    summary: "Add a recurring monitor. Syntax: RSC[:ROLE] INTERVAL[:TIMEOUT]",
     run: monitor,
   },
   "default-timeouts": {
     arguments: "<rsc...>",
-    summary: "give operations the timeouts that their agent advises",
+    summary: "Set operation timeouts to the values that the agent recommends.",
     run: defaultTimeouts,
   },
   modgroup: {
     arguments: "<id> <action> <rsc> [where] [neighbour]",
-    summary: "change a group: add RSC [after|before RSC], or remove RSC",
+    summary: "Change the members of a group. Syntax: ID add RSC [after|before RSC], or ID remove RSC",
     run: modifyGroup,
   },
-  erase: { arguments: "[nodes]", summary: "remove everything, with `nodes` their attributes, too", run: erase },
+  erase: { arguments: "[nodes]", summary: "Delete the whole configuration except node attributes; with `nodes`, delete those too.", run: erase },
   show: {
     arguments: "[what...]",
-    summary: "[yaml|xml] [ID|changed|type:T|tag:T|related:ID]... [and|or ...] [obscure:NAME]",
+    summary: "Show the configuration. Syntax: [yaml|xml] [ID|changed|type:T|tag:T|related:ID]... [and|or ...] [obscure:NAME]",
     run: show,
   },
-  save: { arguments: "<what...>", summary: "the same into a file, passwords included: [what...] FILE", run: save },
-  edit: { arguments: "[what...]", summary: "the same in $EDITOR, and back", run: edit },
+  save: { arguments: "<what...>", summary: "Save the configuration, including passwords, to a file. Takes the filters of `show`, then FILE.", run: save },
+  edit: { arguments: "[what...]", summary: "Edit the configuration in $EDITOR. Takes the filters of `show`.", run: edit },
   load: {
     arguments: "<method...>",
-    summary: "take over a file (- for standard input), YAML, crm lines or a CIB: [xml] replace | update | push FILE",
+    summary: "Load YAML, crm syntax or CIB XML from FILE (- for standard input). Syntax: [xml] replace|update|push FILE",
     run: load,
   },
   import: {
     arguments: "<file...>",
     summary:
-      "what another cluster runs by, as YAML: keepalived.conf (NODE=FILE for each node), corosync.conf, a CIB (cibadmin -Q), crm lines; " +
-      "--force leaves out what is not supported",
-    options: [{ flags: "--apply", summary: "and take it over, as `apply` does" }],
+      "Convert keepalived.conf (NODE=FILE for each node), corosync.conf, CIB XML or crm syntax to YAML. " +
+      "With --force, unsupported parts are skipped.",
+    options: [{ flags: "--apply", summary: "Apply the result instead of printing it." }],
     run: async (call) => (await import("./configure/import.js")).importFiles(call),
   },
-  verify: { arguments: "", summary: "check the configuration", run: verify },
-  "validate-all": { arguments: "<rsc>", summary: "ask its agent whether it could run here", run: validateAll },
-  schema: { arguments: "[name]", summary: "in whose words `show xml` is written", run: schema },
-  upgrade: { arguments: "[force]", summary: "put it into the words of the newest schema", run: schema },
-  commit: { arguments: "[how...]", summary: "bring all changes into force", run: commit },
-  refresh: { arguments: "", summary: "forget the changes, and read the configuration again", run: refresh },
+  verify: { arguments: "", summary: "Validate the configuration.", run: verify },
+  "validate-all": { arguments: "<rsc>", summary: "Ask the agent to validate a resource's parameters on this node.", run: validateAll },
+  schema: { arguments: "[name]", summary: "Show the XML schema version.", run: schema },
+  upgrade: { arguments: "[force]", summary: "Show the XML schema version. The configuration always uses the newest schema.", run: schema },
+  commit: { arguments: "[how...]", summary: "Commit the pending changes.", run: commit },
+  refresh: { arguments: "", summary: "Discard the pending changes and reload the configuration.", run: refresh },
   plan: {
     arguments: "[file]",
-    summary: "what would change, what the cluster would do then, and how long services would be away",
+    summary: "Preview FILE or the pending changes: the differences, the resulting actions and the expected downtime.",
     run: async (call) => (await import("./configure/what-if.js")).plan(call),
   },
   apply: {
     arguments: "<file>",
-    summary: "take over a file that says all; what is so already is left alone",
+    summary: "Replace the configuration with FILE (idempotent).",
     options: [
-      { flags: "--base <version>", summary: "only if nobody has changed the configuration since that version" },
+      { flags: "--base <version>", summary: "Fail unless the current configuration has this version." },
     ],
     run: async (call) => (await import("./configure/what-if.js")).apply(call),
   },
   simulate: SIMULATE,
   ptest: SIMULATE,
-  diff: { arguments: "[a] [b]", summary: "what is different between two revisions", run: diff },
-  rollback: { arguments: "<version>", summary: "bring an earlier revision into force again", run: rollback },
+  diff: { arguments: "[a] [b]", summary: "Compare two revisions (default: the last two).", run: diff },
+  rollback: { arguments: "<version>", summary: "Restore an earlier revision.", run: rollback },
   history: {
     arguments: "",
-    summary: "what was changed, when and by whom; and what a split has left behind (orphaned)",
-    options: [{ flags: "--output-as <form>", summary: "text or json" }],
+    summary: "List the revisions with time, author and comment, including those orphaned by a network partition.",
+    options: [{ flags: "--output-as <form>", summary: "Output format: text or json." }],
     run: history,
   },
 };
@@ -141,7 +141,7 @@ export const CONFIGURE: Commands = {
 function settings(keyword: OptionKeyword, what: string): Command {
   return {
     arguments: "[settings...]",
-    summary: `${what}: NAME=VALUE, and NAME= for its default; also [SET:] [rule ...] NAME=VALUE...`,
+    summary: `Show or set ${what}. NAME= restores the default. Syntax: [SET:] [rule ...] NAME=VALUE...`,
     run: (call) => options(keyword, call),
   };
 }
@@ -169,7 +169,7 @@ async function commit({ words, session }: Call): Promise<number> {
 }
 
 async function refresh({ session }: Call): Promise<number> {
-  if (session.draft.isChanged && !(await session.confirm("All changes will be dropped. Do you want that")))
+  if (session.draft.isChanged && !(await session.confirm("Do you want to discard all pending changes")))
     return ExitCode.error;
   session.draft.discard();
   return ExitCode.ok;
@@ -179,7 +179,7 @@ async function refresh({ session }: Call): Promise<number> {
 async function schema({ words, session }: Call): Promise<number> {
   const { SCHEMA } = await import("../../formats/cib-xml/cib-printer.js");
   const [name = SCHEMA] = words.filter((word) => word !== "force");
-  if (name !== SCHEMA) throw usageError(`the configuration is always written in the words of ${SCHEMA}, not ${name}`);
+  if (name !== SCHEMA) throw usageError(`cannot switch to schema ${name}: the configuration always uses ${SCHEMA}`);
   session.print([SCHEMA]);
   return ExitCode.ok;
 }

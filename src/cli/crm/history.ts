@@ -16,89 +16,89 @@ import { readJournal, show } from "./history/journal.js";
 import { iso, json, wantsJson } from "./history/telling.js";
 import { latest, transition, transitionNames, transitions } from "./history/transitions.js";
 
-const FORM: CommandOption = { flags: "--output-as <form>", summary: "text or json" };
-const DETAIL: CommandOption = { flags: "--detail", summary: "with the reasons of each decision" };
+const FORM: CommandOption = { flags: "--output-as <form>", summary: "Output format: text or json." };
+const DETAIL: CommandOption = { flags: "--detail", summary: "Include the scheduler's reasons." };
 const WINDOW: readonly CommandOption[] = [
-  { flags: "--from <time>", summary: "since then (default: 1h ago): 2026-11-21T09:28, 09:28, or 2h for so long ago" },
-  { flags: "--to <time>", summary: "until then (default: now)" },
+  { flags: "--from <time>", summary: "Start time, such as 2026-11-21T09:28, 09:28, or 2h for two hours ago (default: 1h)." },
+  { flags: "--to <time>", summary: "End time (default: now)." },
   DETAIL,
   FORM,
 ];
 
 export const HISTORY: Commands = {
-  info: { arguments: "", summary: "how far the journal goes back, and what is in it", options: [FORM], run: info },
+  info: { arguments: "", summary: "Show the period that the journal covers and the number of entries.", options: [FORM], run: info },
   latest: {
     arguments: "",
-    summary: "the last transition: trigger, decision, actions, results",
+    summary: "Show the latest transition with its trigger, actions and results.",
     options: [FORM],
     run: latest,
   },
   limit: {
     arguments: "[from] [to]",
-    summary: "all that happened in that time, which is looked at from now on; without a time the last hour again",
+    summary: "Set the time range for later commands and show its entries. Without arguments, reset it to the last hour.",
     options: [DETAIL, FORM],
     run: limit,
   },
-  transitions: { arguments: "", summary: "one line for each transition", options: WINDOW, run: transitions },
+  transitions: { arguments: "", summary: "List the transitions, one per line.", options: WINDOW, run: transitions },
   transition: {
     arguments: "[words...]",
     summary:
-      "one transition: N, -N for the Nth from the end, VIEW#N of a certain view; with scores; log|tags|save|showdot N",
+      "Show a transition: N, -N (Nth most recent) or VIEW#N. Syntax: [N] [scores], or log|tags|save|showdot [N]",
     options: [FORM],
     run: transition,
   },
   graph: {
     arguments: "[transition]",
-    summary: "what a transition was to do, and in which order, for Graphviz: `| dot -Tsvg >FILE` draws it",
+    summary: "Print the graph of a transition in Graphviz format. To draw it, pipe it to `dot -Tsvg`.",
     run: async (call) => (await import("./history/replay.js")).showGraph(call.words[0] ?? "-1", call),
   },
   peinputs: {
     arguments: "[words...]",
-    summary: "the names of transitions, as `show` and `diff` take them: [A:B|N]... [v]",
+    summary: "List transition names for use with `show` and `diff`. Syntax: [A:B|N]... [v]",
     options: WINDOW.slice(0, 2),
     run: transitionNames,
   },
   show: {
     arguments: "<transition> [what]",
-    summary: "the configuration that a transition was decided on; status: where everything ran then",
+    summary: "Show the configuration at the time of a transition or, with `status`, the cluster status.",
     run: async (call) => (await import("./history/configurations.js")).showConfiguration(call),
   },
-  diff: difference("what changed in the configuration from one transition to another, or to `live`; status: and ran"),
-  wdiff: difference("the same"),
+  diff: difference("Compare the configuration at two transitions (or `live`). With `status`, also list the operations in between."),
+  wdiff: difference("Same as `diff`."),
   log: {
     arguments: "[node...]",
-    summary: "all that happened, or what these nodes had to do with",
+    summary: "Show all journal entries, or those that concern the given nodes.",
     options: WINDOW,
     run: (call) =>
       show(call, (entry) => call.words.length === 0 || call.words.some((node) => concernsNode(entry, node))),
   },
   events: {
     arguments: "",
-    summary: "what an operator should know of: views, quorum, fencing, failures, changes, stalls",
+    summary: "Show notable events: membership, quorum, fencing, failures, configuration changes and stalls.",
     options: WINDOW,
     run: (call) => show(call, isNotable),
   },
   resource: {
     arguments: "<rsc...>",
-    summary: "what was decided and done about these resources",
+    summary: "Show the entries that concern the given resources.",
     options: WINDOW,
     run: (call) => show(call, (entry) => call.words.some((resource) => concernsResource(entry, resource))),
   },
-  node: { arguments: "<node...>", summary: "what these nodes had to do with", options: WINDOW, run: node },
+  node: { arguments: "<node...>", summary: "Show the entries that concern the given nodes.", options: WINDOW, run: node },
   detail: {
     arguments: "[level]",
-    summary: "all that happened: 1 with the reasons of each decision, 0 without; it stays so",
+    summary: "Set the level of detail and show all entries: 1 includes the scheduler's reasons, 0 omits them.",
     options: WINDOW,
     run: detail,
   },
   exclude: {
     arguments: "[pattern]",
-    summary: "leave out lines that match a regular expression; `clear`: leave out none",
+    summary: "Hide lines that match a regular expression. `exclude clear` removes the filter.",
     run: exclude,
   },
   source: {
     arguments: "[report]",
-    summary: "look at a report (crm report) or a session, or at the cluster again: live",
+    summary: "Read the journal from an archive made by `crm report`, or from the cluster (`live`).",
     run: source,
   },
   session: {
@@ -106,8 +106,8 @@ export const HISTORY: Commands = {
     summary: "keep the journal under a name: save|load|update|delete|pack NAME, list",
     run: async (call) => (await import("./history/sessions.js")).sessions(call),
   },
-  refresh: { arguments: "[force]", summary: "nothing to do: the journal is always current", run: isCurrent },
-  setnodes: { arguments: "[node...]", summary: "nothing to do: the journal knows the nodes", run: isCurrent },
+  refresh: { arguments: "[force]", summary: "Has no effect: the journal is always up to date.", run: isCurrent },
+  setnodes: { arguments: "[node...]", summary: "Has no effect: the journal covers all nodes.", run: isCurrent },
 };
 
 function difference(summary: string) {
@@ -155,7 +155,7 @@ async function limit(call: Call): Promise<number> {
 
 async function detail(call: Call): Promise<number> {
   const [level = "1"] = call.words;
-  if (level !== "0" && level !== "1") throw usageError(`'${level}' is no level of detail: use 0 or 1`);
+  if (level !== "0" && level !== "1") throw usageError(`invalid detail level '${level}': use 0 or 1`);
   call.session.looking = { ...call.session.looking, detail: level === "1" };
   return show(call, () => true);
 }
@@ -175,7 +175,7 @@ async function exclude(call: Call): Promise<number> {
 
 function asPattern(text: string): Pattern {
   const pattern = compilePattern(text);
-  if (!pattern) throw usageError(`'${text}' is no regular expression`);
+  if (!pattern) throw usageError(`'${text}' is not a valid regular expression`);
   return pattern;
 }
 
@@ -196,7 +196,7 @@ async function source(call: Call): Promise<number> {
 }
 
 async function isCurrent({ session }: Call): Promise<number> {
-  session.info("there is nothing to do: the journal is the same on every node, and always current");
+  session.info("nothing to do: the journal covers all nodes and is always up to date");
   return ExitCode.ok;
 }
 

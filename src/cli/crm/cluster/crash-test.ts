@@ -25,15 +25,15 @@ const POLL_MS: Millis = 50;
 
 export const CRASH_TEST: Command = {
   arguments: "",
-  summary: "break something of this node in earnest, after asking, and see what the cluster makes of it",
+  summary: "Inject a real failure on this node and report how the cluster reacts. Asks for confirmation.",
   options: [
-    { flags: "--kill-corosync", summary: "kill quorated: it is started again, or this node is fenced" },
-    { flags: "--kill-pacemakerd", summary: "the same, for here that is one daemon" },
-    { flags: "--kill-sbd", summary: "kill sbd: its watchdog resets this node" },
-    { flags: "--fence-node <node>", summary: "fence that node, as crm fence test does" },
-    { flags: "--split-brain-iptables", summary: "cut this node off from all others: one side is fenced" },
-    { flags: "-l, --kill-loop", summary: "kill it again whenever it is back, until Ctrl-C" },
-    { flags: "-f", summary: "ask nothing" },
+    { flags: "--kill-corosync", summary: "Kill quorated. Either it is restarted or this node is fenced." },
+    { flags: "--kill-pacemakerd", summary: "Same as --kill-corosync." },
+    { flags: "--kill-sbd", summary: "Kill sbd. Its watchdog reboots this node." },
+    { flags: "--fence-node <node>", summary: "Fence NODE, like `crm fence test`." },
+    { flags: "--split-brain-iptables", summary: "Isolate this node from all others. One side is fenced." },
+    { flags: "-l, --kill-loop", summary: "Kill quorated again each time it restarts, until Ctrl-C." },
+    { flags: "-f", summary: "Do not ask for confirmation." },
   ],
   run: crashTest,
 };
@@ -43,7 +43,7 @@ async function crashTest(call: Call): Promise<number> {
   const { killCorosync, killPacemakerd, killSbd, fenceNode, splitBrainIptables } = options;
   const asked = [killCorosync || killPacemakerd, killSbd, fenceNode, splitBrainIptables].filter(Boolean);
   if (asked.length !== 1)
-    throw usageError("what shall break? one of --kill-corosync, --kill-sbd, --fence-node NODE, --split-brain-iptables");
+    throw usageError("specify exactly one of --kill-corosync, --kill-sbd, --fence-node NODE, --split-brain-iptables");
   if (options.f === true) session.begin({ ...session.options, yes: true });
   if (fenceNode !== undefined) return (FENCE.test as Command).run({ ...call, words: [String(fenceNode)], options: {} });
   const state = await session.liveState();
@@ -52,18 +52,18 @@ async function crashTest(call: Call): Promise<number> {
 }
 
 async function killDaemon({ session, options }: Call, { self }: ClusterState): Promise<number> {
-  const notice = `If ${self} is fenced, this is the last that you see here: go on with \`crm history\` on another node.`;
+  const notice = `If ${self} is fenced, this session ends. Run \`crm history log\` on another node to see the outcome.`;
   if (!(await session.confirm(`Do you want to kill quorated on ${self}`, [notice]))) return nothingDone(session);
   do {
     const began = performance.now();
     await crashDaemon();
-    session.info(`quorated is killed on ${self}`);
+    session.info(`killed quorated on ${self}`);
     while (!(await isMember(session))) {
       if (performance.now() - began > LIMIT_MS)
-        throw notNoticed(`nobody has started quorated again, or fenced ${self}`);
+        throw notNoticed(`quorated was not restarted and ${self} was not fenced`);
       await delay(POLL_MS);
     }
-    session.print([`${self}: a member again after ${secondsSince(began)} s, without being fenced`]);
+    session.print([`${self}: rejoined after ${secondsSince(began)} s without being fenced`]);
   } while (options.killLoop === true);
   return ExitCode.ok;
 }
@@ -85,23 +85,23 @@ async function killSbdOf({ session }: Call, { self }: ClusterState): Promise<num
   if (pids.length === 0) {
     throw new CommandError(
       ExitCode.error,
-      `no sbd runs on ${self}: --kill-corosync tests the watchdog that quorated feeds`,
+      `sbd is not running on ${self}; to test the watchdog that quorated feeds, use --kill-corosync`,
     );
   }
-  const notice = `The watchdog of sbd resets ${self}: go on with \`crm history\` on another node.`;
+  const notice = `The sbd watchdog will reboot ${self}. Run \`crm history log\` on another node to see the outcome.`;
   if (!(await session.confirm(`Do you want to kill sbd on ${self}`, [notice]))) return nothingDone(session);
   for (const pid of pids) process.kill(pid, "SIGKILL");
-  session.info(`sbd is killed on ${self}`);
+  session.info(`killed sbd on ${self}`);
   for (const began = performance.now(); performance.now() - began < LIMIT_MS; ) await delay(POLL_MS);
-  throw notNoticed(`no watchdog has reset ${self}: is SBD_WATCHDOG_DEV set in /etc/default/sbd`);
+  throw notNoticed(`the watchdog (SBD_WATCHDOG_DEV in /etc/default/sbd) did not reboot ${self}`);
 }
 
 async function splitBrain({ session }: Call, state: ClusterState): Promise<number> {
   const { self, layout, status } = state;
   const others = sortedKeys(layout.nodes).filter((node) => node !== self && status.nodes[node]?.state === "member");
-  if (others.length === 0) throw new CommandError(ExitCode.unsafe, `${self} is alone already: no other node is online`);
-  const notice = `One side will be fenced. If that is ${self}, go on with \`crm history\` on another node.`;
-  const question = `Do you want to cut ${self} off from ${others.join(" ")}`;
+  if (others.length === 0) throw new CommandError(ExitCode.unsafe, `cannot isolate ${self}: no other node is online`);
+  const notice = `One side will be fenced. If it is ${self}, run \`crm history log\` on another node to see the outcome.`;
+  const question = `Do you want to isolate ${self} from ${others.join(" ")}`;
   if (!(await session.confirm(question, [notice]))) return nothingDone(session);
   const known = new Set(status.fencing.map(({ id }) => id));
   const began = performance.now();
@@ -109,18 +109,18 @@ async function splitBrain({ session }: Call, state: ClusterState): Promise<numbe
     others.flatMap((node) => layout.nodes[node]?.addresses ?? []),
     LIMIT_MS,
   );
-  session.info(`${self} hears ${others.join(" ")} no longer`);
+  session.info(`blocked traffic between ${self} and ${others.join(" ")}`);
   try {
-    const shot = await firstOf(session.states(), LIMIT_MS, "neither side is fenced", ({ status: now }) =>
+    const shot = await firstOf(session.states(), LIMIT_MS, "neither side has been fenced", ({ status: now }) =>
       now.fencing.find(
         ({ id, target, state: how }) => !known.has(id) && others.includes(target) && how === "succeeded",
       ),
     );
-    session.print([`${shot.target}: fenced by ${shot.device} after ${secondsSince(began)} s; ${self} goes on`]);
+    session.print([`${shot.target}: fenced by ${shot.device} after ${secondsSince(began)} s; ${self} survived`]);
     return ExitCode.ok;
   } finally {
     await heal();
-    session.info(`${self} can hear the others again`);
+    session.info(`unblocked traffic between ${self} and the other nodes`);
   }
 }
 

@@ -18,7 +18,7 @@ import { Absences, servicesOn, servingIn } from "./downtime.js";
 
 export const DRILL: Command = {
   arguments: "[node]",
-  summary: "a planned failover: empty a node (default: the one that runs most), take it back, and say what it cost",
+  summary: "Rehearse a failover: put a node (default: the busiest) in standby and back, and report the downtime.",
   run: drill,
 };
 
@@ -27,14 +27,14 @@ async function drill({ words, session, line }: Call): Promise<number> {
   const node = words[0] === undefined ? busiestNode(state) : knownNode(state, words[0]);
   const services = servicesOn(picture(state), node);
   refuseUnready(state, node, services);
-  const notice = `${services.join(" ")} will leave ${node}, and each is away for a moment.`;
-  if (!(await session.confirm(`Do you want to empty ${node} now, and take it back afterwards`, [notice]))) {
+  const notice = `${services.join(" ")} will move off ${node} and be briefly unavailable.`;
+  if (!(await session.confirm(`Do you want to put ${node} in standby and then bring it back online`, [notice]))) {
     session.info("nothing was done");
     return ExitCode.error;
   }
   const isServed = await play(session, services, [
-    { what: `${node} is emptied`, request: standbyRequest(node, true, line) },
-    { what: `${node} takes part again`, request: { ...NO_STANDBY, node } },
+    { what: `putting ${node} in standby`, request: standbyRequest(node, true, line) },
+    { what: `bringing ${node} back online`, request: { ...NO_STANDBY, node } },
   ]);
   return isServed ? ExitCode.ok : ExitCode.error;
 }
@@ -70,9 +70,9 @@ async function untilSettled(session: Session, services: readonly string[], { wha
   });
   await breakable(settled);
   for (const { service, awayMs } of absences.over) {
-    session.print([`${service}: away for ${(awayMs / 1000).toFixed(2)} s`]);
+    session.print([`${service}: down for ${(awayMs / 1000).toFixed(2)} s`]);
   }
-  for (const service of absences.missing) session.warn(`${service} does not run: crm why ${service}`);
+  for (const service of absences.missing) session.warn(`${service} is not running; for the reason, run: crm why ${service}`);
   return absences.missing.length === 0;
 }
 
@@ -80,7 +80,7 @@ async function untilSettled(session: Session, services: readonly string[], { wha
 async function breakable(waiting: Promise<unknown>): Promise<void> {
   let breakOff = () => {};
   const broken = new Promise<never>((_resolve, reject) => {
-    breakOff = () => reject(new CommandError(ExitCode.error, "the drill was broken off"));
+    breakOff = () => reject(new CommandError(ExitCode.error, "the drill was interrupted"));
   });
   process.once("SIGINT", breakOff);
   await Promise.race([waiting, broken]).finally(() => process.off("SIGINT", breakOff));
@@ -94,11 +94,11 @@ function busiestNode(state: ClusterState): NodeName {
 }
 
 function refuseUnready(state: ClusterState, node: NodeName, services: readonly string[]): void {
-  if (services.length === 0) throw new CommandError(ExitCode.error, `nothing runs on ${node}: name another node`);
+  if (services.length === 0) throw new CommandError(ExitCode.error, `no resources are running on ${node}; specify another node`);
   const busy = underWay(state);
-  if (busy) throw new CommandError(ExitCode.temporary, `the cluster is busy (${busy}): wait until it has settled`);
+  if (busy) throw new CommandError(ExitCode.temporary, `the cluster is busy (${busy}); try again when it is idle`);
   const ready = picture(state).nodes.filter(({ name, online, standby }) => name !== node && online && !standby);
-  if (ready.length === 0) throw new CommandError(ExitCode.unsafe, `no other node could take over what runs on ${node}`);
+  if (ready.length === 0) throw new CommandError(ExitCode.unsafe, `no other node is available to take over the resources of ${node}`);
 }
 
 function picture(state: ClusterState) {

@@ -13,18 +13,18 @@ import { type Elsewhere, linesOf, meantNodes, onEach, quoted, type Ran, run, run
 export const EVERYWHERE: Commands = {
   run: {
     arguments: "<command> [nodes...]",
-    summary: "run a line of the shell on all nodes, or on these, over SSH",
+    summary: "Run a shell command on the given nodes (default: all) over SSH.",
     run: runLineOn,
   },
   copy: {
     arguments: "<file> [nodes...]",
-    summary: "copy a file of this node to the same place on the others, over SSH",
+    summary: "Copy a local file to the same path on the given nodes (default: all) over SSH.",
     run: copy,
   },
   diff: {
     arguments: "<file> [nodes...]",
-    summary: "whether a file is the same on the other nodes, over SSH",
-    options: [{ flags: "--checksum", summary: "only say where it differs" }],
+    summary: "Compare a local file with the same file on the given nodes (default: all) over SSH.",
+    options: [{ flags: "--checksum", summary: "Report only whether the files differ." }],
     run: diff,
   },
 };
@@ -61,7 +61,7 @@ async function copy({ words, session }: Call): Promise<number> {
   return onEach(session, others, async (other) => {
     const ran = await runOn(other, line, content);
     if (ran.code !== 0) throw failed(other, ran);
-    session.info(`${file} is on ${other.node}`);
+    session.info(`copied ${file} to ${other.node}`);
     return true;
   });
 }
@@ -73,7 +73,7 @@ async function askItsAgents(file: string, session: Session): Promise<void> {
     if (resource.kind !== "primitive" || resource.agent.class !== "ocf") continue;
     if (!Object.values(resource.params).includes(file)) continue;
     await askAgent(resource.agent, resource.params, session).catch((error: Error) => {
-      throw new CommandError(ExitCode.invalidConfiguration, `${file} is not copied: ${resource.id}: ${error.message}`);
+      throw new CommandError(ExitCode.invalidConfiguration, `${file} was not copied: ${resource.id}: ${error.message}`);
     });
   }
 }
@@ -87,7 +87,7 @@ async function diff({ words, session, options }: Call): Promise<number> {
     const ran = await runOn(other, `cat ${quoted(file)}`);
     if (ran.code !== 0) throw failed(other, ran);
     const same = ran.stdout.equals(content);
-    if (same || options.checksum === true) session.print([`${other.node}: ${same ? "the same" : "DIFFERENT"}`]);
+    if (same || options.checksum === true) session.print([`${other.node}: ${same ? "identical" : "DIFFERENT"}`]);
     else session.print(await differences(file, [self, other.node], ran.stdout));
     return same;
   });

@@ -41,14 +41,14 @@ export function healthFindings(state: ClusterState, facts: MachineFacts): readon
       troubles: nodeTroubles(state),
       fine: `${sortedKeys(state.layout.nodes).join(" ")} online, with quorum`,
     },
-    { subject: "links", troubles: linkTroubles(state), fine: "all carry both ways" },
+    { subject: "links", troubles: linkTroubles(state), fine: "all up in both directions" },
     { subject: "clocks", troubles: clockTroubles(state, facts), fine: "less than a second apart" },
     { subject: "versions", troubles: versionTroubles(state), fine: `${state.version} everywhere` },
-    { subject: "fencing", troubles: fencingTroubles(state), fine: "proved" },
+    { subject: "fencing", troubles: fencingTroubles(state), fine: "tested" },
     {
       subject: "token",
       troubles: state.stalls.map((stall) => stallSentence(stall)),
-      fine: "every node is run in time",
+      fine: "no node has stalled",
     },
     {
       subject: "key",
@@ -56,24 +56,24 @@ export function healthFindings(state: ClusterState, facts: MachineFacts): readon
       fine: "readable by root only",
     },
     { subject: "disk", troubles: diskTroubles(facts), fine: `${Math.round(facts.freeBytes / 1e6)} MB free` },
-    { subject: "quorate.yaml", troubles: fileTroubles(state, facts), fine: "names the nodes as they are" },
+    { subject: "quorate.yaml", troubles: fileTroubles(state, facts), fine: "matches the cluster's node list" },
   ];
 }
 
 function nodeTroubles({ layout, status, quorate, quorumNote, faults = [] }: ClusterState): readonly string[] {
   const away = sortedKeys(layout.nodes).filter((node) => status.nodes[node]?.state !== "member");
-  const start = `start them (crm cluster start), or take them out (crm cluster remove ${away.join(" ")})`;
+  const start = `start them with \`crm cluster start ${away.join(" ")}\`, or remove them with \`crm cluster remove ${away.join(" ")}\``;
   return [
     ...(quorate ? [] : [`no quorum: ${quorumNote}`]),
     ...faults.map(({ message }) => message),
-    ...(away.length > 0 ? [`not here: ${away.join(" ")}; ${start}`] : []),
+    ...(away.length > 0 ? [`offline: ${away.join(" ")}; ${start}`] : []),
   ];
 }
 
 function linkTroubles({ links, status }: ClusterState): readonly string[] {
   const down = links.filter(({ peer, up }) => !up && status.nodes[peer]?.state === "member");
   return down.map(
-    ({ peer, link, address }) => `link ${link} to ${peer} (${address}) is down: look at cable, switch and firewall`,
+    ({ peer, link, address }) => `link ${link} to ${peer} (${address}) is down; check the cable, switch and firewall`,
   );
 }
 
@@ -81,15 +81,15 @@ function clockTroubles({ machines, self }: ClusterState, { clockIsKept }: Machin
   const apart = machines.filter(({ clockAheadMs }) => clockAheadMs !== 0);
   const words = apart.map(({ node, clockAheadMs }) => {
     const how = `${durationInWords(Math.abs(clockAheadMs))} ${clockAheadMs > 0 ? "ahead of" : "behind"}`;
-    return `${node} is ${how} ${self}: run a time service on both`;
+    return `${node} is ${how} ${self}; run a time service such as chrony on both`;
   });
-  return [...words, ...(clockIsKept === false ? [`no time service keeps the clock of ${self}: install chrony`] : [])];
+  return [...words, ...(clockIsKept === false ? [`the clock of ${self} is not synchronized; install chrony`] : [])];
 }
 
 function versionTroubles({ machines, version, self }: ClusterState): readonly string[] {
   const others = machines.filter((machine) => machine.version !== version);
   return others.map(
-    (other) => `${other.node} has ${other.version}, ${self} has ${version}: upgrade one node after the other`,
+    (other) => `${other.node} runs ${other.version} but ${self} runs ${version}; upgrade the nodes one at a time`,
   );
 }
 
@@ -102,12 +102,12 @@ function fencingTroubles(state: ClusterState): readonly string[] {
 
 function diskTroubles({ freeBytes, config }: MachineFacts): readonly string[] {
   if (freeBytes >= LEAST_FREE_BYTES) return [];
-  return [`only ${Math.round(freeBytes / 1e6)} MB are free below ${config?.stateDir}: a full disk takes no changes`];
+  return [`only ${Math.round(freeBytes / 1e6)} MB free in ${config?.stateDir}; changes cannot be saved once the disk is full`];
 }
 
 function fileTroubles({ layout }: ClusterState, { config }: MachineFacts): readonly string[] {
   const differences = config ? describeMembershipChanges(config.layout, layout) : [];
   return differences.length === 0
     ? []
-    : [`says something else than the cluster, which counts: ${differences.join("; ")}`];
+    : [`differs from the cluster's membership configuration, which takes precedence: ${differences.join("; ")}`];
 }

@@ -34,45 +34,45 @@ import { addWitness } from "./witness.js";
 /** Enough for a cluster of three. */
 const TOKEN_USES = 2;
 const DEFAULT_NAME = "hacluster";
-export const ALL_STAGES = "`crm cluster init` goes through all that is needed, and on where it was interrupted";
+export const ALL_STAGES = "run the command without a stage: it performs all steps and resumes after an interruption";
 const WITNESS_LATER = "crm cluster init qdevice --qnetd-hostname HOST";
-const JOIN_INSTEAD = "type `crm cluster join TOKEN` on each other machine";
+const JOIN_INSTEAD = "run `crm cluster join TOKEN` on each of the other machines";
 
 /** Options of crmsh that are not supported, each with an alternative. */
 const ELSEWHERE: Readonly<Record<string, readonly [flags: string, instead: string]>> = {
   nodes: ["-N, --nodes <node...>", JOIN_INSTEAD],
-  multicast: ["-U, --multicast", "nodes are called one by one"],
-  multiHeartbeats: ["-M, --multi-heartbeats", "name an interface for each link: -i eth0 -i eth1"],
-  ipv6: ["-I, --ipv6", "name the address: -i fd00::1"],
-  sbdDevice: ["-s, --sbd-device <device...>", "README, `Poison pill by shared disk`"],
-  enableSbd: ["-S, --enable-sbd", "name the watchdog: -w /dev/watchdog"],
-  qdeviceTls: ["--qdevice-tls <mode>", "it is always on"],
+  multicast: ["-U, --multicast", "Quorate always uses unicast"],
+  multiHeartbeats: ["-M, --multi-heartbeats", "specify one interface per link: -i eth0 -i eth1"],
+  ipv6: ["-I, --ipv6", "specify the address instead: -i fd00::1"],
+  sbdDevice: ["-s, --sbd-device <device...>", "configure sbd separately and add a stonith:fence_sbd resource"],
+  enableSbd: ["-S, --enable-sbd", "specify the watchdog instead: -w /dev/watchdog"],
+  qdeviceTls: ["--qdevice-tls <mode>", "witness traffic is always encrypted"],
   qdeviceHeuristics: [
     "--qdevice-heuristics <command>",
-    "a node that cannot serve stops what runs there: see the agent ping",
+    "use the ping agent with a location rule to move resources off a node without connectivity",
   ],
-  ocfs2Device: ["-o, --ocfs2-device <device>", "a filesystem is a resource: crm configure primitive"],
-  clusterLvm2: ["-C, --cluster-lvm2", "LVM is a resource: crm configure primitive"],
-  mountPoint: ["-m, --mount-point <directory>", "a filesystem is a resource: crm configure primitive"],
+  ocfs2Device: ["-o, --ocfs2-device <device>", "add a Filesystem resource with `crm configure primitive`"],
+  clusterLvm2: ["-C, --cluster-lvm2", "add an LVM-activate resource with `crm configure primitive`"],
+  mountPoint: ["-m, --mount-point <directory>", "add a Filesystem resource with `crm configure primitive`"],
 };
 
 export const INIT: Command = {
   arguments: "[stage]",
   summary:
-    "begin a cluster on this machine, and print the token with which others join it; goes on where it was interrupted",
+    "Create a cluster on this machine and print a join token for the other nodes. If interrupted, run it again.",
   options: [
-    { flags: "-n, --name <name>", summary: `of the cluster (default ${DEFAULT_NAME})` },
-    { flags: "-i, --interface <if...>", summary: "interface or address for each link between the nodes" },
-    { flags: "-A, --admin-ip <address>", summary: "a floating address of the cluster" },
-    { flags: "-w, --watchdog <device>", summary: "resets this node when the others do without it: /dev/watchdog" },
-    { flags: "-u, --unicast", summary: "as it is always" },
-    { flags: "-q, --quiet", summary: "print the token, and nothing else" },
-    { flags: "--dry-run", summary: "say what would be done" },
-    { flags: "--qnetd-hostname <host>", summary: "stage qdevice: the machine of the witness" },
-    { flags: "--qdevice-port <port>", summary: "stage qdevice: of the witness (default 5403)" },
-    { flags: "--qdevice-algo <name>", summary: "stage qdevice: ffsplit (default) or lms" },
-    { flags: "--qdevice-tie-breaker <node>", summary: "stage qdevice: lowest (default), highest or a node" },
-    ...Object.values(ELSEWHERE).map(([flags, instead]) => ({ flags, summary: `not here: ${instead}` })),
+    { flags: "-n, --name <name>", summary: `Cluster name (default: ${DEFAULT_NAME}).` },
+    { flags: "-i, --interface <if...>", summary: "Interface or address of a cluster link." },
+    { flags: "-A, --admin-ip <address>", summary: "Create a virtual IP resource with this address." },
+    { flags: "-w, --watchdog <device>", summary: "Watchdog that reboots this node if it drops out of the cluster, such as /dev/watchdog." },
+    { flags: "-u, --unicast", summary: "Ignored: unicast is always used." },
+    { flags: "-q, --quiet", summary: "Print only the join command." },
+    { flags: "--dry-run", summary: "Show the steps without performing them." },
+    { flags: "--qnetd-hostname <host>", summary: "Stage qdevice: host of the witness." },
+    { flags: "--qdevice-port <port>", summary: "Stage qdevice: port of the witness (default: 5403)." },
+    { flags: "--qdevice-algo <name>", summary: "Stage qdevice: ffsplit (default) or lms." },
+    { flags: "--qdevice-tie-breaker <node>", summary: "Stage qdevice: lowest (default), highest or a node." },
+    ...Object.values(ELSEWHERE).map(([flags, instead]) => ({ flags, summary: `Not supported: ${instead}.` })),
   ],
   run: init,
 };
@@ -83,14 +83,14 @@ async function init(call: Call): Promise<number> {
   const [stage] = words;
   if (stage === "qdevice") return addWitness(call);
   if (stage !== undefined) throw notSupported(`the stage ${stage}`, ALL_STAGES);
-  if (options.qnetdHostname !== undefined) throw usageError(`when all nodes have joined: ${WITNESS_LATER}`);
+  if (options.qnetdHostname !== undefined) throw usageError(`add the witness after all nodes have joined: ${WITNESS_LATER}`);
   const found = readNodeConfig();
   refuseOtherCluster(found, options.name === undefined ? undefined : String(options.name));
   refuseOtherWatchdog(found, options.watchdog);
   if (found) refuseWithoutKey(found);
   const config = found ?? (await newConfig(options));
   const [node, place] = Object.entries(config.layout.nodes)[0] ?? [];
-  const question = `Do you want to begin the cluster ${config.cluster} with this machine, ${node} at ${place?.addresses.join(", ")}`;
+  const question = `Do you want to create the cluster ${config.cluster} with this machine as node ${node} (${place?.addresses.join(", ")})`;
   const dryRun = options.dryRun === true;
   if (!found && !dryRun && !(await session.confirm(question))) {
     session.info("nothing was done");
@@ -106,7 +106,7 @@ async function init(call: Call): Promise<number> {
   const say: Say = options.quiet === true ? () => undefined : (text) => session.info(text);
   await takeSteps(say, steps, dryRun);
   if (dryRun) return ExitCode.ok;
-  say(`this token lets ${TOKEN_USES} machines join within an hour (for more: crm cluster token)`);
+  say(`this token admits ${TOKEN_USES} machines and expires in one hour; to create another, run: crm cluster token`);
   say("to keep it out of the process list, run `crm cluster join` without arguments there and paste the line");
   await createToken(session, TOKEN_USES);
   return ExitCode.ok;
@@ -134,21 +134,21 @@ type NewKeys = "cluster" | "tokenMs" | "port" | "linkMode" | "layout" | "watchdo
 function hostAddress(text: string): string {
   const address = parseIpAddress(text);
   if (address && isHostAddress(address)) return text;
-  throw usageError(`'${text}' is no address that a host can have`);
+  throw usageError(`'${text}' is not a valid host address`);
 }
 
 /** Writes the initial configuration, unless the cluster already has one. */
 function configurationStep(session: Session, name: string, admin: string | undefined, comment: string): Step {
   const configuration = { ...firstConfiguration(admin), properties: { "cluster-name": name } };
   const defaults = Object.entries(configuration.rscDefaults).map(([name, value]) => `${name}=${value}`);
-  const floating = admin === undefined ? "" : `, and the floating address ${admin}`;
+  const floating = admin === undefined ? "" : `, and the virtual IP ${admin}`;
   return {
-    what: `write the first configuration: cluster-name=${name}, rsc_defaults ${defaults.join(" ")}${floating}`,
+    what: `write the initial configuration: cluster-name=${name}, rsc_defaults ${defaults.join(" ")}${floating}`,
     isDone: async () => {
       if (!(await answers()) || (await untilMember(session)).revision.time === 0) return false;
       const how = `crm configure primitive admin-ip ocf:quorate:vip params ip=${admin}`;
       if (admin !== undefined)
-        throw new CommandError(ExitCode.alreadySo, `the cluster has a configuration already: ${how}`);
+        throw new CommandError(ExitCode.alreadySo, `the cluster is already configured; to add the address, run: ${how}`);
       return true;
     },
     run: async () => {

@@ -47,17 +47,17 @@ const AGAIN_MS: Millis = 500;
 export const JOIN: Command = {
   arguments: "[token]",
   summary:
-    "make this machine a node, with the token that `crm cluster init` or `crm cluster token` has printed on a member; prompts for it by default, and - reads it from standard input",
+    "Join this machine to a cluster, using a token from `crm cluster init` or `crm cluster token`. Prompts for the token if it is omitted; - reads it from standard input.",
   options: [
     {
       flags: "-i, --interface <if...>",
-      summary: "interface or address for each link (default: what leads to the member)",
+      summary: "Interface or address of a cluster link (default: the one that routes to the cluster).",
     },
-    { flags: "-w, --watchdog <device>", summary: "resets this node when the others do without it: /dev/watchdog" },
-    { flags: "-q, --quiet", summary: "say nothing while all goes well" },
-    { flags: "--token-file <file>", summary: "read the token from this file" },
-    { flags: "--dry-run", summary: "say what would be done" },
-    { flags: "-c, --cluster-node <host>", summary: "instead of a token: ask that member for one, over SSH" },
+    { flags: "-w, --watchdog <device>", summary: "Watchdog that reboots this node if it drops out of the cluster, such as /dev/watchdog." },
+    { flags: "-q, --quiet", summary: "Print only errors." },
+    { flags: "--token-file <file>", summary: "Read the token from this file." },
+    { flags: "--dry-run", summary: "Show the steps without performing them." },
+    { flags: "-c, --cluster-node <host>", summary: "Fetch a token from this cluster node over SSH." },
   ],
   run: join,
 };
@@ -85,7 +85,7 @@ async function join(call: Call): Promise<number> {
     session.noteCommitted();
     await removeOutdatedKey(welcome);
   };
-  const what = `ask ${token.addresses[0]} to take ${guest.node} (${addresses.join(", ")}) into the cluster ${token.cluster}`;
+  const what = `ask ${token.addresses[0]} to add ${guest.node} (${addresses.join(", ")}) to the cluster ${token.cluster}`;
   const steps = [
     { what, isDone: () => hasJoined(session), run: ask },
     keyStep(() => welcomed().key),
@@ -98,18 +98,18 @@ async function join(call: Call): Promise<number> {
   const names = Object.keys(layout.nodes);
   const set = quorumForSize(layout);
   if (set) await session.request(membershipChangeRequest({ kind: "quorum", set, remove: [] }, COMMENT, false));
-  if (set) say("two nodes: two_node is on, so that one goes on alone when it has fenced the other");
-  say(`${guest.node} is a node of ${token.cluster}, with ${names.filter((name) => name !== guest.node).join(" ")}`);
+  if (set) say("enabled two_node: either node can continue alone after fencing the other");
+  say(`${guest.node} joined ${token.cluster}; the other nodes are ${names.filter((name) => name !== guest.node).join(" ")}`);
   return ExitCode.ok;
 }
 
 /** Creates a token on `host`, which is an ssh destination such as `root@lb1`. */
 async function tokenOf(host: string): Promise<string> {
-  if (host.startsWith("-")) throw usageError(`'${host}' is no host`);
+  if (host.startsWith("-")) throw usageError(`'${host}' is not a valid host name`);
   const { code, stdout, stderr } = await overSsh([host], "crm cluster token");
   const token = code === 0 ? stdout.toString().trim().split(" ").at(-1) : undefined;
   if (token) return token;
-  throw new CommandError(ExitCode.error, `${host} gives no token: ${stderr.trim() || `exit code ${code}`}`);
+  throw new CommandError(ExitCode.error, `cannot get a join token from ${host}: ${stderr.trim() || `exit code ${code}`}`);
 }
 
 async function tokenText({ words: [word], options: { clusterNode, tokenFile }, session }: Call): Promise<string> {

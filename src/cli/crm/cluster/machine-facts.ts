@@ -21,8 +21,8 @@ export async function machineFacts(): Promise<MachineFacts> {
 
 function keyTrouble(path: string): string {
   const file = statSync(path, { throwIfNoEntry: false });
-  if (!file) return `${path} is gone: the daemon will not start again; copy it from another node`;
-  return file.mode & 0o077 ? `${path} can be read by others: chmod 600 ${path}` : "";
+  if (!file) return `${path} is missing, so quorated cannot restart; copy it from another node`;
+  return file.mode & 0o077 ? `${path} is accessible to other users; run: chmod 600 ${path}` : "";
 }
 
 async function clockIsKept(): Promise<boolean | undefined> {

@@ -20,12 +20,12 @@ export function clusterName({ revision, cluster }: ClusterState): string {
 /** Returns `name`, or throws CommandError if it is not a valid cluster name. */
 export function readClusterName(name: string): string {
   if (isNodeName(name)) return name;
-  throw usageError(`'${name}' is no name for a cluster: use letters, digits, ".", "_" and "-"`);
+  throw usageError(`'${name}' is not a valid cluster name: use letters, digits, ".", "_" and "-"`);
 }
 
 export const RENAME: Command = {
   arguments: "<name>",
-  summary: "give the cluster another name, everywhere and without a restart",
+  summary: "Change the cluster name on all nodes. No restart is needed.",
   run: rename,
 };
 
@@ -33,12 +33,12 @@ async function rename({ words, session, line }: Call): Promise<number> {
   const name = readClusterName(words[0] ?? "");
   const state = await session.state();
   const before = clusterName(state);
-  if (name === before) throw new CommandError(ExitCode.alreadySo, `the cluster is called ${name} already`);
+  if (name === before) throw new CommandError(ExitCode.alreadySo, `the cluster is already named ${name}`);
   const edit = { kind: "property", set: { "cluster-name": name }, remove: [] } as const;
   await session.request({ kind: "edit", edit, comment: line });
-  session.info(`the cluster ${before} is called ${name} from now on, on every node`);
+  session.info(`renamed the cluster from ${before} to ${name}`);
   session.info(
-    `nothing needs a restart: \`cluster: ${state.cluster}\` in quorate.yaml stays, nodes know each other by it`,
+    `no restart is needed; keep \`cluster: ${state.cluster}\` in quorate.yaml, because the nodes identify each other by it`,
   );
   return ExitCode.ok;
 }

@@ -31,46 +31,46 @@ export function readNodeConfig(): QuorateConfig | undefined {
  */
 export function refuseOtherCluster(found: QuorateConfig | undefined, wanted: string | undefined): void {
   if (found && wanted !== undefined && found.cluster !== wanted) {
-    const way = `to leave it: crm cluster stop; then move /etc/quorate and ${found.stateDir} away`;
+    const way = `to leave it, run \`crm cluster stop\`, then move /etc/quorate and ${found.stateDir} elsewhere`;
     throw new CommandError(
       ExitCode.alreadySo,
-      `this machine is set up for the cluster ${found.cluster} already; ${way}`,
+      `this machine already belongs to the cluster ${found.cluster}; ${way}`,
     );
   }
   if (found || !existsSync(stateDir) || readdirSync(stateDir).length === 0) return;
-  const why = `${stateDir} is what a node has left behind that was set up here before`;
-  throw new CommandError(ExitCode.alreadySo, `${why}: move it away first`);
+  const why = `${stateDir} contains state from an earlier cluster`;
+  throw new CommandError(ExitCode.alreadySo, `${why}; move it elsewhere and try again`);
 }
 
 /** Throws if the key file is missing. Generating a new key would lock the node out of its own cluster. */
 export function refuseWithoutKey({ keyFile: path, cluster }: QuorateConfig): void {
   if (existsSync(path)) return;
   const how = `copy it from another node of ${cluster}`;
-  throw new CommandError(ExitCode.noInput, `this machine is a node already, but its key ${path} is gone: ${how}`);
+  throw new CommandError(ExitCode.noInput, `this machine is already a cluster node, but its key ${path} is missing; ${how}`);
 }
 
 /** Throws if `device` differs from the watchdog in the existing quorate.yaml, which is never rewritten. */
 export function refuseOtherWatchdog(found: QuorateConfig | undefined, device: unknown): void {
   if (!found || device === undefined || found.watchdog?.device === device) return;
-  const how = `write into it \`watchdog: { device: ${device} }\`, and then: crm cluster restart`;
-  throw new CommandError(ExitCode.alreadySo, `${configFile} is there already; ${how}`);
+  const how = `add \`watchdog: { device: ${device} }\` to it, then run: crm cluster restart`;
+  throw new CommandError(ExitCode.alreadySo, `${configFile} already exists; ${how}`);
 }
 
 /** The step that writes quorate.yaml. `text` is called only when the step runs. */
 export function configStep(text: () => string): Step {
-  const what = `write ${configFile}: the nodes, and how they reach each other`;
+  const what = `write the node configuration to ${configFile}`;
   return { what, isDone: () => existsSync(configFile), run: async () => writeNew(configFile, text(), 0o644) };
 }
 
 export function keyStep(key: () => Uint8Array): Step {
   const run = async () => writeNew(keyFile, `${Buffer.from(key()).toString("hex")}\n`, 0o600);
-  return { what: `write ${keyFile}: the key of the cluster, for root only`, isDone: () => existsSync(keyFile), run };
+  return { what: `write the cluster key to ${keyFile}`, isDone: () => existsSync(keyFile), run };
 }
 
 /** Writes `text` as quorate.yaml and generates a cluster key if there is none. Throws if quorate.yaml exists. */
 export async function writeFirstFiles(text: string): Promise<void> {
   if (existsSync(configFile)) {
-    throw new CommandError(ExitCode.alreadySo, `${configFile} is there already: it is not replaced`);
+    throw new CommandError(ExitCode.alreadySo, `${configFile} already exists; move it elsewhere and try again`);
   }
   const key = keyStep(newKey);
   if (!key.isDone()) await key.run();
@@ -89,7 +89,7 @@ export async function removeOutdatedKey({ key, knownKeyIds }: Welcome): Promise<
   if (!knownKeyIds.includes(keyId(found))) {
     throw new CommandError(
       ExitCode.alreadySo,
-      `${keyFile} is there already, and is the key of another cluster: move it away first`,
+      `${keyFile} already exists and holds the key of another cluster; move it elsewhere and try again`,
     );
   }
   if (await answers()) {

@@ -12,9 +12,9 @@ const OFFLINE_TIMEOUT_MS = 3000;
 
 export const ROTATE_KEY: Command = {
   arguments: "",
-  summary: "replace the cluster key on all nodes and the witness without an outage, and revoke all join tokens",
+  summary: "Replace the cluster key on all nodes and the witness without downtime, and revoke all join tokens.",
   options: [
-    { flags: "--exclude-offline", summary: "skip offline nodes or an offline witness: they need the new key by hand" },
+    { flags: "--exclude-offline", summary: "Skip offline nodes and an offline witness. Copy the new key to them manually." },
   ],
   run: rotateKey,
 };
@@ -36,7 +36,7 @@ export async function waitForRotation(session: Session): Promise<boolean> {
   for (const start = performance.now(); ; await delay(POLL_MS)) {
     // The request is committed, so losing the daemon now must not look like a refusal.
     const state = await session.liveState().catch((error: Error) => {
-      session.warn(`cannot follow the key rotation (${error.message}): check it with: crm cluster health`);
+      session.warn(`cannot follow the key rotation (${error.message}); to check it, run: crm cluster health`);
     });
     if (!state) return false;
     if (!state.keyRotation) break;

@@ -17,30 +17,30 @@ import { machineName } from "./this-machine.js";
 const START_MS: Millis = 30_000;
 
 export const RUNNING: Commands = {
-  start: onThisNode("start", "start the daemon of this node, and wait until it answers", start),
-  stop: onThisNode("stop", "move everything away from this node, and stop its daemon", stop),
-  restart: onThisNode("restart", "stop the daemon of this node, and start it", async (call) => {
+  start: onThisNode("start", "Start quorated on the given nodes (default: this node) and wait until it responds.", start),
+  stop: onThisNode("stop", "Move all resources off the given nodes (default: this node) and stop quorated.", stop),
+  restart: onThisNode("restart", "Stop and start quorated on the given nodes (default: this node).", async (call) => {
     await stop(call);
     await start(call);
   }),
-  enable: onThisNode("enable", "start the daemon with the machine", (_call, service) => service.enable(true)),
-  disable: onThisNode("disable", "do not start the daemon with the machine", (_call, service) => service.enable(false)),
+  enable: onThisNode("enable", "Start quorated at boot.", (_call, service) => service.enable(true)),
+  disable: onThisNode("disable", "Do not start quorated at boot.", (_call, service) => service.enable(false)),
   status: {
     arguments: "",
-    summary: "whether the daemon of this node runs, and what part it has in the cluster",
+    summary: "Show whether quorated is running, and this node's membership, DC and quorum.",
     run: async ({ session }) => {
       const state = await session.state();
       const { self, dc, quorate, quorumNote, status } = state;
       const cluster = clusterName(state);
-      const part = status.nodes[self]?.state === "member" ? `a member of ${cluster}` : `not a member of ${cluster} yet`;
+      const part = status.nodes[self]?.state === "member" ? `a member of ${cluster}` : `not yet a member of ${cluster}`;
       const quorum = `${quorate ? "quorum" : "no quorum"}: ${quorumNote}`;
-      session.print([`quorated runs; ${self} is ${part}; DC: ${dc ?? "none"}; ${quorum}`]);
+      session.print([`quorated is running; ${self} is ${part}; DC: ${dc ?? "none"}; ${quorum}`]);
       return ExitCode.ok;
     },
   },
   health: {
     arguments: "",
-    summary: "look at what people get wrong: clocks, links, versions, fencing, key, disk",
+    summary: "Check for common misconfigurations: clocks, links, versions, fencing, key file and disk space.",
     run: async ({ session }) => {
       const findings = healthFindings(await session.state(), await machineFacts());
       for (const { subject, troubles, fine } of findings) {
@@ -53,10 +53,10 @@ export const RUNNING: Commands = {
   },
   wait_for_startup: {
     arguments: "[seconds]",
-    summary: "wait until this node is a member of the cluster (30 s at the most, if not said)",
+    summary: "Wait until this node is a cluster member (default timeout: 30 seconds).",
     run: async ({ words: [seconds], session }) => {
       const limitMs = seconds === undefined ? START_MS : Number(seconds) * 1000;
-      if (!(limitMs >= 0 && limitMs < 2 ** 31)) throw usageError(`'${seconds}' is no number of seconds`);
+      if (!(limitMs >= 0 && limitMs < 2 ** 31)) throw usageError(`'${seconds}' is not a valid number of seconds`);
       const began = performance.now();
       await waitUntilAnswers(limitMs, localService().log);
       await untilMember(session, limitMs - (performance.now() - began));
@@ -72,7 +72,7 @@ function onThisNode(verb: string, summary: string, act: Act): Command {
   return {
     arguments: "[nodes...]",
     summary,
-    options: [{ flags: "--all", summary: "on every node, over SSH" }],
+    options: [{ flags: "--all", summary: "Apply to all nodes, over SSH." }],
     run: async (call) => {
       const { words, session } = call;
       if (call.options.all !== true && words.every((node) => node === machineName())) {
@@ -92,15 +92,15 @@ function onThisNode(verb: string, summary: string, act: Act): Command {
 
 async function start({ session }: Call, service = localService()): Promise<void> {
   if (await answers()) {
-    session.info("quorated runs already");
+    session.info("quorated is already running");
     return;
   }
   await service.start();
-  session.info(`quorated runs, ${service.how}`);
+  session.info(`started quorated ${service.how}`);
 }
 
 async function stop({ session }: Call, service = localService()): Promise<void> {
-  if (await answers()) session.info("what runs here moves away first");
+  if (await answers()) session.info("moving resources off this node");
   await service.stop();
-  session.info("quorated is stopped");
+  session.info("stopped quorated");
 }

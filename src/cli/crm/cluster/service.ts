@@ -64,7 +64,7 @@ async function systemctl(verb: string): Promise<void> {
 }
 
 const BACKGROUND: Service = {
-  how: `in the background, for systemd does not run here; its log is ${LOG}`,
+  how: `in the background (systemd is not running); log: ${LOG}`,
   survivesBoot: false,
   log: LOG,
   start: async () => {
@@ -75,7 +75,7 @@ const BACKGROUND: Service = {
     closeSync(log);
     const ended = once(daemon, "exit").then(([code]) => {
       const said = readFileSync(LOG).subarray(before).toString().trim();
-      throw new CommandError(ExitCode.error, said || `quorated ended at once with ${code}`);
+      throw new CommandError(ExitCode.error, said || `quorated exited during startup with code ${code}`);
     });
     await Promise.race([ended, waitUntilAnswers(START_MS, LOG)]);
     daemon.unref();
@@ -84,7 +84,7 @@ const BACKGROUND: Service = {
   enable: async () => {
     throw new CommandError(
       ExitCode.error,
-      "systemd does not run here: whatever starts this machine must start quorated, too",
+      "systemd is not running; configure this machine's init system to start quorated at boot",
     );
   },
 };
@@ -109,7 +109,7 @@ export async function answers(): Promise<boolean> {
 /** Waits until the daemon accepts connections. The timeout error refers the user to `log`. */
 export async function waitUntilAnswers(limitMs: Millis, log: string): Promise<void> {
   for (const end = performance.now() + limitMs; !(await answers()); ) {
-    if (performance.now() > end) throw new CommandError(ExitCode.timeout, `quorated does not answer; see ${log}`);
+    if (performance.now() > end) throw new CommandError(ExitCode.timeout, `quorated is not responding; see ${log}`);
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
 }

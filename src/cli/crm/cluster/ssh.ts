@@ -37,8 +37,8 @@ const OPTIONS = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=5"];
 const NOT_CONNECTED = 255;
 /** Remedies for the errors that batch mode reports instead of prompting. */
 const ADVICE: readonly (readonly [said: string, advice: string])[] = [
-  ["Host key verification failed", "to look at its host key, and accept it: ssh"],
-  ["Permission denied", "to be let in without a password: ssh-copy-id"],
+  ["Host key verification failed", "to verify and accept the host key, run: ssh"],
+  ["Permission denied", "to log in without a password, run: ssh-copy-id"],
 ];
 
 /** Resolves node names to addresses. An empty list selects all nodes. Throws CommandError for an unknown name. */
@@ -46,7 +46,7 @@ export async function meantNodes(session: Session, named: readonly string[]): Pr
   const { self, addresses } = await nodeList(session);
   const unknown = named.find((node) => !addresses.has(node));
   if (unknown !== undefined)
-    throw noSuchObject(`there is no node '${unknown}': there are ${[...addresses.keys()].join(" ")}`);
+    throw noSuchObject(`unknown node '${unknown}'; the nodes are ${[...addresses.keys()].join(" ")}`);
   const wanted = [...addresses].filter(([node]) => named.length === 0 || named.includes(node));
   const others = wanted.filter(([node]) => node !== self).map(([node, address]) => ({ node, address }));
   return { self, here: others.length < wanted.length, others };
@@ -64,7 +64,7 @@ async function nodeList(session: Session) {
 function localConfig() {
   const config = readNodeConfig();
   if (config) return { self: config.node ?? machineName(), layout: config.layout };
-  throw new CommandError(ExitCode.noInput, "this machine is no node of a cluster: type it on one that is");
+  throw new CommandError(ExitCode.noInput, "this machine is not a cluster node; run the command on a cluster node");
 }
 
 /** Runs a shell command on another node. */
@@ -92,7 +92,7 @@ export function run(program: string, args: readonly string[], input?: Buffer): P
     child.once("error", (error: NodeJS.ErrnoException) => {
       const how =
         error.code === "ENOENT"
-          ? `: apt-get install ${program === "ssh" ? "openssh-client" : program}`
+          ? `; to install it, run: apt-get install ${program === "ssh" ? "openssh-client" : program}`
           : `: ${error.message}`;
       reject(new CommandError(ExitCode.noInput, `cannot run ${program}${how}`));
     });

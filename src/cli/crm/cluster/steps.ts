@@ -10,7 +10,7 @@ export type Say = (text: string) => void;
 
 export async function takeSteps(say: Say, steps: readonly Step[], dryRun: boolean): Promise<void> {
   for (const { what, isDone, run } of steps) {
-    if (await isDone()) say(`done already: ${what}`);
+    if (await isDone()) say(`already done: ${what}`);
     else if (dryRun) say(`would ${what}`);
     else {
       say(what);

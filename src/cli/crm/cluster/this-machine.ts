@@ -19,8 +19,8 @@ interface OwnAddress {
 export function machineName(): NodeName {
   const name = hostname().split(".")[0] ?? "";
   if (isNodeName(name) && name !== "localhost") return name;
-  const how = "give it one that no other node has: hostnamectl set-hostname lb1";
-  throw new CommandError(ExitCode.error, `"${name}" is no name for a node; ${how}`);
+  const how = "set a unique one, for example: hostnamectl set-hostname lb1";
+  throw new CommandError(ExitCode.error, `the host name "${name}" cannot be used as a node name; ${how}`);
 }
 
 /**
@@ -37,7 +37,7 @@ export async function chooseAddresses(wanted: readonly string[]): Promise<readon
   const found = own.map(({ device, address }) => `${device} (${address})`).join(", ") || "none";
   throw new CommandError(
     ExitCode.error,
-    `which address do the nodes reach each other on? say it with -i; there are: ${found}`,
+    `cannot choose an address for the cluster link; specify one with -i (available: ${found})`,
   );
 }
 
@@ -47,7 +47,7 @@ function addressOf(word: string, own: readonly OwnAddress[]): string {
   const names = own.flatMap(({ device, address }) => [device, address]);
   const nearest = nearestName(word, names);
   throw usageError(
-    `'${word}' is no interface or address of this machine, ${nearest ? `nearest: ${nearest}` : `there are: ${names.join(" ")}`}`,
+    `'${word}' is not an interface or address of this machine, ${nearest ? `nearest: ${nearest}` : `available: ${names.join(" ")}`}`,
   );
 }
 

@@ -12,11 +12,11 @@ import { wholeNumber } from "../membership-requests.js";
 
 export const TOKEN: Command = {
   arguments: "[create|list|revoke] [id]",
-  summary: "create a join token (the default), list the tokens, or revoke one",
+  summary: "Create a join token (the default), list the tokens, or revoke one.",
   options: [
-    { flags: "--uses <count>", summary: "create: how many machines may join with the token (default 1)" },
-    { flags: "--ttl <duration>", summary: "create: lifetime of the token (default 1h, at most 24h)" },
-    { flags: "--all", summary: "revoke: all tokens" },
+    { flags: "--uses <count>", summary: "For create: number of machines that may join with the token (default: 1)." },
+    { flags: "--ttl <duration>", summary: "For create: lifetime of the token (default: 1h, maximum: 24h)." },
+    { flags: "--all", summary: "For revoke: revoke all tokens." },
   ],
   run: token,
 };

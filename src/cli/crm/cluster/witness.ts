@@ -22,15 +22,15 @@ const SETTINGS = {
 
 export async function addWitness({ options, session, line }: Call): Promise<number> {
   const host = options.qnetdHostname;
-  if (typeof host !== "string") throw usageError("on which machine? --qnetd-hostname HOST");
+  if (typeof host !== "string") throw usageError("specify the witness host with --qnetd-hostname HOST");
   const { address } = await lookup(host).catch(() => {
-    throw noSuchObject(`${host} has no address`);
+    throw noSuchObject(`cannot resolve the host name ${host}`);
   });
   const { cluster } = await session.state();
-  session.info(`type this on ${host}, as root:`);
+  session.info(`run these commands on ${host} as root:`);
   session.print(linesFor(cluster, await witnessKey()));
-  if (!(await session.confirm(`Does quorate-witness run on ${host} now`))) {
-    session.info("no votes are asked for yet; type the same again when it runs");
+  if (!(await session.confirm(`Is quorate-witness now running on ${host}`))) {
+    session.info("the witness was not added; run this command again once it is running");
     return ExitCode.error;
   }
   const given = Object.entries(SETTINGS).filter(([option]) => options[option] !== undefined);
@@ -40,7 +40,7 @@ export async function addWitness({ options, session, line }: Call): Promise<numb
   const said = await session.request(
     membershipChangeRequest({ kind: "quorum", set, remove: [] }, line, session.options.force),
   );
-  session.info(said || `${host} lends its votes; see them with: crm corosync status qdevice`);
+  session.info(said || `added the witness on ${host}; to see its votes, run: crm corosync status qdevice`);
   return ExitCode.ok;
 }
 
@@ -48,7 +48,7 @@ export async function removeWitness({ session, line }: Call): Promise<number> {
   const change = { kind: "quorum", set: {}, remove: ["witness"] } as const;
   session.info(
     (await session.request(membershipChangeRequest(change, line, session.options.force))) ||
-      "no witness is asked any longer",
+      "removed the witness",
   );
   return ExitCode.ok;
 }

@@ -50,7 +50,7 @@ export async function takeChecked(
   for (const warning of warnings) session.warn(warning);
   if (isDeepStrictEqual(after, before.revision.configuration)) {
     session.draft.keep(before);
-    session.info("the configuration is like that already: nothing was changed");
+    session.info("the configuration is already up to date; nothing was changed");
   } else session.draft.change(before, after, line, whole);
   return ExitCode.ok;
 }

@@ -37,7 +37,7 @@ export async function edit(call: Call): Promise<number> {
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
       if (!(await wantsToMend(session, error)))
-        throw new CommandError(error.exitCode, `${error.message}\nnothing was changed; what was typed is in ${file}`);
+        throw new CommandError(error.exitCode, `${error.message}\nnothing was changed; your edits are saved in ${file}`);
     }
   }
 }
@@ -90,5 +90,5 @@ async function runEditor(file: string): Promise<void> {
   const editor = process.env.VISUAL || process.env.EDITOR || "vi";
   const child = spawn("/bin/sh", ["-c", `${editor} "$1"`, "sh", file], { stdio: "inherit" });
   const code = await new Promise<number | null>((resolve) => child.once("close", resolve));
-  if (code !== 0) throw new CommandError(ExitCode.error, `the editor (${editor}) failed: nothing was changed`);
+  if (code !== 0) throw new CommandError(ExitCode.error, `the editor (${editor}) failed; nothing was changed`);
 }

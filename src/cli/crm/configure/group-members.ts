@@ -26,9 +26,9 @@ export function modifiedGroup(state: ClusterState, words: readonly string[]): Co
   if (action !== "add" || !isPlaced || surplus.length > 0)
     throw usageError("expected: modgroup ID add RSC [after|before RSC], or modgroup ID remove RSC");
   if (resource?.kind !== "primitive")
-    throw usageError(`${member} is a ${resource?.kind}: a group holds primitives only`);
+    throw usageError(`${member} is a ${resource?.kind}; a group can contain only primitives`);
   if (!configuration.resources.includes(resource) && !group.members.includes(resource))
-    throw usageError(`${member} is in another group or clone: take it out of that first`);
+    throw usageError(`${member} belongs to another group or clone; remove it from there first`);
   const members = group.members.filter((each) => each !== resource);
   const at =
     neighbour === undefined ? members.length : placeIn(group, members, neighbour) + (where === "after" ? 1 : 0);
@@ -49,7 +49,7 @@ function placeIn(group: Group, members: readonly Primitive[], neighbour: string)
 /** The removed member becomes a top-level resource. */
 function withoutMember(configuration: Configuration, group: Group, id: string): Configuration {
   const at = placeIn(group, group.members, id);
-  if (group.members.length === 1) throw usageError(`${id} is all that ${group.id} holds: delete ${group.id} instead`);
+  if (group.members.length === 1) throw usageError(`${id} is the only member of ${group.id}; run \`crm configure delete ${group.id}\` instead`);
   const left = withMembers(
     configuration,
     group.id,

@@ -18,11 +18,11 @@ export async function history({ words, session, options }: Call): Promise<number
 function wantsJson({ outputAs }: Call["options"]): boolean {
   if (outputAs === undefined || outputAs === "text") return false;
   if (outputAs === "json") return true;
-  throw usageError(`unknown output form '${String(outputAs)}': use text or json`);
+  throw usageError(`unknown output format '${String(outputAs)}': use text or json`);
 }
 
 function historyLines(revisions: readonly Revision[]): readonly string[] {
-  if (revisions.length === 0) return ["No configuration was ever written."];
+  if (revisions.length === 0) return ["The cluster has never been configured."];
   const orphans = orphansOf(revisions);
   const rows = [...revisions].reverse().map((revision) => {
     const { version, time, author, comment } = revision;
@@ -32,9 +32,9 @@ function historyLines(revisions: readonly Revision[]): readonly string[] {
 }
 
 function flag(revision: Revision, revisions: readonly Revision[], orphans: readonly Orphan[]): string {
-  if (revision === revisions.at(-1)) return " (in force)";
+  if (revision === revisions.at(-1)) return " (current)";
   const orphan = orphans.find((each) => each.revision === revision);
-  return orphan ? ` (orphaned: ${formatVersion(orphan.outrunBy.version)} was written meanwhile)` : "";
+  return orphan ? ` (orphaned: superseded by ${formatVersion(orphan.outrunBy.version)})` : "";
 }
 
 /** The version in `format` increases with every incompatible change. Times are ISO 8601 in UTC. */

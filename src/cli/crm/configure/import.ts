@@ -42,7 +42,7 @@ interface NamedFile {
 async function readNamed(word: string): Promise<NamedFile> {
   const [, node, rest] = /^([^=/]+)=(.+)$/.exec(word) ?? [];
   const file = rest ?? word;
-  if (node !== undefined && !isNodeName(node)) throw usageError(`'${node}' in '${word}' is no name of a node`);
+  if (node !== undefined && !isNodeName(node)) throw usageError(`'${node}' in '${word}' is not a valid node name`);
   return { ...(node === undefined ? {} : { node }), file: file === "-" ? "stdin" : file, text: await readText(file) };
 }
 
@@ -74,7 +74,7 @@ async function membershipComment(layout: MembershipConfig): Promise<readonly str
   const text = printQuorateYaml({ cluster: "web", tokenMs, port, linkMode: "passive", layout });
   const lines = text.split("\n").filter((line) => line !== "" && !line.startsWith("#"));
   return [
-    "# quorate.yaml of these nodes, if there is none yet (`crm cluster init` and `join` make it, too):",
+    "# A quorate.yaml for these nodes (`crm cluster init` and `crm cluster join` also create one):",
     ...lines.map((line) => `#   ${line}`),
   ];
 }
@@ -82,10 +82,10 @@ async function membershipComment(layout: MembershipConfig): Promise<readonly str
 /** A single file without a node name is assumed to belong to this machine. */
 function machineFiles(files: readonly NamedFile[]): readonly MachineFile[] {
   const names = files.flatMap(({ node }) => node ?? []);
-  if (new Set(names).size < names.length) throw usageError("a node is named twice");
+  if (new Set(names).size < names.length) throw usageError("the same node is specified for two files");
   return files.map(({ node, ...file }) => {
     if (node === undefined && files.length > 1)
-      throw usageError(`whose is ${file.file}? Name the node of each file: lb1=${file.file}`);
+      throw usageError(`specify the node that each file belongs to, for example lb1=${file.file}`);
     return { node: node ?? hostname().split(".")[0] ?? "", ...file };
   });
 }
@@ -93,7 +93,7 @@ function machineFiles(files: readonly NamedFile[]): readonly MachineFile[] {
 // ---- corosync ----
 
 const KNOWN =
-  "This machine knows its cluster now. Copy /etc/quorate/quorate.yaml and /etc/quorate/key to the other nodes, and type `crm cluster start` on each.";
+  "Wrote the node configuration. Copy /etc/quorate/quorate.yaml and /etc/quorate/key to the other nodes, then run `crm cluster start` on each node.";
 
 async function importMembership(call: Call, files: readonly NamedFile[]): Promise<number> {
   const { session } = call;
@@ -147,7 +147,7 @@ async function importConfiguration(call: Call, files: readonly NamedFile[]): Pro
 
 function only(files: readonly NamedFile[]): NamedFile {
   const [first, second] = files;
-  if (!first || second) throw usageError("one file at a time; only those of keepalived are several, one a node");
+  if (!first || second) throw usageError("specify one file; only a keepalived import takes several (one per node)");
   return first;
 }
 

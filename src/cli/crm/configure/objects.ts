@@ -20,7 +20,7 @@ import { takeChecked } from "./change.js";
 
 /** Defines the command for the statement that starts with `keyword`. `expected` is its syntax, for the help text. */
 export function defining(keyword: string, expected: string, summary: string): Command {
-  return { arguments: "<id> [words...]", summary: `${summary}: ${expected}`, run: (call) => define(keyword, call) };
+  return { arguments: "<id> [words...]", summary: `${summary}. Syntax: ${expected}`, run: (call) => define(keyword, call) };
 }
 
 async function define(keyword: string, call: Call): Promise<number> {
@@ -30,14 +30,14 @@ async function define(keyword: string, call: Call): Promise<number> {
   const id = (call.words[0] ?? "").replace(/:$/, "");
   const isTaken = objectIds(before).includes(id) && !isDeepStrictEqual(configuration, before);
   if (isTaken && !call.session.options.force) {
-    const advice = `\`crm configure edit ${id}\` and \`set\` change it, --force puts this in its place`;
-    throw new CommandError(ExitCode.alreadySo, `${id} exists already: ${advice}`);
+    const advice = `change it with \`crm configure edit ${id}\` or \`crm configure set\`, or add --force to replace it`;
+    throw new CommandError(ExitCode.alreadySo, `${id} already exists; ${advice}`);
   }
   return takeChecked(call, state, configuration, warnings);
 }
 
 const NO_REMOTE =
-  "let the machine join (crm cluster join TOKEN); without a vote it does not count: crm node votes NODE 0";
+  "add the machine with `crm cluster join TOKEN`; to exclude it from quorum, run `crm node votes NODE 0`";
 
 /** `node [ID:] NAME...`: merges the given attributes with the node's existing ones. */
 export async function defineNode(call: Call): Promise<number> {

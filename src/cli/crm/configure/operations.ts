@@ -35,7 +35,7 @@ export async function defaultTimeouts(call: Call): Promise<number> {
   for (const id of call.words) {
     const { agent } = knownPrimitive(state, id);
     const knowledge = await readAgentMetadata(agent);
-    if (knowledge.kind !== "metadata") throw noSuchObject(`the agent of ${id} says nothing of its timeouts`);
+    if (knowledge.kind !== "metadata") throw noSuchObject(`cannot read the recommended timeouts from the agent of ${id}`);
     const advised = knowledge.metadata.actions;
     configuration = withPrimitive(configuration, id, (primitive) => withAdvice(primitive, advised));
   }
@@ -71,12 +71,12 @@ function knownPrimitive(state: ClusterState, id: string): Primitive {
   knownResource(state, id);
   const found = allResources(state.revision.configuration).find((each) => each.id === id);
   if (found?.kind === "primitive") return found;
-  throw usageError(`${id} is a ${found?.kind}: only a primitive has an agent`);
+  throw usageError(`${id} is a ${found?.kind}; only a primitive has an agent`);
 }
 
 export function duration(text: string): number {
   const ms = parseDuration(text);
-  if (ms === undefined) throw usageError(`'${text}' is no duration such as 10s or 500ms`);
+  if (ms === undefined) throw usageError(`'${text}' is not a valid duration; examples: 10s, 500ms`);
   return ms;
 }
 

@@ -86,7 +86,7 @@ export function readSettings(settings: readonly string[]): ValueChanges {
   const remove: string[] = [];
   for (const setting of settings) {
     const at = setting.indexOf("=");
-    if (at <= 0) throw usageError(`'${setting}' is no setting: expected NAME=VALUE`);
+    if (at <= 0) throw usageError(`invalid setting '${setting}': expected NAME=VALUE`);
     const name = setting.slice(0, at);
     const value = setting.slice(at + 1);
     if (Object.hasOwn(set, name) || remove.includes(name)) throw usageError(`${name} is set twice`);

@@ -33,16 +33,16 @@ export function removal(ids: readonly string[], state: ClusterState, force: bool
   const { emptied, referring, configuration: without } = withoutObjects(configuration, ids);
   if (referring.length > 0 && !force) {
     const why = `still used by ${referring.join(", ")}`;
-    throw new CommandError(ExitCode.unsafe, `${ids.join(" ")}: ${why}: name these, too, or add --force`);
+    throw new CommandError(ExitCode.unsafe, `${ids.join(" ")}: ${why}; delete those as well, or add --force`);
   }
   const left = objectIds(without);
   const primitives = allResources(configuration).filter(({ kind }) => kind === "primitive");
   return {
     configuration: without,
     notes: [
-      ...emptied.map((id) => `${id} held nothing else: deleted`),
+      ...emptied.map((id) => `also deleted ${id}, which became empty`),
       ...referring.map(
-        (what) => `${what} referred to it: ${left.includes(what.split(" ").at(-1) ?? "") ? "changed" : "deleted"}`,
+        (what) => `also ${left.includes(what.split(" ").at(-1) ?? "") ? "changed" : "deleted"} ${what}, which referred to it`,
       ),
     ],
     stopped: primitives.flatMap(({ id }) => (left.includes(id) ? [] : [id])),
@@ -51,7 +51,7 @@ export function removal(ids: readonly string[], state: ClusterState, force: bool
 
 function checkDeletion(id: string, known: readonly string[], { layout }: ClusterState): void {
   if (known.includes(id)) return;
-  if (Object.hasOwn(layout.nodes, id)) throw usageError(`${id} is a node: \`crm node delete ${id}\` removes it`);
+  if (Object.hasOwn(layout.nodes, id)) throw usageError(`${id} is a node; to remove it, run: crm node delete ${id}`);
   throw unknownObject(id, known);
 }
 
@@ -60,7 +60,7 @@ async function mayStop(ids: readonly string[], state: ClusterState, { words, ses
   const running = runningOf(ids, state).map(([id, places]) => `${id} is running on ${places.join(" ")}`);
   if (running.length === 0) return true;
   if (!session.terminal.isTty) {
-    for (const line of running) session.warn(`${line}: it will be stopped`);
+    for (const line of running) session.warn(`${line} and will be stopped`);
     return true;
   }
   const isMeant = await session.confirm(`Do you want to stop and delete ${words.join(" ")}`, running);
@@ -83,10 +83,10 @@ export async function rename(call: Call): Promise<number> {
   const { configuration } = state.revision;
   const known = objectIds(configuration);
   if (!known.includes(from)) throw unknownObject(from, known);
-  if (known.includes(to)) throw new CommandError(ExitCode.alreadySo, `${to} exists already`);
+  if (known.includes(to)) throw new CommandError(ExitCode.alreadySo, `${to} already exists`);
   const [running] = runningOf([from], state);
   if (running && !session.options.force) {
-    const why = `${from} is running on ${running[1].join(" ")}: it would be stopped, and started as ${to}`;
+    const why = `${from} is running on ${running[1].join(" ")} and would be restarted as ${to}`;
     throw new CommandError(ExitCode.unsafe, `${why}; stop it first, or add --force`);
   }
   return changeDraft(call, state, renamed(configuration, from, to));
@@ -96,7 +96,7 @@ export async function erase(call: Call): Promise<number> {
   const { words, session } = call;
   const [what] = words;
   if (what !== undefined && what !== "nodes") throw usageError(`expected: erase [nodes], not '${what}'`);
-  const question = "This removes every resource, constraint and option. Do you want that";
+  const question = "Do you want to delete all resources, constraints and options";
   if (!(await session.confirm(question))) {
     session.info("nothing was changed");
     return ExitCode.error;

@@ -14,10 +14,10 @@ export async function diff({ words, session }: Call): Promise<number> {
   const [from, to] = words.map((word) => named(word, revisions));
   const before = from ?? (last?.parent && findRevision(revisions, last.parent));
   const after = to ?? last;
-  if (!before || !after) throw noSuchObject("there is no earlier revision: `crm configure history` lists them");
+  if (!before || !after) throw noSuchObject("there is no earlier revision to compare with; see `crm configure history`");
   const lines = changeLines(before.configuration, after.configuration);
   if (lines.length === 0)
-    session.info(`${formatVersion(before.version)} and ${formatVersion(after.version)} are the same`);
+    session.info(`${formatVersion(before.version)} and ${formatVersion(after.version)} are identical`);
   session.print(lines);
   return ExitCode.ok;
 }
@@ -33,11 +33,11 @@ export async function rollback(call: Call): Promise<number> {
 
 /** Finds a revision by its full version (`7.3`), or by its number alone (`3`) if that is unambiguous. */
 function named(word: string, revisions: readonly Revision[]): Revision {
-  if (!/^\d+(\.\d+)?$/.test(word)) throw usageError(`'${word}' is no version of the configuration, such as 7.3`);
+  if (!/^\d+(\.\d+)?$/.test(word)) throw usageError(`'${word}' is not a configuration version such as 7.3`);
   const found = revisions.filter(({ version }) => formatVersion(version) === word || String(version.number) === word);
   const [revision, ...more] = found;
   const versions = (all: readonly Revision[]) => all.map(({ version }) => formatVersion(version)).join(", ");
-  if (!revision) throw noSuchObject(`there is no revision ${word}: \`crm configure history\` lists them`);
-  if (more.length > 0) throw usageError(`${word} could be ${versions(found)}`);
+  if (!revision) throw noSuchObject(`revision ${word} not found; see \`crm configure history\``);
+  if (more.length > 0) throw usageError(`ambiguous version ${word}: it could be ${versions(found)}`);
   return revision;
 }

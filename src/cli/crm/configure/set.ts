@@ -45,12 +45,12 @@ export function withValue(state: ClusterState, path: string, value: string): Con
   const id = known.filter((each) => path.startsWith(`${each}.`)).sort((a, b) => b.length - a.length)[0];
   if (id === undefined) {
     if (!path.includes("."))
-      throw usageError(`'${path}' names no attribute: expected ID.NAME, ID.OP.NAME or ID.OP.INTERVAL.NAME`);
+      throw usageError(`invalid path '${path}': expected ID.NAME, ID.OP.NAME or ID.OP.INTERVAL.NAME`);
     throw unknownObject(path.slice(0, path.indexOf(".")), known);
   }
   const names = path.slice(id.length + 1).split(".");
   const [name = ""] = names;
-  if (names.includes("")) throw usageError(`'${path}' ends without the name of an attribute`);
+  if (names.includes("")) throw usageError(`invalid path '${path}': the attribute name is missing`);
   const keyword = OPTION_SETS[id];
   const resource = resources.find((each) => each.id === id);
   if (resource && names.length > 1) return withOperationValue(configuration, resource, names, value);
@@ -85,10 +85,10 @@ function withOperationValue(
   value: string,
 ): Configuration {
   if (resource.kind !== "primitive")
-    throw usageError(`${resource.id} is a ${resource.kind}: only a primitive has operations`);
+    throw usageError(`${resource.id} is a ${resource.kind}; only a primitive has operations`);
   const [operation, interval, option] = names.length === 3 ? names : [names[0], undefined, names[1]];
   if (operation === undefined || option === undefined || names.length > 3)
-    throw usageError(`too many dots behind ${resource.id}: expected ${resource.id}.OP.INTERVAL.NAME`);
+    throw usageError(`too many path components after ${resource.id}: expected ${resource.id}.OP.INTERVAL.NAME`);
   const found = theOperation(resource, operation, interval);
   const changed = option === "interval" ? { ...found, interval: duration(value) } : withOption(found, option, value);
   return withPrimitive(configuration, resource.id, (primitive) => ({
@@ -104,8 +104,8 @@ function theOperation({ id, operations }: Primitive, name: string, interval: str
   if (only && more.length === 0) return only;
   const known = operations.map((each) => each.name);
   const every = named.map((each) => formatDuration(each.interval)).join(", ");
-  if (only) throw usageError(`${id} has several ${name} operations: name the interval, one of ${every}`);
-  if (named.length > 0) throw noSuchObject(`${id} has no ${name} every ${interval}, but ${every}`);
+  if (only) throw usageError(`${id} has several ${name} operations; specify one of the intervals ${every}`);
+  if (named.length > 0) throw noSuchObject(`${id} has no ${name} with interval ${interval}; configured intervals: ${every}`);
   const nearest = nearestName(name, known);
   throw noSuchObject(`${id} has no operation ${name}${nearest === undefined ? "" : `, nearest: ${nearest}`}`);
 }

@@ -35,7 +35,7 @@ export async function takeText(call: Call, text: string, reading: ReadOptions): 
   const { session } = call;
   const state = await session.draft.state();
   const { configuration, warnings } = await readConfiguration(text, state, reading);
-  if (isEmptied(configuration, state) && !(await session.confirm("This removes every resource. Do you want that"))) {
+  if (isEmptied(configuration, state) && !(await session.confirm("Do you want to delete all resources"))) {
     session.info("nothing was changed");
     return ExitCode.error;
   }

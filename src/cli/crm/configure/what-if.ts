@@ -35,7 +35,7 @@ export async function simulate({ words, session }: Call): Promise<number> {
   const flags = words.flatMap((word) => {
     const shown = /^v+$/.test(word) ? [] : SHOWN[word];
     if (shown) return shown;
-    throw usageError(`unknown word '${word}': use ${Object.keys(SHOWN).join(", ")}`);
+    throw usageError(`unknown argument '${word}': use ${Object.keys(SHOWN).join(", ")}`);
   });
   session.print(await simulated(session, ["--run", "--why", ...flags]));
   return ExitCode.ok;
@@ -68,14 +68,14 @@ export async function plan(call: Call): Promise<number> {
   const changes = changeLines(before, after);
   const version = formatVersion(state.revision.version);
   if (changes.length === 0) {
-    session.print([`The configuration (${version}) is like that already: nothing would change.`]);
+    session.print([`The configuration (${version}) is already up to date; nothing would change.`]);
     return ExitCode.ok;
   }
   const then = { ...state, revision: { ...state.revision, configuration: after } };
-  session.print([`Changes of the configuration (${version}):`, ...changes.map((line) => `  ${line}`), ""]);
+  session.print([`Changes to the configuration (${version}):`, ...changes.map((line) => `  ${line}`), ""]);
   session.print(consequences(then));
   if (file !== undefined && file !== "-")
-    session.print(["", `If that is what you want: crm configure apply ${file} --base ${version}`]);
+    session.print(["", `To apply these changes, run: crm configure apply ${file} --base ${version}`]);
   return ExitCode.ok;
 }
 
@@ -89,10 +89,10 @@ async function planned({ session }: Call, file: string, state: ClusterState): Pr
 function consequences(state: ClusterState): readonly string[] {
   const run = runScheduler(schedulerInput(state, Date.now()));
   const summary = transitionSummary(run, { why: true });
-  if (summary.length === 0) return ["The cluster would have nothing to do."];
+  if (summary.length === 0) return ["The cluster would take no action."];
   const downtime = outageLines(run);
   const impact = downtime.length > 0 ? downtime : ["", "No service would be interrupted."];
-  return ["What the cluster would do:", ...summary, ...impact];
+  return ["Planned actions:", ...summary, ...impact];
 }
 
 /** Like `load replace`. With `--base`, fails if the configuration is no longer at that version. */
@@ -102,8 +102,8 @@ export async function apply(call: Call): Promise<number> {
   const state = await session.draft.state();
   const version = formatVersion(state.revision.version);
   if (options.base !== undefined && options.base !== version) {
-    const why = `the configuration is ${version} now, not ${options.base}: somebody has changed it`;
-    throw new CommandError(ExitCode.older, `${why}; \`crm configure plan ${file}\` shows what would happen now`);
+    const why = `the configuration changed from version ${options.base} to ${version}`;
+    throw new CommandError(ExitCode.older, `${why}; to preview the change again, run: crm configure plan ${file}`);
   }
   return takeOver(call, { file, method: "replace", askAgents: !session.options.force });
 }

@@ -26,7 +26,7 @@ interface Moment {
 async function momentOf(which: string, session: Session): Promise<Moment> {
   const revisions = (await session.revisions()).filter(({ version }) => !isEmpty(version));
   const last = revisions.at(-1);
-  if (!last) throw noSuchObject("no configuration was ever written");
+  if (!last) throw noSuchObject("the cluster has never been configured");
   if (which === NOW) return { entry: undefined, revision: last };
   const journal = await readJournal(session);
   const entry = findTransition(which, journal);
@@ -36,7 +36,7 @@ async function momentOf(which: string, session: Session): Promise<Moment> {
   const revision = known ?? revisions.findLast(({ time }) => time <= entry.time);
   if (revision) return { entry, revision };
   throw noSuchObject(
-    `the configuration of transition ${which} is no longer kept: \`crm configure history\` lists what is`,
+    `the configuration of transition ${which} is no longer stored; see \`crm configure history\` for the stored revisions`,
   );
 }
 
@@ -51,7 +51,7 @@ export async function showConfiguration(call: Call): Promise<number> {
     session,
   } = call;
   if (status === "status") return (await import("./replay.js")).showStatus(which, call);
-  if (status !== undefined) throw usageError(`too much: '${status}' behind ${which}`);
+  if (status !== undefined) throw usageError(`unexpected argument '${status}' after ${which}`);
   const { revision } = await momentOf(which, session);
   const { printCrmText } = await import("../../../formats/crm/printer.js");
   const { layout } = await session.liveState();
@@ -65,11 +65,11 @@ export async function diff(call: Call): Promise<number> {
   const { words, session } = call;
   const [from = "", to = "", ...more] = words;
   const unknown = more.find((word) => word !== "status" && word !== "html");
-  if (unknown !== undefined) throw usageError(`unknown word '${unknown}': use status or html`);
+  if (unknown !== undefined) throw usageError(`unknown argument '${unknown}': use status or html`);
   const [before, after] = [await momentOf(from, session), await momentOf(to, session)];
   const versions = [before, after].map(({ revision }) => formatVersion(revision.version));
   const lines = changeLines(before.revision.configuration, after.revision.configuration);
-  if (lines.length === 0) session.info(`the configuration is the same (${versions.join(", ")})`);
+  if (lines.length === 0) session.info(`the configurations are identical (${versions.join(", ")})`);
   session.print(more.includes("html") ? await asPage(`Changes from ${versions.join(" to ")}`, lines) : lines);
   return more.includes("status") ? showDoneBetween(before, after, call) : ExitCode.ok;
 }
@@ -99,10 +99,10 @@ export async function saveAsShadow(which: string, { words, session }: Call): Pro
   const { revision } = await momentOf(which, session);
   const name = words[0] ?? `revision-${formatVersion(revision.version)}`;
   if ((await shadowNames()).includes(name) && !session.options.force)
-    throw usageError(`there is a shadow ${name} already`);
+    throw usageError(`shadow CIB ${name} already exists; choose another name or add --force`);
   const live = await session.liveState();
   await new Shadow(name).create(revision.configuration, live);
-  const older = compareVersions(revision.version, live.revision.version) < 0 ? ", as it was then" : "";
-  session.info(`${name} shadow CIB created${older}: crm -c ${name} ...`);
+  const older = compareVersions(revision.version, live.revision.version) < 0 ? " from an earlier revision" : "";
+  session.info(`${name} shadow CIB created${older}; to use it, run: crm -c ${name}`);
   return ExitCode.ok;
 }

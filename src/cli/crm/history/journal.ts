@@ -60,10 +60,10 @@ export function sayIfEmpty(
 ): void {
   const [first] = all;
   if (shown.length > 0) return;
-  const back = first ? `the journal goes back to ${formatDate(first.time)}` : "the journal is empty";
+  const back = first ? `the journal starts at ${formatDate(first.time)}` : "the journal is empty";
   const { from } = { ...session.looking, ...options };
   session.info(
-    `nothing ${from === undefined && session.report === undefined ? "in the last hour" : "in that time"}: ${back}`,
+    `no entries ${from === undefined && session.report === undefined ? "in the last hour" : "in this time range"}; ${back}`,
   );
 }
 

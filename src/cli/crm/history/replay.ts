@@ -40,16 +40,16 @@ export async function showStatus(which: string, call: Call): Promise<number> {
 
 /** The input of a transition is the one saved between the previous transition and this one. */
 async function inputOf(which: string, { session }: Call): Promise<ScheduleInput> {
-  if (session.report !== undefined) throw noSuchObject("what was decided on is in no report: look at `source live`");
+  if (session.report !== undefined) throw noSuchObject("reports do not include scheduler inputs; run this command on the live cluster");
   const all = await readJournal(session);
   const decision = findTransition(which, all);
   const before = all.slice(0, all.indexOf(decision)).findLast(isDecision);
   const facts = await decidedOn(before?.time ?? 0, decision.time).catch((error: NodeJS.ErrnoException) => {
-    throw new CommandError(ExitCode.notPermitted, `what was decided on is for root only: ${error.message}`);
+    throw new CommandError(ExitCode.notPermitted, `only root can read saved scheduler inputs: ${error.message}`);
   });
   if (facts) return tableInput(facts);
   const { self } = await session.liveState();
   const where =
-    decision.node === self ? "only of the last hundred is that kept" : `${decision.node} was the DC: type it there`;
-  throw noSuchObject(`what transition ${which} was decided on is not here: ${where}`);
+    decision.node === self ? "only the last 100 are kept" : `run this command on ${decision.node}, which was the DC`;
+  throw noSuchObject(`the scheduler input of transition ${which} is not on this node; ${where}`);
 }

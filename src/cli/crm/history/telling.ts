@@ -30,7 +30,7 @@ export function stamp(time: number): string {
 export function wantsJson({ outputAs }: Call["options"]): boolean {
   if (outputAs === undefined || outputAs === "text") return false;
   if (outputAs === "json") return true;
-  throw usageError(`unknown output form '${String(outputAs)}': use text or json`);
+  throw usageError(`unknown output format '${String(outputAs)}': use text or json`);
 }
 
 /** The version in `format` increases with every incompatible change. Times are ISO 8601 in UTC. */

@@ -60,8 +60,8 @@ function nameOf(entry: Decision): string {
 function transitionLine(entry: Decision, all: readonly JournalEntry[]): Line {
   const end = endOf(entry, all);
   const how =
-    end?.event.kind === "transition-ended" ? `${end.event.how} after ${spanText(end.time - entry.time)}` : "not ended";
-  const what = entry.event.summary.map(summaryText).join("; ") || "look and watch";
+    end?.event.kind === "transition-ended" ? `${end.event.how} after ${spanText(end.time - entry.time)}` : "unfinished";
+  const what = entry.event.summary.map(summaryText).join("; ") || "probes and monitors only";
   return line(`${stamp(entry.time)}  ${nameOf(entry)}  ${how}  (${entry.event.why})  ${what}`);
 }
 
@@ -88,7 +88,7 @@ export async function transition(call: Call): Promise<number> {
   const [part] = words;
   const run = part !== undefined && Object.hasOwn(PARTS, part) ? PARTS[part] : undefined;
   const [which = "-1", ...surplus] = run ? words.slice(1) : words;
-  if (surplus[0] !== undefined && part !== "save") throw usageError(`too much: '${surplus[0]}' behind ${which}`);
+  if (surplus[0] !== undefined && part !== "save") throw usageError(`unexpected argument '${surplus[0]}' after ${which}`);
   if (run) return run(which, { ...call, words: surplus });
   await showTransition(which, call);
   return call.words.includes("scores") ? (await import("./replay.js")).showScores(which, call) : ExitCode.ok;
@@ -154,10 +154,10 @@ async function tagsOf(which: string, { session }: Call): Promise<number> {
 /** Finds a transition by `N`, `-N` (Nth most recent) or `VIEW#N`. Throws CommandError if there is none. */
 export function findTransition(which: string, all: readonly JournalEntry[]): Decision {
   const begun = all.filter(isDecision);
-  if (begun.length === 0) throw noSuchObject("there is no transition in the journal");
+  if (begun.length === 0) throw noSuchObject("the journal contains no transitions");
   const fromEnd = /^-(\d+)$/.exec(which);
   const [, view, number = ""] = /^(?:(.+)#)?(\d+)$/.exec(which) ?? [];
-  if (!fromEnd && number === "") throw usageError(`'${which}' names no transition: use N, -N or VIEW#N as in 7@lb1#3`);
+  if (!fromEnd && number === "") throw usageError(`invalid transition '${which}': use N, -N or VIEW#N, such as 7@lb1#3`);
   const found = fromEnd
     ? begun.at(-Math.max(1, Number(fromEnd[1])))
     : begun.findLast(
@@ -165,7 +165,7 @@ export function findTransition(which: string, all: readonly JournalEntry[]): Dec
           event.transition === Number(number) && (view === undefined || formatViewId(id.view) === view),
       );
   if (found) return found;
-  throw noSuchObject(`there is no transition ${which} in the journal: \`crm history transitions\` lists them`);
+  throw noSuchObject(`transition ${which} is not in the journal; see \`crm history transitions\``);
 }
 
 function transitionJson(entry: Decision, all: readonly JournalEntry[]): object {

@@ -73,7 +73,7 @@ export class Shell {
         }
       }
     } finally {
-      if (this.session.draft.isChanged) this.session.warn("what was not committed is dropped");
+      if (this.session.draft.isChanged) this.session.warn("discarded the uncommitted changes");
       this.lines.close();
       this.session.close();
     }

@@ -25,7 +25,7 @@ export async function openTypedShell(start: Start): Promise<number> {
     uncommitted: () => askWhatToDo(session),
   };
   const interrupt = () => {
-    session.info("interrupted: what the cluster was asked for goes on");
+    session.info("interrupted; requests already sent to the cluster will still be carried out");
     session.close();
   };
   process.on("SIGINT", interrupt);
