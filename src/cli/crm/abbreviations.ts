@@ -1,7 +1,6 @@
 /**
- * Which word is meant: by its whole spelling, else by a prefix that only it has, else by letters that only it has in that order
- * (`crm cf` is configure). What is ambiguous is refused with the candidates, never guessed; what is unknown is answered
- * with the nearest spelling.
+ * Resolves abbreviated words as crmsh does: an exact match, else a unique prefix, else a unique subsequence (`crm cf`
+ * is `crm configure`). An ambiguous word yields the candidates, and an unknown word the nearest spelling.
  */
 import { nearestName } from "../../core/model/nearest-name.js";
 
@@ -10,7 +9,7 @@ export type WordMatch<T> =
   | { readonly kind: "ambiguous"; readonly candidates: readonly string[] }
   | { readonly kind: "unknown"; readonly nearest?: string };
 
-/** `spellings` maps every spelling, aliases included, to what it stands for. */
+/** `spellings` maps every spelling, including aliases, to its value. */
 export function matchWord<T>(word: string, spellings: ReadonlyMap<string, T>): WordMatch<T> {
   const exact = spellings.get(word);
   if (exact !== undefined) return { kind: "found", value: exact };
@@ -22,7 +21,7 @@ export function matchWord<T>(word: string, spellings: ReadonlyMap<string, T>): W
   return nearest === undefined ? { kind: "unknown" } : { kind: "unknown", nearest };
 }
 
-/** Several spellings of one and the same thing do not make a word ambiguous. */
+/** Matches that are aliases of the same value are not ambiguous. */
 function onlyOne<T>(matches: readonly (readonly [string, T])[]): WordMatch<T> | undefined {
   const [first] = matches;
   if (!first) return undefined;

@@ -1,4 +1,7 @@
-/** `crm cib`: shadow configurations (cli/operations/shadow-cib.ts), to try changes out before they are made. `crm -c NAME ...` works on one. */
+/**
+ * `crm cib`: manages shadow CIBs (cli/operations/shadow-cib.ts), private copies of the configuration for testing
+ * changes.
+ */
 import { isDeepStrictEqual } from "node:util";
 import { EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
 import { formatVersion } from "../../core/cib/revision.js";
@@ -63,7 +66,7 @@ async function use({ words, session }: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-/** Changes that wait for a commit belong to where they were made. */
+/** Refuses to switch while there are pending changes, because they belong to the current CIB. */
 function goOnWith(name: string | undefined, session: Session): void {
   if (session.draft.isChanged) throw usageError("there are changes pending: `commit` or `refresh` them first");
   session.shadow = name;
@@ -82,7 +85,7 @@ async function diff(call: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-/** Only if nobody has changed the configuration since the shadow was made; unless that is forced. */
+/** Fails if the live configuration changed after the shadow was created, unless forced. */
 async function commit(call: Call): Promise<number> {
   const { session, line } = call;
   const shadow = meant(call);

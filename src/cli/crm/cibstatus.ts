@@ -1,6 +1,6 @@
 /**
- * `crm cibstatus`: what shall be taken as given when the shell simulates: nodes that are lost, operations that failed, no quorum. It lasts as
- * long as the shell, is in the way of nothing real, and `simulate` of this level and of `configure` begins with it.
+ * `crm cibstatus`: injects simulated events (lost nodes, failed operations, loss of quorum) for the `simulate` commands
+ * of this level and of `configure`. The events last for the shell session and never affect the cluster.
  */
 import { resolve } from "node:path";
 import { allResources } from "../../core/cib/configuration.js";
@@ -106,7 +106,7 @@ function isNode({ layout }: ClusterState, word: string): boolean {
   return Object.hasOwn(layout.nodes, word);
 }
 
-/** Of a recurring operation the first that is configured. */
+/** The interval of the first configured operation with this name, or 0 if there is none. */
 function intervalOf({ revision }: ClusterState, id: string, operation: string): number {
   const found = allResources(revision.configuration).find((resource) => resource.id === id);
   if (found?.kind !== "primitive") throw usageError(`${id} is a ${found?.kind}: only a primitive has operations`);

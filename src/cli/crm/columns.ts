@@ -1,6 +1,7 @@
-/** Names side by side, as `ls` has them. */
+/** Formats lists and tables for an 80-column terminal. */
 const WIDTH = 80;
 
+/** Arranges names side by side in columns of equal width. */
 export function inColumns(names: readonly string[]): string[] {
   const column = Math.max(...names.map((name) => name.length)) + 2;
   const inRow = Math.max(1, Math.floor(WIDTH / column));

@@ -1,8 +1,8 @@
 /**
- * `crm [OPTIONS] LEVEL COMMAND ARGUMENTS`: which command is meant, and with what.
+ * Parses `crm [OPTIONS] LEVEL COMMAND ARGUMENTS`.
  *
- * Options that every command has may stand before the level or behind the command. Levels and commands may be shortened
- * (see abbreviations.ts). Nothing here reaches a cluster: whatever is typed wrongly is refused before anything is asked.
+ * Common options may appear before the level or after the command. Levels and commands may be abbreviated
+ * (abbreviations.ts). Parsing never contacts the cluster.
  */
 
 import { Command as Parser } from "commander";
@@ -15,7 +15,7 @@ import type { Command, CommandOption } from "./command.js";
 import { LEVELS, SHELL_WORDS, spellings, TOP_COMMANDS, type Words } from "./command-table.js";
 import { DISPLAYS, givePreferences, preference } from "./preferences.js";
 
-/** What was typed of the options that every command has. */
+/** The common options as given on the command line, before preferences are applied. */
 export interface GivenOptions extends Omit<CommonOptions, "colour"> {
   readonly display?: string;
 }
@@ -23,7 +23,7 @@ export interface GivenOptions extends Omit<CommonOptions, "colour"> {
 export interface GlobalLine {
   readonly options: GivenOptions;
   readonly words: readonly string[];
-  /** Where command lines are read from. */
+  /** The script to read commands from. */
   readonly file?: string;
   readonly show?: "version" | "help";
 }
@@ -31,7 +31,7 @@ export interface GlobalLine {
 export type Target =
   | { readonly kind: "command"; readonly level?: string; readonly name: string; readonly rest: readonly string[] }
   | { readonly kind: "help"; readonly words: readonly string[] }
-  /** To the commands of that level, or to the top; typed behind `crm` it opens the shell there. */
+  /** Enters a level, or the top level. On the command line, this opens the shell there. */
   | { readonly kind: "go"; readonly level?: string }
   | { readonly kind: "list" }
   | { readonly kind: "leave" };
@@ -53,7 +53,7 @@ const COMMON: readonly CommandOption[] = [
   { flags: "-h, --help", summary: "show help" },
 ];
 
-/** Only before the level. */
+/** Options that are accepted only before the level. */
 const BEFORE: readonly CommandOption[] = [
   { flags: "-f, --file <file>", summary: "read command lines from a file, - for standard input" },
   { flags: "-c, --cib <shadow>", summary: "work on a shadow configuration (crm cib new NAME), not on the cluster's" },
@@ -86,7 +86,7 @@ export function parseGlobalLine(argv: readonly string[]): GlobalLine {
   // Checked here as well as on connecting, because commands such as `cluster stop` act without the daemon's socket.
   if (!given.help && !given.version) refuseUnsupportedEnvironment(process.env);
   givePreferences(given.opt ?? []);
-  // Of the environment, as all tools of the field take it.
+  // Pacemaker's tools also honour CIB_shadow.
   const cib = given.cib ?? process.env.CIB_shadow;
   const options = {
     ...givenOptions(given),
@@ -98,7 +98,7 @@ export function parseGlobalLine(argv: readonly string[]): GlobalLine {
   return given.help ? { ...base, show: "help" } : base;
 }
 
-/** `at`: the level where the words are typed; none at the top. */
+/** Resolves `words` to a command or a shell action. `at` is the current level, or undefined at the top. */
 export function findTarget(words: readonly string[], at?: string): Target {
   const [first, ...rest] = words;
   if (first === undefined) return { kind: "go", ...(at && { level: at }) };
@@ -129,7 +129,7 @@ function findAtTop(first: string, rest: readonly string[], at?: string): Target 
   return rest.length === 0 ? { kind: "go", level: name } : findInLevel(name, level, rest);
 }
 
-/** `..`, `../node`, `/`, `node`: levels are one deep, so the last part says it all. */
+/** Resolves a `cd` path such as `..`, `../node` or `/`. Levels do not nest, so only the last component matters. */
 function followPath(path: string, at?: string): Target {
   const last = path.split("/").at(-1) ?? "";
   if (last === "." && at !== undefined) return { kind: "go", level: at };
@@ -164,7 +164,7 @@ function plainLevels(): Words {
   return Object.fromEntries(Object.keys(LEVELS).map((level) => [level, []]));
 }
 
-/** What can be typed at the top, and with its whole spelling at any level that has no such command of its own. */
+/** The words accepted at the top level. They also work unabbreviated at any level that has no command of that name. */
 const EVERYWHERE = spellings({ ...TOP_COMMANDS, ...plainLevels(), ...SHELL_WORDS });
 
 function chooseWord(level: string, word: string, all: ReadonlyMap<string, string>): string {
@@ -188,15 +188,15 @@ function chooseWord(level: string, word: string, all: ReadonlyMap<string, string
   }
 }
 
-/** Those that have this command, by its own name. */
+/** The levels that have a command with exactly this name. */
 function levelsWith(word: string): readonly string[] {
   return Object.keys(LEVELS).filter((level) => Object.hasOwn(LEVELS[level] ?? {}, word));
 }
 
-/** `name` as in `crm node fence`. */
+/** Parses a command's arguments and options. `name` is its full name, such as `crm node fence`. */
 export function parseCommandLine(name: string, command: Command, rest: readonly string[]): CommandLine {
   const parser = commandParser(name, command);
-  // Help is asked for: what is missing does not matter.
+  // Missing arguments are not an error when help is requested.
   if (rest.some((word) => word === "-h" || word === "--help")) {
     return { words: [], own: {}, common: givenOptions({}), help: true };
   }
@@ -205,7 +205,7 @@ export function parseCommandLine(name: string, command: Command, rest: readonly 
   return { words: parser.args.map(unguarded), own: given, common: givenOptions(given), help: false };
 }
 
-/** A score below zero is no option, as in `location l-ban vip -inf: lb3`. No word that is typed has this mark. */
+/** Prefixed to negative scores (`-inf:`) so that commander does not treat them as options. Input never contains it. */
 const GUARD = "\0";
 
 function guarded(word: string): string {
@@ -220,14 +220,14 @@ export function commandHelp(name: string, command: Command): string {
   return commandParser(name, command).helpInformation();
 }
 
-/** The options before the level. */
+/** The usage line and the options that may precede the level. */
 export function globalHelp(): string {
   const parser = newParser("crm").usage("[OPTIONS] [LEVEL] COMMAND [ARGUMENTS]");
   addOptions(parser, [...COMMON, ...BEFORE]);
   return parser.helpInformation().trimEnd();
 }
 
-/** As they are typed: `--force`. */
+/** The long options that a command accepts, such as `--force`. */
 export function optionNames(command: Command): readonly string[] {
   const options = [...(command.options ?? []), ...COMMON];
   return options.flatMap(({ flags }) => /--[\w-]+/.exec(flags)?.[0] ?? []);
@@ -248,12 +248,12 @@ function addOptions(parser: Parser, options: readonly CommandOption[]): void {
   }
 }
 
-/** Each time one value: what follows may be an argument. */
+/** Collects a repeated option. Each occurrence takes one value, because the next word may be an argument. */
 function collect(value: string, before: readonly string[] = []): readonly string[] {
   return [...before, value];
 }
 
-/** A letter that a command has for something of its own is its own (`crm cluster init -n NAME`): the common option has its long name. */
+/** The common options, without the short forms that the command uses itself (`crm cluster init -n NAME`). */
 function commonBeside(own: readonly CommandOption[]): readonly CommandOption[] {
   const letters = own.map(({ flags }) => /^-\w, /.exec(flags)?.[0]);
   return COMMON.map(({ flags, summary }) => {
@@ -296,7 +296,7 @@ function readDisplay(display: string): string {
   throw usageError(`unknown display '${display}': use plain, color or color-always`);
 }
 
-/** An option may stand on either side; given once is given. */
+/** Combines the options given before the level with those given after the command. */
 export function bothSides(before: GivenOptions, behind: GivenOptions): GivenOptions {
   return {
     ...before,
@@ -308,7 +308,7 @@ export function bothSides(before: GivenOptions, behind: GivenOptions): GivenOpti
   };
 }
 
-/** With what the operator prefers where nothing was given. */
+/** Fills in the user's preferences for options that were not given. */
 export function effectiveOptions(
   { display, ...given }: GivenOptions,
   stdoutIsTty = process.stdout.isTTY === true,
@@ -322,7 +322,7 @@ export function effectiveOptions(
   };
 }
 
-/** Names with control characters would be printed again by others; none of our words needs one. */
+/** Rejects control characters, which would reach other users' terminals through names and comments. */
 export function refuseControlCharacters(word: string): void {
   const at = [...word].findIndex((letter) => isControl(letter.codePointAt(0) ?? 0));
   if (at >= 0) throw usageError(`control character at position ${at + 1} of ${JSON.stringify(word)}`);

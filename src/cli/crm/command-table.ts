@@ -1,19 +1,19 @@
 /**
- * Every level and command that operators know from the crm shell, with their other names. What this release does of them is
- * in the files beside this one; the rest is refused by its name, so that nobody takes it for a slip of the finger.
+ * The names and aliases of all levels and commands. The table includes crmsh commands that Quorate does not support, so
+ * that they get a specific error instead of "unknown command". levels.ts loads the implementations.
  */
 
-/** Name of a command (or level) with its aliases. */
+/** Maps the name of each command or level to its aliases. */
 export type Words = Readonly<Record<string, readonly string[]>>;
 
 function plain(names: string): Words {
   return Object.fromEntries(names.split(" ").map((name) => [name, []]));
 }
 
-/** Commands that are typed without a level. */
+/** Commands that have no level. */
 export const TOP_COMMANDS: Words = { ...plain("status verify report simulate explain why"), help: ["?"] };
 
-/** They move about in the shell, at every level. */
+/** Navigation commands of the shell, available at every level. */
 export const SHELL_WORDS: Words = { up: ["..", "end"], ...plain("ls cd"), quit: ["exit", "bye"] };
 
 export const LEVELS: Readonly<Record<string, Words>> = {
@@ -69,7 +69,7 @@ export const LEVELS: Readonly<Record<string, Words>> = {
   },
 };
 
-/** Every spelling, with the name that it stands for. */
+/** Maps every name and alias to its canonical name. */
 export function spellings(words: Words): ReadonlyMap<string, string> {
   return new Map(Object.entries(words).flatMap(([name, aliases]) => [name, ...aliases].map((word) => [word, name])));
 }

@@ -1,33 +1,33 @@
-/** One command of a level: what it takes, in words for its help, and what it does. */
+/** The interface that every `crm` command implements. */
 import type { Session } from "../operations/session.js";
 
 export interface Command {
-  /** As commander reads them: `<node>` is needed, `[rsc...]` may be left out or repeated; empty: nothing. */
+  /** The synopsis in commander's syntax: `<node>` is required, `[rsc...]` is optional and repeatable. */
   readonly arguments: string;
   readonly summary: string;
   readonly options?: readonly CommandOption[];
-  /** Answers with the exit code; what goes wrong is a CommandError. */
+  /** Returns the exit code. Throws CommandError on failure. */
   run(call: Call): Promise<number>;
 }
 
 export interface CommandOption {
-  /** As in `--for <lifetime>`; `--log <file...>` can be given more than once. */
+  /** For example `--for <lifetime>`. An option such as `--log <file...>` may be repeated. */
   readonly flags: string;
   readonly summary: string;
 }
 
 export interface Call {
   readonly words: readonly string[];
-  /** As it was meant, for the history of the configuration: `crm node standby lb1`. */
+  /** The unabbreviated command line, such as `crm node standby lb1`, for the configuration history. */
   readonly line: string;
-  /** The options of this command alone, by their long names. */
+  /** The parsed options, keyed by their long names in camel case. */
   readonly options: Readonly<Record<string, unknown>>;
   readonly session: Session;
 }
 
 export type Commands = Readonly<Record<string, Command>>;
 
-/** `crm node fence`, and `crm status`, which has no level. */
+/** The full name of a command, such as `crm node fence` or `crm status`. */
 export function commandName(level: string | undefined, name: string): string {
   return ["crm", level, name].filter(Boolean).join(" ");
 }

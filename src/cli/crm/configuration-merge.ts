@@ -1,8 +1,8 @@
 /**
- * `load update`: a configuration with another one laid over it. Options and attributes are merged name by name; a resource, a
- * constraint or the fencing levels of a node replace what had that name; everything else stays.
+ * Merges one configuration into another, for `load update`. Options and attributes are merged by name. Resources and
+ * constraints are replaced by id, and fencing levels by target. Everything else is kept.
  *
- * A resource that the update puts into a group or a clone leaves the place where it was, so no id is ever there twice.
+ * A resource that the update puts into a group or clone is removed from its old position, so ids stay unique.
  */
 import {
   type AttributeSet,
@@ -64,7 +64,7 @@ interface MergedOptions {
   readonly sets?: readonly AttributeSet[];
 }
 
-/** Plain options go into the sets of the other side one by one; sets replace those of the same id. */
+/** Plain options are merged individually into the base, or into its sets. Sets replace those with the same id. */
 function mergeOptions([plain = {}, sets]: Options, [newPlain = {}, newSets]: Options): MergedOptions {
   if (newSets) {
     const before = sets ?? (Object.keys(plain).length > 0 ? [{ id: "", score: 0, values: plain }] : []);
@@ -97,7 +97,7 @@ function mergeNode(base: NodeConfig | undefined, update: NodeConfig): NodeConfig
   };
 }
 
-/** How whole sections are written is said by the first text, the rest by the newest that says it. */
+/** Notes on whole sections are kept from the base. Notes on individual elements are taken from the update. */
 function mergeNotes(base: readonly XmlNote[], update: readonly XmlNote[]): readonly XmlNote[] {
   const notes = new Map(base.map((note) => [note.path, note]));
   for (const note of update) if (!notes.has(note.path) || note.path.split("/").length > 2) notes.set(note.path, note);
@@ -122,7 +122,7 @@ function withResource(resources: readonly Resource[], added: Resource): readonly
   );
 }
 
-/** In place of the member or child of that id, if there is one and it may stand there. */
+/** Replaces the member or child that has the id of `added`, if there is one and the nesting is valid. */
 function withinResource(resource: Resource, added: Primitive | Group): Resource {
   switch (resource.kind) {
     case "primitive":

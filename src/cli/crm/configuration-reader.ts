@@ -1,4 +1,4 @@
-/** From a text that somebody wrote to a configuration that may be asked for, or to all its mistakes with their places. */
+/** Parses and validates a configuration in any supported format, reporting all errors with their source positions. */
 
 import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../core/cib/configuration.js";
@@ -13,30 +13,34 @@ import { ExitCode } from "../common/exit-codes.js";
 import { type TextForm, textForm } from "../operations/configuration-text.js";
 import { mergeConfiguration } from "./configuration-merge.js";
 
-/** `update`: laid over what is in force; `push`: that, and objects that it does not have are gone; `replace`: nothing else stays. */
+/**
+ * - `replace`: the text becomes the whole configuration.
+ * - `update`: the text is merged into the current configuration.
+ * - `push`: like `update`, but objects missing from the text are deleted.
+ */
 export const LOAD_METHODS = ["replace", "update", "push"] as const;
 export type LoadMethod = (typeof LOAD_METHODS)[number];
 
 export interface ReadOptions {
-  /** How the text is named in messages; `-` is standard input. Absent: one line that was just typed, where nobody counts columns. */
+  /** The file name for messages (`-` is standard input). Omitted for a command line, whose errors have no position. */
   readonly file?: string;
   readonly method: LoadMethod;
-  /** Ask the agents of this node about their parameters. Not where they are installed on other nodes only. */
+  /** Whether to check parameters against the metadata of the locally installed agents. */
   readonly askAgents: boolean;
-  /** What this program does not support, or what makes no sense, is left out with a warning. */
+  /** Whether to skip unsupported or invalid objects with a warning instead of failing. */
   readonly leaveOut?: boolean;
-  /** The only form that it may have. */
+  /** The required format. By default it is detected from the text. */
   readonly form?: TextForm;
 }
 
 export interface ReadConfiguration {
   readonly configuration: Configuration;
   readonly warnings: readonly string[];
-  /** Where a part of it stands in the text. */
+  /** Finds the source position of a part of the configuration. */
   readonly place: (path: Path) => Problem;
 }
 
-/** Throws CommandError, a line for each mistake. */
+/** Throws CommandError with one line per error. */
 export async function readConfiguration(
   text: string,
   state: ClusterState,
@@ -57,7 +61,7 @@ export async function readConfiguration(
   return { configuration, warnings: sortedProblems(warnings).map(written), place };
 }
 
-/** Options and attributes are added to what is there; all other objects are those of the text. */
+/** Keeps the options and node attributes of `base`, and takes all other objects from `read`. */
 function pushed(base: Configuration, read: Configuration): Configuration {
   const { templates: _1, tags: _2, alerts: _3, aclRoles: _4, aclTargets: _5, ...options } = base;
   return mergeConfiguration({ ...options, resources: [], constraints: [], fencingTopology: [] }, read);
@@ -94,7 +98,7 @@ function refusal(
   return new CommandError(exitCode, lines.join("\n"));
 }
 
-/** What is in force as it is was asked about when it came, perhaps on another node. */
+/** Keeps only new and changed resources. The others were checked when they were added, possibly on another node. */
 export function changedResources(configuration: Configuration, base: Configuration): Configuration {
   const known = (id: string) => base.resources.find((resource) => resource.id === id);
   const resources = configuration.resources.filter((resource) => !isDeepStrictEqual(resource, known(resource.id)));

@@ -1,4 +1,4 @@
-/** `crm corosync`: what operators ask corosync for, answered by Quorate's own daemon. */
+/** `crm corosync`: shows and changes link and quorum settings in corosync's terms. quorated provides the data. */
 
 import { nearestName } from "../../core/model/nearest-name.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";

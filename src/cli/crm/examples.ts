@@ -1,4 +1,4 @@
-/** Examples for the help of those commands that people look up: what is typed, by level and command. */
+/** The examples shown by `crm help`, keyed by level and command. */
 export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   status: ["crm status", "crm status bynode failcounts"],
   verify: ["crm verify", "crm verify scores"],

@@ -1,8 +1,6 @@
 /**
- * How often a resource failed on a node: `crm resource failcount`, `crm_failcount`.
- *
- * Failures are counted by operation; without one all of them are meant together. A count that is set stands for itself: what else was
- * counted of the resource there is forgotten.
+ * `crm resource failcount`. Failures are counted per operation, and `show` prints their sum. `set` replaces all of the
+ * resource's counts on that node.
  */
 
 import { allResources } from "../../core/cib/configuration.js";
@@ -49,7 +47,7 @@ function countRequest(state: ClusterState, resource: string, node: string, words
   return { kind: "set-status-attributes", node, set, remove: before.filter((each) => !Object.hasOwn(set, each)) };
 }
 
-/** The operation whose failures are the usual ones. */
+/** The key of the resource's first monitor, which gets the count when no operation is given. */
 function monitorOf({ revision }: ClusterState, id: string): string {
   const resource = allResources(revision.configuration).find((each) => each.id === id);
   const monitors = resource?.kind === "primitive" ? resource.operations.filter(({ name }) => name === "monitor") : [];

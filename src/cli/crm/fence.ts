@@ -1,4 +1,4 @@
-/** `crm fence`: whether fencing would work, and proof that it does. */
+/** `crm fence`: shows how each node is fenced, and tests fencing. */
 
 import { countsOnWatchdogs } from "../../core/cib/option-tables.js";
 import type { FencingRecord } from "../../core/cib/status.js";
@@ -15,7 +15,7 @@ import type { Session } from "../operations/session.js";
 import type { Call, Commands } from "./command.js";
 
 const DEFAULT_LIMIT_MS = 300_000;
-/** A node that was not shot is heard, and told so, within some tokens. */
+/** How long to watch a node that was powered off. If it is still alive, its heartbeats arrive well within this time. */
 const LIE_MS = 5000;
 
 export const FENCE: Commands = {
@@ -40,7 +40,10 @@ export const FENCE: Commands = {
   },
 };
 
-/** `lb1: fence-lb1, then pdu-a and pdu-b, then its watchdog of 10s; proved Sat Nov 21 09:21:00 2026 by fence-lb1 (reboot, run on lb2)`. */
+/**
+ * Formats a line such as `lb1: fence-lb1, then pdu-a and pdu-b, then its 10s watchdog; tested DATE by fence-lb1
+ * (reboot, run on lb2)`.
+ */
 export function nodeFencing(node: NodeName, state: ClusterState): string {
   const { status, revision } = state;
   const { levels, asked } = fencingPlan(revision.configuration, node);
@@ -52,7 +55,7 @@ export function nodeFencing(node: NodeName, state: ClusterState): string {
   return `${node}: ${devices || "no fence device"}; ${proof ? `proved ${proofText(proof)}` : "never proved"}`;
 }
 
-/** What fences it where no device could; undefined where nobody counts on it. */
+/** Describes the node's watchdog, or returns undefined if the cluster does not rely on one. */
 function watchdogOf(node: NodeName, { status, revision }: ClusterState): string | undefined {
   const deviceMs = status.nodes[node]?.watchdogMs;
   if (deviceMs === undefined || !countsOnWatchdogs(revision.configuration)) return undefined;
@@ -74,7 +77,7 @@ async function test({ words, options, session }: Call): Promise<number> {
   return prove(session, node, state, limitMs);
 }
 
-/** From this node; whether all of them answered. */
+/** Runs the monitor action of the node's fence devices from the local node. Returns whether all succeeded. */
 async function askDevices(session: Session, node: NodeName, state: ClusterState): Promise<boolean> {
   const { levels, asked } = fencingPlan(state.revision.configuration, node);
   const devices = [...new Set([...levels.flat(), ...asked])];
@@ -128,7 +131,7 @@ async function prove(session: Session, node: NodeName, before: ClusterState, lim
   return ExitCode.ok;
 }
 
-/** A device may lie: the node must fall silent, and what comes back must be a new start of it. */
+/** A device can report success wrongly. Checks that the node stopped sending heartbeats or has a new incarnation. */
 async function believe(
   session: Session,
   node: NodeName,

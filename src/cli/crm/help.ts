@@ -1,4 +1,4 @@
-/** `crm help`, `crm help node`, `crm help node fence`: what can be typed, what it does, and examples. */
+/** `crm help [LEVEL [COMMAND]]` and the shell's `ls`. */
 import { inColumns } from "./columns.js";
 import { commandName } from "./command.js";
 import { commandHelp, findHelpTopic, globalHelp } from "./command-line.js";
@@ -27,7 +27,7 @@ export async function helpLines(words: readonly string[]): Promise<readonly stri
   }
 }
 
-/** What `ls` shows: the words that can be typed here. */
+/** The output of `ls`: the commands available at a level. */
 export function nameLines(level: string | undefined): readonly string[] {
   const here =
     level === undefined ? [...Object.keys(LEVELS), ...Object.keys(TOP_COMMANDS)] : Object.keys(LEVELS[level] ?? {});
@@ -65,7 +65,7 @@ async function levelLines(level: string | undefined): Promise<readonly string[]>
 
 const LEFT = 30;
 
-/** What is too long for its column has a line to itself. */
+/** A name that is too long for the left column gets its own line. */
 function row(left: string, right: string): string {
   return left.length < LEFT ? `  ${left.padEnd(LEFT)}${right}` : `  ${left}\n  ${" ".repeat(LEFT)}${right}`;
 }

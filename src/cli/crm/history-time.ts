@@ -1,11 +1,11 @@
 /**
- * Points in time as operators write them: `2026-11-21 09:28[:33]` (or with a T), `09:28[:33]` for today, `2h` or `30min` for so
- * long ago, `now`. Local time.
+ * Parses the time arguments of `crm history` and `crm report`: `2026-11-21 09:28[:33]` (or with a T), `09:28[:33]` for
+ * today, a duration such as `2h` for that long ago, or `now`. All are in local time.
  */
 import { parseDuration } from "../../core/model/duration.js";
 import { usageError } from "../common/command-error.js";
 
-/** Milliseconds since 1970. Throws CommandError. */
+/** Returns milliseconds since the epoch. Throws CommandError for an invalid time. */
 export function parseTime(text: string, now: number): number {
   if (text === "now") return now;
   const clock = /^(\d{1,2}):(\d{2})(?::(\d{2}))?$/.exec(text);

@@ -1,13 +1,13 @@
-/** Which file has the commands of a level. Only what is needed is loaded: a command shall answer at once. */
+/** Loads the commands of each level on demand, to keep start-up fast. */
 import type { Command, Commands } from "./command.js";
 
 interface Level {
-  /** For the overview of `crm help`. */
+  /** The description in the overview of `crm help`. */
   readonly about: string;
   load(): Promise<Commands>;
 }
 
-/** Those that have commands in this release. */
+/** The supported levels. */
 export const LEVELS_HERE: Readonly<Record<string, Level>> = {
   node: {
     about: "nodes in and out of service, their attributes",
@@ -41,7 +41,7 @@ export const LEVELS_HERE: Readonly<Record<string, Level>> = {
   },
 };
 
-/** Of the top where no level is named; none for a level of the contract that is not supported. */
+/** Loads the top-level commands if `level` is undefined. An unsupported level has no commands. */
 export async function loadLevel(level: string | undefined): Promise<Commands> {
   if (level === undefined) return (await import("./status.js")).TOP_LEVEL;
   return (await LEVELS_HERE[level]?.load()) ?? {};

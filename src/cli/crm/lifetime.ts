@@ -1,15 +1,18 @@
-/** How long a pin holds, as it is typed: an ISO 8601 duration (`PT10M`, `P1D`), a date-time, or a time as in `1h`. */
+/**
+ * Parses the lifetime of a move or ban: an ISO 8601 duration (`PT10M`, `P1D`), a date and time, or a duration such as
+ * `1h`.
+ */
 import { parseDuration } from "../../core/model/duration.js";
 
 const DURATION = /^P(?:(\d+)Y)?(?:(\d+)M)?(?:(\d+)W)?(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$/;
 const DATE = /^\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d)?(Z|[+-]\d\d:?\d\d)?)?$/;
 
-/** Whether it looks like one, so that a node's name is never taken for it. */
+/** Whether a positional argument looks like a lifetime rather than a node name. */
 export function isLifetime(word: string): boolean {
   return /^P[\dT]/.test(word) || /^\d{4}-\d\d-\d\d/.test(word);
 }
 
-/** The end, ISO 8601 in UTC to the second; undefined when it cannot be read or is over already. `now`: wall clock. */
+/** Returns the expiry time as ISO 8601 in UTC, or undefined if it is invalid or in the past. `now` is in epoch ms. */
 export function endOfLifetime(word: string, now: number): string | undefined {
   const end = endOfDuration(word, now) ?? endOfDate(word) ?? endOfPlainTime(word, now);
   if (end === undefined || !(end > now) || end > Date.UTC(9999, 11, 31)) return undefined;
@@ -27,7 +30,7 @@ function endOfDuration(word: string, now: number): number | undefined {
   return end.getTime() + ((hours * 60 + minutes) * 60 + seconds) * 1000;
 }
 
-/** Without a zone it is local time, as everybody types it. */
+/** A date without a time zone is in local time. */
 function endOfDate(word: string): number | undefined {
   const end = DATE.test(word) ? Date.parse(word.includes(":") ? word : `${word}T00:00`) : Number.NaN;
   return Number.isNaN(end) ? undefined : end;

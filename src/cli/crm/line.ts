@@ -1,7 +1,8 @@
 /**
- * One line of words, carried out: the one that is typed behind `crm`, and each that is typed in the shell.
+ * Runs one command line, given either as the arguments of `crm` or in the shell.
  *
- * Changes of the configuration are committed with their line; at the level `configure` of the shell they wait for `commit`.
+ * Configuration changes are committed after each line, except at the shell's `configure` level, where they wait for
+ * `commit`.
  */
 import { asCommandError, errorLines } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -22,19 +23,19 @@ import { preference } from "./preferences.js";
 import { shownLine } from "./typed-line.js";
 
 export interface Place {
-  /** Where the line was typed; none at the top. */
+  /** The current level, or undefined at the top. */
   readonly level?: string;
-  /** Options that hold for every line. */
+  /** The options that apply to every line. */
   readonly options: GivenOptions;
 }
 
 export type Outcome =
   | { readonly kind: "done"; readonly exitCode: number }
-  /** To that level, or to the top. */
+  /** Enters a level, or the top level. */
   | { readonly kind: "go"; readonly level?: string }
   | { readonly kind: "leave" };
 
-/** What goes wrong is said, and is the exit code. */
+/** Never throws: an error is printed and becomes the exit code. */
 export async function runLine(words: readonly string[], place: Place, session: Session): Promise<Outcome> {
   let at = place.level ?? "crm";
   try {
@@ -46,7 +47,7 @@ export async function runLine(words: readonly string[], place: Place, session: S
   }
 }
 
-/** Answers with the exit code that belongs to it. */
+/** Prints an error as `ERROR: AT: message` and returns its exit code. */
 export function complain(error: unknown, at: string, terminal: Terminal): number {
   const known = asCommandError(error);
   for (const line of errorLines(known)) terminal.complain(`ERROR: ${at}: ${line}`);
@@ -82,7 +83,7 @@ async function runCommand(
     return ExitCode.ok;
   }
   session.begin(effectiveOptions(bothSides(place.options, parsed.common)));
-  // Where every program looks for it.
+  // Child processes and `configure edit` find the editor in VISUAL.
   process.env.VISUAL = preference("editor") || process.env.VISUAL || "";
   const line = session.options.comment ?? shownLine([fullName, ...rest]);
   const call = { words: parsed.words, line, options: parsed.own, session };
@@ -99,7 +100,7 @@ export async function waitIfAsked(session: Session): Promise<void> {
     await (await import("../operations/wait-idle.js")).waitUntilSettled(session);
 }
 
-/** What is refused is not kept: there is no level at which it could be mended. */
+/** Discards the changes on failure, because outside the `configure` level they cannot be corrected. */
 async function runAndCommit(run: () => Promise<number>, session: Session): Promise<number> {
   try {
     const exitCode = await run();

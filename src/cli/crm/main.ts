@@ -1,4 +1,4 @@
-/** `crm`: carries out the line that was typed behind it, or opens the shell where there is none. */
+/** The entry point of `crm`: runs the command given as arguments, or opens the shell if there is none. */
 
 import { ExitCode } from "../common/exit-codes.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";
@@ -8,7 +8,7 @@ import { effectiveOptions, type GivenOptions, parseGlobalLine } from "./command-
 import { loadCommand } from "./levels.js";
 import { complain, runLine } from "./line.js";
 
-/** The process's exit code. */
+/** Returns the exit code of the process. */
 export async function crm(argv: readonly string[]): Promise<number> {
   const terminal = processTerminal();
   try {

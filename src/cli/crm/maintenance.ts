@@ -1,4 +1,4 @@
-/** `crm maintenance`: the cluster, or one resource, is left as it is while somebody works on it. */
+/** `crm maintenance`: suspends management of the whole cluster or of one resource. */
 import { nearestName } from "../../core/model/nearest-name.js";
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -32,7 +32,7 @@ async function action({ words, session }: Call): Promise<number> {
   return way === undefined ? exitCode : Math.max(exitCode, await actionElsewhere(resource, operation, session));
 }
 
-/** On the other nodes, one after the other. */
+/** Runs the action on each of the other nodes in turn, over SSH. */
 async function actionElsewhere(resource: string, operation: string, session: Session): Promise<number> {
   const { linesOf, meantNodes, onEach, quoted, runOn } = await import("./cluster/ssh.js");
   const force = session.options.force ? "--force " : "";

@@ -1,4 +1,6 @@
-/** Words of commands as changes of the layout: nodes, their addresses and votes, quorum options. */
+/**
+ * Parses command arguments into changes of the membership configuration: nodes, addresses, votes and quorum options.
+ */
 import type { Values } from "../../core/cib/configuration.js";
 import { QUORUM_OPTION_NAMES, QUORUM_OPTIONS, UNSUPPORTED_OPTIONS } from "../../core/cib/quorum-options.js";
 import { nearestName } from "../../core/model/nearest-name.js";
@@ -27,7 +29,7 @@ export function wholeNumber(what: string, text: string): number {
   throw usageError(`${what} must be a whole number, not '${text}'`);
 }
 
-/** `NAME VALUE [NAME VALUE...]` or `NAME=VALUE...`. A value of several words, such as a list of nodes, is quoted. */
+/** Parses `NAME VALUE [NAME VALUE...]` or `NAME=VALUE...`. A value with spaces must be a single argument. */
 export function quorumSettings(words: readonly string[]): Values {
   if (words.length === 0) throw usageError("nothing to set: set NAME VALUE");
   const values: Record<string, string> = {};

@@ -1,4 +1,6 @@
-/** What a cluster knows of a node that is said to be off: shown before anybody confirms it. */
+/**
+ * Shows the last known state of a node, so that the administrator can review it before confirming that the node is off.
+ */
 import type { NodeName } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { DEFAULT_DISPLAY, withFencingLevel } from "../../status/display-options.js";

@@ -1,4 +1,4 @@
-/** A stopped node is taken out of the cluster, after asking: `crm node delete`, `crm cluster remove`. */
+/** `crm node delete` and `crm cluster remove`: remove a stopped node from the cluster. */
 
 import { ExitCode } from "../common/exit-codes.js";
 import { knownNode } from "../operations/object-names.js";
@@ -6,7 +6,7 @@ import { waitForRotation } from "./cluster/rotate-key.js";
 import type { Call } from "./command.js";
 import { membershipChangeRequest } from "./membership-requests.js";
 
-/** `--force` also drops what names the node in the configuration, and takes a lost node to be off. */
+/** With `--force`, also deletes the configuration that refers to the node, and assumes that a lost node is off. */
 export async function removeNode({ session, line }: Pick<Call, "session" | "line">, name: string): Promise<number> {
   const node = knownNode(await session.state(), name);
   if (!(await session.confirm(`Do you want to remove ${node} from the cluster`))) {

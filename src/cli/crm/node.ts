@@ -1,4 +1,4 @@
-/** `crm node`: nodes in and out of service, and what is said about them. */
+/** `crm node`: standby, maintenance, fencing and attributes of nodes. */
 
 import type { Values } from "../../core/cib/configuration.js";
 import { allResources } from "../../core/cib/configuration.js";
@@ -110,7 +110,7 @@ export const NODE: Commands = {
   },
 };
 
-/** `[--all | NODE...] [reboot|forever]`; without a node the one on which the command is typed. */
+/** Parses `[--all | NODE...] [reboot|forever]`. The default is the local node. */
 export function readNodes(words: readonly string[], all: boolean, state: ClusterState) {
   const last = words.at(-1);
   const lifetime = last === "reboot" || last === "forever" ? last : undefined;
@@ -139,7 +139,7 @@ async function ready({ words, session, line }: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-/** Options of resources that keep the cluster's hands off them, whatever holds for their nodes. */
+/** Finds the meta-attributes that keep a resource unmanaged regardless of its node's maintenance mode. */
 export function ownFlags(state: ClusterState): { readonly id: string; readonly name: string }[] {
   return allResources(state.revision.configuration).flatMap(({ id, meta }) => [
     ...(parseBoolean(meta["is-managed"] ?? "") === false ? [{ id, name: "is-managed" }] : []),
@@ -171,7 +171,7 @@ function declined(session: Session): number {
   return ExitCode.error;
 }
 
-/** `lb1(1): member` and its permanent attributes. */
+/** Formats a node as `lb1(1): member`, followed by its permanent attributes. */
 export function nodeDescription(node: NodeName, state: ClusterState): string[] {
   const status = state.status.nodes[node]?.state;
   const offline = status === "member" ? "" : "(offline)";

@@ -1,4 +1,4 @@
-/** `crm options`: what this operator prefers. What is set is kept at once, for the next runs, too. */
+/** `crm options`: shows and sets the user's preferences. Changes are saved immediately. */
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Command, Commands } from "./command.js";

@@ -1,4 +1,4 @@
-/** `RSC [NODE] [LIFETIME] [force]`, as `move` and `ban` take it: the words behind RSC may stand in any order. */
+/** Parses the arguments of `move` and `ban`: `RSC [NODE] [LIFETIME] [force]`, in any order after RSC. */
 
 import type { NodeName } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -10,7 +10,7 @@ import { endOfLifetime, isLifetime } from "./lifetime.js";
 export interface PlacementWords {
   readonly resource: string;
   readonly node?: NodeName;
-  /** ISO 8601. */
+  /** The expiry time in ISO 8601. */
   readonly until?: string;
   readonly force: boolean;
 }
@@ -34,7 +34,7 @@ export function readEnd(word: string, now: number): string {
   throw usageError(`'${word}' is no lifetime that ends in the future: use PT10M, P1D, 1h or 2026-12-24T18:00`);
 }
 
-/** The one node that is meant when none is named. */
+/** The node on which the resource is active. Throws CommandError unless there is exactly one. */
 export function onlyPlace(resource: string, state: ClusterState, now: number): NodeName {
   const [place, ...more] = placesOf(resource, state, now);
   if (place === undefined) throw usageError(`${resource} is not running anywhere: name a node`);

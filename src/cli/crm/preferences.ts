@@ -1,8 +1,8 @@
 /**
- * What an operator prefers: kept in ~/.config/quorate/crm.conf (`crm options`), and for one run given with `-o NAME=VALUE`.
+ * The user's preferences, stored in ~/.config/quorate/crm.conf by `crm options` or given for one run with `-o
+ * NAME=VALUE`.
  *
- * The file is small and read at each start. A line in it that this version cannot read is as if it were not there: what somebody prefers
- * must not stand between him and his cluster.
+ * Invalid lines in the file are ignored, so that a bad preference never blocks access to the cluster.
  */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
@@ -42,19 +42,19 @@ export function preference(name: PreferenceName): string {
   return forThisRun[name] ?? kept[name] ?? PREFERENCES.find((each) => each.name === name)?.byDefault ?? "";
 }
 
-/** `settings`: each as in `wait=yes`. */
+/** Overrides preferences for this run. Each setting is `NAME=VALUE`. */
 export function givePreferences(settings: readonly string[]): void {
   forThisRun = Object.fromEntries(settings.map(readSetting));
 }
 
-/** From now on, and for the next runs. */
+/** Sets a preference (`NAME=VALUE`) and saves it. */
 export function keepPreference(setting: string): void {
   const [name, value] = readSetting(setting);
   delete forThisRun[name];
   keep({ ...readKept(), [name]: value });
 }
 
-/** What was given for this run is kept for the next ones, too. */
+/** Saves the overrides of this run. */
 export function keepGiven(): void {
   keep({ ...readKept(), ...forThisRun });
 }
@@ -65,7 +65,7 @@ export function forgetPreferences(): void {
   rmSync(file(), { force: true });
 }
 
-/** Throws CommandError. The names of crmsh's own file are known, too: `core.wait`. */
+/** Parses `NAME=VALUE`, also accepting crmsh's `core.` prefix. Throws CommandError if it is invalid. */
 function readSetting(setting: string): [name: PreferenceName, value: string] {
   const [, typed = "", value = ""] = /^(?:core\.)?([^=]*)=(.*)$/s.exec(setting) ?? [];
   const option = PREFERENCES.find(({ name }) => name === typed);
@@ -87,7 +87,7 @@ function readKept(): Values {
   try {
     return Object.fromEntries(readFileSync(file(), "utf8").split("\n").flatMap(readLine));
   } catch {
-    // There is none yet, or it is not for us.
+    // The file is missing or unreadable.
     return {};
   }
 }

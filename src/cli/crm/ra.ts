@@ -1,4 +1,4 @@
-/** `crm ra`: the agents that are installed on this node, and how they describe themselves. */
+/** `crm ra`: lists, describes and validates the resource agents installed on this node. */
 import type { AgentMetadata, AgentParameter } from "../../agents/metadata.js";
 import { type AgentClass, type AgentName, formatAgent, parseAgent, type Values } from "../../core/cib/configuration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
@@ -73,7 +73,7 @@ async function list({ words, session }: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-/** As it is named in a configuration; else whichever is so called. */
+/** Resolves an agent name as the configuration does. A bare type may also match an agent of any class or provider. */
 async function installedAgent(text: string): Promise<AgentName> {
   const { installedAgents, isInstalled } = await files();
   const agent = parseAgent(text);
@@ -91,7 +91,7 @@ async function installedAgent(text: string): Promise<AgentName> {
   );
 }
 
-// ---- a description, as people read it ----
+// ---- info ----
 
 export function agentLines(agent: AgentName, metadata: AgentMetadata): string[] {
   const { shortDescription, longDescription, parameters, actions } = metadata;
@@ -110,7 +110,7 @@ export function agentLines(agent: AgentName, metadata: AgentMetadata): string[] 
   ];
 }
 
-/** Of interest to the cluster alone. */
+/** Actions that are never configured as operations. */
 const SELF_DESCRIPTION = ["meta-data", "validate-all", "metadata"];
 
 function parameterLines({
@@ -143,7 +143,7 @@ function wrapped(text: string, indent: string): string[] {
   return lines;
 }
 
-// ---- an agent's own judgement ----
+// ---- validate ----
 
 const VALIDATION_LIMIT_MS = 60_000;
 
@@ -152,7 +152,7 @@ async function validate({ words, session }: Call): Promise<number> {
   return askAgent(await installedAgent(name), readParameters(pairs), session);
 }
 
-/** Whether it could run so on this node. */
+/** Runs the agent's validate-all action on this node. Throws CommandError with the agent's exit code if it fails. */
 export async function askAgent(agent: AgentName, parameters: Values, session: Session): Promise<number> {
   if (agent.class !== "ocf")
     throw usageError(`agents of class ${agent.class} cannot judge parameters: only those of ocf`);

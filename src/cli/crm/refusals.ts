@@ -1,7 +1,4 @@
-/**
- * What operators know from other tools and Quorate does not do: each with what serves instead. Looked at only for a command that is not
- * there, so whatever comes later needs no change here.
- */
+/** Error messages for the crmsh commands that Quorate does not support, each with an alternative. */
 import { CommandError, notSupported, SITES } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { commandName } from "./command.js";
@@ -9,7 +6,7 @@ import { commandName } from "./command.js";
 const EXAMPLES = "take a file of examples/ and load it: crm configure load update FILE";
 const SAME_EVERYWHERE = "every node has the same configuration by itself, there is nothing to copy or to compare";
 
-/** By level, or by level and command. */
+/** Keyed by level, or by level and command. */
 const INSTEAD: Readonly<Record<string, string>> = {
   site: SITES,
   script: EXAMPLES,

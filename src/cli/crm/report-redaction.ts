@@ -1,4 +1,7 @@
-/** A report leaves the cluster, so it has the public configuration only, and no hidden value in any of its texts. */
+/**
+ * Redacts a report before it leaves the cluster: only the public configuration is included, and hidden values are
+ * masked in all text.
+ */
 import { type Projection, PUBLIC } from "../../core/access/projection.js";
 import { valueMask } from "../../core/access/secret-text.js";
 import { allResources } from "../../core/cib/configuration.js";

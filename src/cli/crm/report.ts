@@ -1,9 +1,9 @@
 /**
- * `crm report`: what somebody needs who looks for a cause later or elsewhere, in one archive.
+ * `crm report`: collects diagnostic data in one archive.
  *
- * Most of it is what our own commands print, each in a file. Journal, configuration and status are the same on every node, so one
- * report tells of the whole cluster; only the daemon's log is this node's. Values are redacted (report-redaction.ts). A part that cannot be had
- * says so in its file: a report is wanted most where something is broken.
+ * Most files hold the output of a `crm` command. The journal, configuration and status are replicated, so one report
+ * covers the whole cluster; only the daemon's log is local. Values are redacted (report-redaction.ts). If an item
+ * cannot be collected, its file holds the error, because reports are needed most when something is broken.
  */
 
 import { spawnSync } from "node:child_process";
@@ -22,13 +22,13 @@ import { runLine } from "./line.js";
 import { reportProjection } from "./report-redaction.js";
 import { secretMask } from "./secret-mask.js";
 
-/** Local time, as our commands and journalctl read it. */
+/** A time range in local time, in a format that both `crm history` and journalctl accept. */
 interface Window {
   readonly from: string;
   readonly to: string;
 }
 
-/** File by file: its name, and what is in it. */
+/** Maps file names to their contents. */
 type Parts = Readonly<Record<string, string>>;
 
 const OTHER_NODES = "all but the daemon's log is the same on every node; for that run `crm report` there";
@@ -86,12 +86,12 @@ function readWindow({ from = "12h", to = "now" }: Call["options"]): Window {
   return { from: localTime(since), to: localTime(until + 1000) };
 }
 
-/** `2026-11-21T09:28:33`. */
+/** Formats local time as `2026-11-21T09:28:33`. */
 function localTime(time: number): string {
   return new Date(time - new Date(time).getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
 }
 
-// ---- what our own commands say ----
+// ---- output of crm commands ----
 
 function commandsOf({ from, to }: Window): Parts {
   const journal = `history log --from ${from} --to ${to}`;
@@ -118,7 +118,7 @@ async function saidByCommands(window: Window, projection: Projection): Promise<P
   return said;
 }
 
-/** Complaints are part of it. Nobody is asked anything. */
+/** Runs a command without prompts and returns its output, including errors. */
 async function output(line: string, projection: Projection): Promise<string> {
   const lines: string[] = [];
   const write = (text: string) => void lines.push(text);
@@ -134,7 +134,7 @@ async function output(line: string, projection: Projection): Promise<string> {
   return `${lines.join("\n")}\n`;
 }
 
-/** For `crm -H`. */
+/** The journal in the form that `crm -H` reads. */
 async function journalOf(session: Session, projection: Projection): Promise<string> {
   try {
     return JSON.stringify(projectJournal(await session.journal(), projection));
@@ -143,7 +143,7 @@ async function journalOf(session: Session, projection: Projection): Promise<stri
   }
 }
 
-// ---- this node ----
+// ---- local information ----
 
 async function versions(): Promise<string> {
   return [
@@ -175,7 +175,7 @@ function readOther(file: string): string {
   }
 }
 
-/** Readable by its owner alone, as the files in it. */
+/** Archives the directory and removes it. The archive is readable by its owner only. */
 function pack(folder: string, archive: string): void {
   // Created exclusively, because tar would follow a link that another user has planted.
   const file = openSync(archive, "wx", 0o600);

@@ -1,10 +1,4 @@
-/**
- * Parameters, meta-attributes and capacities of a resource, one at a time: `crm resource param|meta|utilization`, and `crm_resource -g`,
- * `-p` and `-d`.
- *
- * What is shown is what holds now: with what comes from templates, groups and defaults, and with rules evaluated. A meta-attribute of what is
- * cloned is set on the clone, as the field's tools do.
- */
+/** `crm resource param`, `meta` and `utilization`: show, set or delete one value of a resource. */
 
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";

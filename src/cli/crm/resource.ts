@@ -1,4 +1,4 @@
-/** `crm resource`: what runs, and where. */
+/** `crm resource`: starts, stops, moves and inspects resources. */
 
 import { allResources, type Resource } from "../../core/cib/configuration.js";
 import type { Edit } from "../../core/cib/edits.js";
@@ -166,7 +166,7 @@ async function status({ words, session }: Call): Promise<number> {
 const TARGET_ROLE = "target-role";
 const IS_MANAGED = "is-managed";
 
-/** Set on the clone, whichever of the clone and what it copies was named. */
+/** Sets target-role on the clone, even if its child was named. */
 async function setRole(call: Call, role: "Promoted" | "Unpromoted"): Promise<number> {
   const state = await call.session.state();
   const words = call.words.map((word) => promotableClone(state, knownResource(state, word)));
@@ -211,7 +211,7 @@ function editRequest(edit: Edit, comment: string): Request {
   return { kind: "edit", edit, comment };
 }
 
-/** Below a group or clone, what says otherwise for itself: it would not follow. */
+/** The descendants of a group or clone that override `option` with a different value. */
 export function contraryChildren(state: ClusterState, id: string, option: string, value: string): string[] {
   const configuration = state.revision.configuration;
   const resource = allResources(configuration).find((candidate) => candidate.id === id);
@@ -259,7 +259,10 @@ async function move({ words, options, session, line }: Call): Promise<number> {
   return ExitCode.ok;
 }
 
-/** Without --pin or a lifetime it goes once. Without a node it leaves the one where it is. */
+/**
+ * Returns a location constraint if --pin, --promoted or a lifetime is given, and a one-shot move otherwise. Without a
+ * node, the resource moves off its current node.
+ */
 export function readMove(
   words: readonly string[],
   options: Readonly<Record<string, unknown>>,

@@ -1,4 +1,4 @@
-/** `crm resource restart`: asks for it, and tells what happens until it has. */
+/** `crm resource restart`: requests a restart and reports its progress until it has finished. */
 import { allResources, primitivesOf } from "../../core/cib/configuration.js";
 import type { OperationRecord } from "../../core/cib/status.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
@@ -30,7 +30,7 @@ function restartUnderWay(id: string, state: ClusterState): string | undefined {
   return wished ? `restart ${id}` : undefined;
 }
 
-/** The starts and stops of a resource's primitives that are new since it was made, each told once. */
+/** Tracks the starts and stops of a resource's primitives since construction, and reports each one once. */
 export class Progress {
   private readonly ids: ReadonlySet<string>;
   private readonly told = new Set<string>();

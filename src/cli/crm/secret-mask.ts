@@ -1,11 +1,11 @@
 /**
- * Takes the values of secrets out of any text, whoever wrote it: `passwd=...`, `password: ...` (YAML, JSON), `name="passwd" value="..."`
- * (XML). What our own commands print has them masked already; a log may not.
+ * Masks secret values in arbitrary text such as logs: `passwd=...`, `password: ...` (YAML, JSON) and `name="passwd"
+ * value="..."` (XML).
  */
 import { OBSCURED } from "../../core/cib/secrets.js";
 import { usageError } from "../common/command-error.js";
 
-/** `names`: of more secrets than passwords; `*` or `.*` stands for any letters. */
+/** Returns a function that masks `passw*` and `names`. In a name, `*` or `.*` matches any characters. */
 export function secretMask(names: readonly string[]): (text: string) => string {
   const name = ["passw*", ...names].map(expression).join("|");
   const between = String.raw`"?\s*[=:]\s*|"\s+value=`;
@@ -13,11 +13,11 @@ export function secretMask(names: readonly string[]): (text: string) => string {
   return (text) => text.replace(secret, (...match) => masked(match.at(-1)));
 }
 
-/** Also as it stands within a JSON text: `\"a b\"`. */
+/** A quoted value, including one with escaped quotes inside a JSON string: `\"a b\"`. */
 const QUOTED = String.raw`(?<quote>\\?["'])(?:(?!\k<quote>)(?:\\.|[^\\])){0,4096}\k<quote>`;
 const BARE = String.raw`[^\s,;"'\\]+`;
 
-/** Quoted as it was, so that JSON stays JSON. */
+/** Keeps the quotes, so that JSON stays valid. */
 function masked({ head = "", quote = "" }: Readonly<Record<string, string | undefined>>): string {
   return `${head}${quote}${OBSCURED}${quote}`;
 }

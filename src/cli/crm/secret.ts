@@ -1,6 +1,6 @@
 /**
- * `crm resource secret`: parameters whose values are not in the configuration (core/cib/secret-values.ts). The value may be `-`: then it is the
- * first line of standard input, and no list of processes has shown it.
+ * `crm resource secret`: manages parameters that are stored outside the configuration (core/cib/secret-values.ts). The
+ * value `-` reads the first line of standard input, which keeps the secret out of the process list.
  */
 import { SECRET_CHANGES, secretNames, secretOf } from "../../core/cib/secret-values.js";
 import { OBSCURED } from "../../core/cib/secrets.js";

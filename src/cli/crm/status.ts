@@ -1,4 +1,4 @@
-/** `crm status`: what `crm_mon -1` shows, asked for by words. */
+/** The top-level commands of `crm`. `crm status` shows the same as `crm_mon -1`, with keywords instead of options. */
 
 import {
   DEFAULT_DISPLAY,
@@ -30,14 +30,14 @@ const WORDS: ReadonlyMap<string, Change> = new Map<string, Change>([
   ["quiet", (options) => withoutSections(options, SUMMARY)],
 ]);
 
-/** Instead of text. */
+/** The output formats other than text. */
 const FORMS: ReadonlyMap<string, StatusForm> = new Map<string, StatusForm>([
   ["simple", "simple"],
   ["html", "html"],
   ["xml", "xml"],
 ]);
 
-/** All that its parts (`-n -r -f -t`) show together; there are no tickets to show. */
+/** Equivalent to `crm_mon -nrft`. crmsh also adds tickets, which are not supported. */
 function full(options: DisplayOptions): DisplayOptions {
   const shown = withSections(options, ["failcounts", "operations"]);
   return { ...shown, groupByNode: true, inactive: true, timing: true };
@@ -74,7 +74,7 @@ function readWord(word: string): Change | StatusForm {
 
 async function status({ words, session }: Call): Promise<number> {
   const request = { ...readStatusWords(words), colour: session.options.colour };
-  // The daemon answers while the display is loaded.
+  // Load the renderer while waiting for the daemon.
   const [state, { statusOutput }] = await Promise.all([session.state(), import("../../status/render.js")]);
   const output = statusOutput(state, Date.now(), request);
   session.print(output.lines);

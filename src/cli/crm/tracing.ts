@@ -1,8 +1,9 @@
 /**
- * `crm resource trace RSC [OP [INTERVAL] [LOGDIR]]` and `untrace`: from the next run on, what the agent was given and did is in a file.
+ * `crm resource trace RSC [OP [INTERVAL] [LOGDIR]]` and `untrace`: record the environment and execution of a resource's
+ * agent in files.
  *
- * It is written in the configuration, so that it holds on every node and until it is taken back; nothing is restarted for it. A group or a
- * clone means all primitives in it.
+ * The setting is a meta-attribute, so it applies on every node until it is removed, and restarts nothing. For a group
+ * or clone, it applies to all primitives inside.
  */
 import { allResources, type Primitive, type Values } from "../../core/cib/configuration.js";
 import { plainOptions } from "../../core/cib/plain-values.js";
@@ -95,7 +96,7 @@ function primitivesOf(state: ClusterState, id: string): readonly Primitive[] {
   return allResources({ ...configuration, resources: found }).filter((resource) => resource.kind === "primitive");
 }
 
-/** A monitor every 0 s is a probe. */
+/** Returns the name of the traced run. A monitor with interval 0 is a probe. */
 function readRun(
   primitive: Primitive,
   state: ClusterState,

@@ -1,10 +1,7 @@
-/**
- * The words of a command as one line again: as crm text, for its parser, and as it was typed, for the history.
- *
- * The operator's shell has taken the quotes away, so a word that would fall apart gets new ones; `ip=` and keywords stay bare.
- */
+/** Joins command arguments back into a line, either for the crm syntax parser or for the configuration history. */
 import { isSecretName, OBSCURED } from "../../core/cib/secrets.js";
 
+/** Restores the quotes that the user's shell removed. In `name=value`, only the value is quoted. */
 export function crmLine(words: readonly string[]): string {
   return words.map(quotedAgain).join(" ");
 }
@@ -15,12 +12,14 @@ function quotedAgain(word: string): string {
   return `${name}"${value.replace(/["\\]/g, "\\$&")}"`;
 }
 
-/** Everybody who may read the configuration reads its history: passwords are not shown there either. */
+/** Masks passwords, because everyone who can read the configuration can read its history. */
 export function shownLine(words: readonly string[]): string {
   return words.map((word, index) => (isSecretValue(words[index - 1]) ? OBSCURED : withoutSecret(word))).join(" ");
 }
 
-/** `resource param fence-lb1 set password XYZ`, `configure set fence-lb1.password XYZ`. */
+/**
+ * Whether the previous word names a secret, as in `param fence-lb1 set password XYZ` or `set fence-lb1.password XYZ`.
+ */
 function isSecretValue(before = ""): boolean {
   return isSecretName(before.split(".").at(-1) ?? "") && !before.includes("=");
 }

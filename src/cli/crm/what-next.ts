@@ -1,6 +1,6 @@
 /**
- * `crm verify` and `crm simulate`: what the cluster would do next, as it is or after something has happened to a node. The scheduler that
- * decides answers, with its reasons; nothing is touched.
+ * `crm verify` and `crm simulate`: show what the cluster would do next, now or after simulated node events. Both run
+ * the scheduler locally and change nothing.
  */
 
 import type { Run } from "../../core/scheduler/explain/context.js";
@@ -12,7 +12,7 @@ import { knownNode } from "../operations/object-names.js";
 import type { Call } from "./command.js";
 import { agentIssues } from "./configuration-reader.js";
 
-/** Exit code 1 where there is anything to complain of. */
+/** Exits with 1 if there are any errors or warnings. */
 export async function verify({ words, session }: Call): Promise<number> {
   if (words[0] !== undefined && words[0] !== "scores") throw usageError(`too much: '${words[0]}'; expected [scores]`);
   const state = await session.state();
