@@ -18,29 +18,29 @@ import { changeLines } from "./configure/change-lines.js";
 export const CIB: Commands = {
   new: {
     arguments: "<name> [how...]",
-    summary: "copy the configuration into a shadow: NAME [empty] [withstatus] [force]",
+    summary: "Create a shadow CIB from the live configuration. Syntax: NAME [empty] [withstatus] [force]",
     run: create,
   },
-  use: { arguments: "[name]", summary: "in the shell: go on with a shadow, or with the running cluster", run: use },
-  diff: { arguments: "[name]", summary: "what a shadow would change", run: diff },
-  commit: { arguments: "[name]", summary: "bring a shadow into force", run: commit },
-  reset: { arguments: "<name>", summary: "copy the configuration into it again", run: reset },
-  delete: { arguments: "<name>", summary: "remove a shadow", run: remove },
+  use: { arguments: "[name]", summary: "Switch the shell to a shadow CIB or, without a name, back to the live cluster.", run: use },
+  diff: { arguments: "[name]", summary: "Compare a shadow CIB with the live configuration.", run: diff },
+  commit: { arguments: "[name]", summary: "Apply a shadow CIB to the cluster.", run: commit },
+  reset: { arguments: "<name>", summary: "Overwrite a shadow CIB with the live configuration.", run: reset },
+  delete: { arguments: "<name>", summary: "Delete a shadow CIB.", run: remove },
   list: {
     arguments: "",
-    summary: "all shadows",
+    summary: "List the shadow CIBs.",
     run: async ({ session }) => {
       session.print(await shadowNames());
       return ExitCode.ok;
     },
   },
-  import: { arguments: "<file> [name]", summary: "make a shadow of a CIB, of crm lines or of YAML", run: importFile },
+  import: { arguments: "<file> [name]", summary: "Create a shadow CIB from a file in CIB XML, crm syntax or YAML.", run: importFile },
 };
 
 async function create({ words, session }: Call): Promise<number> {
   const [name = "", ...how] = words;
   const unknown = how.find((word) => !["empty", "force", "withstatus"].includes(word));
-  if (unknown !== undefined) throw usageError(`unknown word '${unknown}': use empty, withstatus or force`);
+  if (unknown !== undefined) throw usageError(`unknown argument '${unknown}': use empty, withstatus or force`);
   await checkFree(name, session, how.includes("force"));
   const live = await session.liveState();
   const { configuration } = live.revision;
@@ -56,7 +56,7 @@ async function create({ words, session }: Call): Promise<number> {
 
 async function checkFree(name: string, { options }: Session, force: boolean): Promise<void> {
   if (force || options.force || !(await shadowNames()).includes(name)) return;
-  throw new CommandError(ExitCode.alreadySo, `the shadow ${name} exists already; add force to begin it anew`);
+  throw new CommandError(ExitCode.alreadySo, `shadow CIB ${name} already exists; add --force to overwrite it`);
 }
 
 async function use({ words, session }: Call): Promise<number> {
@@ -68,13 +68,13 @@ async function use({ words, session }: Call): Promise<number> {
 
 /** Refuses to switch while there are pending changes, because they belong to the current CIB. */
 function goOnWith(name: string | undefined, session: Session): void {
-  if (session.draft.isChanged) throw usageError("there are changes pending: `commit` or `refresh` them first");
+  if (session.draft.isChanged) throw usageError("there are pending changes; run `commit` or `refresh` at the configure level first");
   session.shadow = name;
 }
 
 function meant({ words, session }: Call): Shadow {
   const name = words[0] ?? session.shadow;
-  if (name === undefined) throw usageError("which shadow? `crm cib list` names them");
+  if (name === undefined) throw usageError("specify a shadow CIB; see `crm cib list`");
   return new Shadow(name);
 }
 
@@ -94,14 +94,14 @@ async function commit(call: Call): Promise<number> {
   const now = live.revision.version;
   if (isDeepStrictEqual(configuration, live.revision.configuration)) {
     await session.requestLive(confirmation(live));
-    session.info(`the cluster's configuration is like ${shadow.name} already: nothing was changed`);
+    session.info(`the live configuration already matches ${shadow.name}; nothing was changed`);
     return ExitCode.ok;
   }
   if (formatVersion(version) !== formatVersion(now) && !session.options.force) {
-    const why = `${shadow.name} was made from ${formatVersion(version)}, and the configuration is ${formatVersion(now)} now`;
+    const why = `${shadow.name} is based on version ${formatVersion(version)}, but the live configuration is now ${formatVersion(now)}`;
     throw new CommandError(
       ExitCode.older,
-      `${why}: look at \`crm cib diff ${shadow.name}\`, and add --force to mean it`,
+      `${why}; review \`crm cib diff ${shadow.name}\`, then add --force to overwrite the newer changes`,
     );
   }
   await session.requestLive({ kind: "replace-configuration", configuration, base: now, comment: line });

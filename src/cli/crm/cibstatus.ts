@@ -16,21 +16,21 @@ import type { Call, Commands } from "./command.js";
 import { onlyPlace } from "./placement-words.js";
 
 export const CIBSTATUS: Commands = {
-  node: { arguments: "<node> <state>", summary: "as if it were online, offline (left) or unclean (lost)", run: node },
+  node: { arguments: "<node> <state>", summary: "Simulate a node state: online, offline (clean shutdown) or unclean (lost).", run: node },
   op: {
     arguments: "<operation> <rsc> <result> [status] [node]",
-    summary: "as if an operation had ended so: a number, or not_running, generic...",
+    summary: "Simulate an operation result: an OCF exit code, or a name such as not_running or generic.",
     run: operation,
   },
   ticket: {
     arguments: "<ticket> <what>",
-    summary: "as if a ticket were granted: grant, revoke, standby, activate; only a CIB of Pacemaker's asks for one",
+    summary: "Simulate a ticket change: grant, revoke, standby or activate. Tickets occur only in Pacemaker CIBs.",
     run: ticket,
   },
-  quorum: { arguments: "<bool>", summary: "with or without quorum", run: quorum },
+  quorum: { arguments: "<bool>", summary: "Simulate having or losing quorum.", run: quorum },
   show: {
     arguments: "",
-    summary: "what is taken as given",
+    summary: "List the simulated events.",
     run: async ({ session }) => {
       session.print(session.whatIf.map((flag) => flag.replace("--", "").replace("=", " ")));
       return ExitCode.ok;
@@ -38,7 +38,7 @@ export const CIBSTATUS: Commands = {
   },
   origin: {
     arguments: "",
-    summary: "where the status comes from",
+    summary: "Show where the status comes from: a file or `live`.",
     run: async ({ session }) => {
       session.print([session.statusFile ?? "live"]);
       return ExitCode.ok;
@@ -46,21 +46,21 @@ export const CIBSTATUS: Commands = {
   },
   load: {
     arguments: "<source>",
-    summary: "take the status out of a file (a CIB); live: as it is, and nothing else taken as given",
+    summary: "Load the status from a CIB file, or from the cluster (`live`), and clear the simulated events.",
     run: load,
   },
-  save: { arguments: "<file>", summary: "write the status, with all that is taken as given, into a CIB", run: save },
-  run: { arguments: "", summary: "what the cluster would do then", run: (call) => simulate(call, "--run") },
+  save: { arguments: "<file>", summary: "Save the status, including the simulated events, to a CIB file.", run: save },
+  run: { arguments: "", summary: "Show the actions that the cluster would take.", run: (call) => simulate(call, "--run") },
   simulate: {
     arguments: "",
-    summary: "the same, carried out in a simulation",
+    summary: "Show the actions that the cluster would take, and the resulting status.",
     run: (call) => simulate(call, "--simulate"),
   },
 };
 
 function given(session: Session, flag: string): number {
   session.whatIf = [...session.whatIf, flag];
-  session.info("taken as given as long as this shell lasts: `run` and `simulate` show what would follow");
+  session.info("recorded for this shell session; use `run` or `simulate` to see the effect");
   return ExitCode.ok;
 }
 
@@ -97,7 +97,7 @@ async function operation({ words, session }: Call): Promise<number> {
   }
   const [status = "done", where] =
     more.length === 1 && more[0] !== undefined && isNode(state, more[0]) ? ["done", more[0]] : more;
-  if (status !== "done") throw notSupported(`the status ${status}`, "name the result instead: generic for a timeout");
+  if (status !== "done") throw notSupported(`the operation status ${status}`, "specify only a result; use generic for a timeout");
   const at = where === undefined ? onlyPlace(resource, state, Date.now()) : knownNode(state, where);
   return given(session, `--op-inject=${resource}_${name}_${intervalOf(state, resource, name)}@${at}=${rc}`);
 }
@@ -109,20 +109,20 @@ function isNode({ layout }: ClusterState, word: string): boolean {
 /** The interval of the first configured operation with this name, or 0 if there is none. */
 function intervalOf({ revision }: ClusterState, id: string, operation: string): number {
   const found = allResources(revision.configuration).find((resource) => resource.id === id);
-  if (found?.kind !== "primitive") throw usageError(`${id} is a ${found?.kind}: only a primitive has operations`);
+  if (found?.kind !== "primitive") throw usageError(`${id} is a ${found?.kind}; only a primitive has operations`);
   return found.operations.find(({ name }) => name === operation)?.interval ?? 0;
 }
 
 const TICKET_CHANGES = ["grant", "revoke", "standby", "activate"];
 
 async function ticket({ words: [name = "", change = ""], session }: Call): Promise<number> {
-  if (!TICKET_CHANGES.includes(change)) throw usageError(`unknown word '${change}': use ${TICKET_CHANGES.join(", ")}`);
+  if (!TICKET_CHANGES.includes(change)) throw usageError(`unknown action '${change}': use ${TICKET_CHANGES.join(", ")}`);
   return given(session, `--ticket-${change}=${name}`);
 }
 
 async function quorum({ words, session }: Call): Promise<number> {
   const value = parseBoolean(words[0] ?? "");
-  if (value === undefined) throw usageError(`'${words[0]}' says neither yes nor no`);
+  if (value === undefined) throw usageError(`'${words[0]}' is not a boolean: use true or false`);
   return given(session, `--quorum=${value ? 1 : 0}`);
 }
 
@@ -136,7 +136,7 @@ async function load({ words: [source = ""], session }: Call): Promise<number> {
 
 async function save({ words: [file = ""], session }: Call): Promise<number> {
   await (await import("./configure/what-if.js")).simulated(session, [`--save-input=${resolve(file)}`]);
-  session.info(`the status is in ${file}`);
+  session.info(`saved the status to ${file}`);
   return ExitCode.ok;
 }
 

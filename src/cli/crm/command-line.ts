@@ -44,32 +44,32 @@ export interface CommandLine {
 }
 
 const COMMON: readonly CommandOption[] = [
-  { flags: "-F, --force", summary: "answer yes to everything and skip checks" },
-  { flags: "-y, --yes", summary: "answer yes to everything" },
-  { flags: "-n, --no", summary: "answer no to everything" },
-  { flags: "-w, --wait", summary: "return when the cluster has settled" },
-  { flags: "--comment <text>", summary: "why: what the history of the configuration says of the change" },
-  { flags: "-D, --display <how>", summary: "plain, color or color-always" },
-  { flags: "-h, --help", summary: "show help" },
+  { flags: "-F, --force", summary: "Answer yes to all prompts and skip safety checks." },
+  { flags: "-y, --yes", summary: "Answer yes to all prompts." },
+  { flags: "-n, --no", summary: "Answer no to all prompts." },
+  { flags: "-w, --wait", summary: "Wait until the cluster has carried out the change." },
+  { flags: "--comment <text>", summary: "Comment to record in the configuration history." },
+  { flags: "-D, --display <how>", summary: "Output style: plain, color or color-always." },
+  { flags: "-h, --help", summary: "Show help." },
 ];
 
 /** Options that are accepted only before the level. */
 const BEFORE: readonly CommandOption[] = [
-  { flags: "-f, --file <file>", summary: "read command lines from a file, - for standard input" },
-  { flags: "-c, --cib <shadow>", summary: "work on a shadow configuration (crm cib new NAME), not on the cluster's" },
+  { flags: "-f, --file <file>", summary: "Read commands from a file (- for standard input)." },
+  { flags: "-c, --cib <shadow>", summary: "Use a shadow CIB (see `crm cib new`) instead of the live configuration." },
   {
     flags: "-H, --history <report>",
-    summary: "look at the journal of a report (crm report): its archive or its folder",
+    summary: "Read the journal from an archive or directory made by `crm report`.",
   },
-  { flags: "-d, --debug", summary: "say what is asked of the daemon, and how long it takes" },
-  { flags: "-o, --opt <setting...>", summary: "NAME=VALUE, one of `crm options`, for this time" },
-  { flags: "--version", summary: "show the version" },
+  { flags: "-d, --debug", summary: "Show each request to the daemon and its duration." },
+  { flags: "-o, --opt <setting...>", summary: "Set NAME=VALUE (see `crm options`) for this run." },
+  { flags: "--version", summary: "Show the version." },
 ];
 
 const INSTEAD: Readonly<Record<string, string>> = {
-  "-R, --regression-tests": "`npm run conformance -- contract` types everything to a simulated cluster",
-  "-X, --profile <file>": "-d says how long each request takes",
-  "--scriptdir <dir>": "take a file of examples/ and load it: crm configure load update FILE",
+  "-R, --regression-tests": "it is specific to crmsh's own test suite",
+  "-X, --profile <file>": "use -d to see how long each request takes",
+  "--scriptdir <dir>": "adapt a file from examples/ and load it with `crm configure load update FILE`",
 };
 
 export function parseGlobalLine(argv: readonly string[]): GlobalLine {
@@ -179,7 +179,7 @@ function chooseWord(level: string, word: string, all: ReadonlyMap<string, string
       const levels = level ? [] : levelsWith(word);
       const hint =
         levels.length > 0
-          ? `: type ${levels.map((each) => `\`crm ${each} ${word}\``).join(" or ")}`
+          ? `: use ${levels.map((each) => `\`crm ${each} ${word}\``).join(" or ")}`
           : match.nearest
             ? `, nearest: ${match.nearest}`
             : `, known: ${[...new Set(all.values())].join(" ")}`;
@@ -243,7 +243,7 @@ function commandParser(name: string, command: Command): Parser {
 
 function addOptions(parser: Parser, options: readonly CommandOption[]): void {
   for (const { flags, summary } of options) {
-    if (flags.endsWith("...>")) parser.option(flags.replace("...", ""), `${summary}; can be given again`, collect);
+    if (flags.endsWith("...>")) parser.option(flags.replace("...", ""), `${summary} May be repeated.`, collect);
     else parser.option(flags, summary);
   }
 }
@@ -292,8 +292,8 @@ function givenOptions(given: Readonly<Record<string, unknown>>): GivenOptions {
 
 function readDisplay(display: string): string {
   if (DISPLAYS.includes(display)) return display;
-  if (display === "uppercase") throw notSupported("the display uppercase", `use ${DISPLAYS.join(", ")}`);
-  throw usageError(`unknown display '${display}': use plain, color or color-always`);
+  if (display === "uppercase") throw notSupported("the display uppercase", "the display style uppercase");
+  throw usageError(`unknown display style '${display}': use plain, color or color-always`);
 }
 
 /** Combines the options given before the level with those given after the command. */

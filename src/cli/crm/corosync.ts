@@ -13,12 +13,12 @@ import type { Commands } from "./command.js";
 import { membershipChangeRequest } from "./membership-requests.js";
 
 const WITNESS =
-  "`crm corosync status qdevice` says what the witness lends; on its own machine: journalctl -u quorate-witness";
+  "use `crm corosync status qdevice` here, or `journalctl -u quorate-witness` on the witness host";
 
 export const COROSYNC: Commands = {
   status: {
     arguments: "[ring|quorum|qdevice]",
-    summary: "which nodes each link of this one reaches; how the votes are counted; what the witness lends",
+    summary: "Show the status of the links (ring, the default), of quorum, or of the witness (qdevice).",
     run: async ({ words, session }) => {
       const what = readWord(words[0] ?? "ring");
       if (what === "qnetd") throw notSupported("`crm corosync status qnetd`", WITNESS);
@@ -29,7 +29,7 @@ export const COROSYNC: Commands = {
   },
   show: {
     arguments: "",
-    summary: "nodes and quorum in the words of corosync.conf",
+    summary: "Show the nodes and quorum options in corosync.conf format.",
     run: async ({ session }) => {
       const { cluster, layout } = await session.state();
       session.print(corosyncText(cluster, layout));
@@ -38,20 +38,20 @@ export const COROSYNC: Commands = {
   },
   get: {
     arguments: "<path>",
-    summary: "one value, as of quorum.two_node",
+    summary: "Show one corosync.conf value, such as quorum.two_node.",
     run: async ({ words, session }) => {
       const { cluster, layout } = await session.state();
       const values = corosyncValues(cluster, layout);
       const path = words[0] ?? "";
       const value = values.get(path);
-      if (value === undefined) throw noSuchObject(`there is no ${path}${nearest(path, [...values.keys()])}`);
+      if (value === undefined) throw noSuchObject(`unknown path ${path}${nearest(path, [...values.keys()])}`);
       session.print([value]);
       return ExitCode.ok;
     },
   },
   set: {
     arguments: "<path> <value>",
-    summary: "one value, on all nodes at once: quorum.OPTION, nodelist.node.N.quorum_votes or .ringN_addr",
+    summary: "Set a value on all nodes: quorum.OPTION, nodelist.node.N.quorum_votes or nodelist.node.N.ringN_addr.",
     run: async ({ words, session, line }) => {
       const { layout } = await session.state();
       const change = corosyncChange(layout, words[0] ?? "", words[1] ?? "");
@@ -63,9 +63,9 @@ export const COROSYNC: Commands = {
   },
   reload: {
     arguments: "",
-    summary: "nothing to do: changes are in force on all nodes at once",
+    summary: "Has no effect: changes apply to all nodes immediately.",
     run: async ({ session }) => {
-      session.info("there is nothing to reload: what is set is in force on all nodes at once");
+      session.info("nothing to reload: changes apply to all nodes immediately");
       return ExitCode.ok;
     },
   },
@@ -85,7 +85,7 @@ function readWord(word: string): string {
   const known = ["ring", "quorum", "qdevice"];
   const match = matchWord(word, new Map([...known, "qnetd"].map((each) => [each, each])));
   if (match.kind === "unknown" || match.kind === "ambiguous") {
-    throw usageError(`unknown word '${word}', known: ${known.join(", ")}`);
+    throw usageError(`unknown argument '${word}', known: ${known.join(", ")}`);
   }
   return match.value;
 }

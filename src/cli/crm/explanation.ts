@@ -11,13 +11,13 @@ import type { Call, Command } from "./command.js";
 
 export const EXPLAIN: Command = {
   arguments: "<rsc> [node]",
-  summary: "why a resource is where it is, and not on the other nodes, or on that one",
+  summary: "Explain why a resource runs where it does and not on the other nodes, or on NODE.",
   run: explain,
 };
 
 export const WHY: Command = {
   arguments: "<rsc>",
-  summary: "in short: why a resource is where it is, or is not running, and what happens next",
+  summary: "Summarize why a resource is running or stopped, and what will happen next.",
   run: why,
 };
 

@@ -20,7 +20,7 @@ export async function failCountCommand({ words, session }: Call): Promise<number
   const state = await session.state();
   const resource = countedResource(state, id);
   const node = knownNode(state, nodeWord);
-  if (action !== "set" && more.length > 0) throw usageError(`too much: '${more[0]}' behind ${action} ${node}`);
+  if (action !== "set" && more.length > 0) throw usageError(`unexpected argument '${more[0]}' after ${action} ${node}`);
   switch (action) {
     case "show":
       session.print([`scope=status  name=fail-count-${resource} value=${failCount(state, resource, node)}`]);
@@ -39,7 +39,7 @@ export async function failCountCommand({ words, session }: Call): Promise<number
 function countRequest(state: ClusterState, resource: string, node: string, words: readonly string[]): Request {
   const [text, operation, interval] = words;
   const count = text === undefined ? undefined : parseScore(text);
-  if (count === undefined || count < 0) throw usageError(`'${text ?? ""}' is no count: 0, 3 or INFINITY is`);
+  if (count === undefined || count < 0) throw usageError(`invalid fail count '${text ?? ""}': use a non-negative integer or INFINITY`);
   const key = failedOperation(operation, interval) ?? monitorOf(state, resource);
   const { count: name } = failureAttributes(`${resource}#${key}`);
   const before = failCountAttributes(state.status.nodes[node]?.attributes ?? {}, (id) => id === resource);

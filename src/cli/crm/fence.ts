@@ -21,16 +21,16 @@ const LIE_MS = 5000;
 export const FENCE: Commands = {
   test: {
     arguments: "<node>",
-    summary: "prove that a node can be fenced, by fencing it, after asking; it must fall silent and come back",
+    summary: "Test fencing by fencing a node and checking that it goes down and restarts. Asks for confirmation.",
     options: [
-      { flags: "--ask-only", summary: "ask its devices whether they answer, and shoot nobody" },
-      { flags: "--timeout <time>", summary: "how long it may take until the node is back (default 5min)" },
+      { flags: "--ask-only", summary: "Only check that the node's fence devices respond." },
+      { flags: "--timeout <time>", summary: "Time allowed for the node to rejoin (default: 5min)." },
     ],
     run: test,
   },
   show: {
     arguments: "[node]",
-    summary: "by which devices nodes are fenced, and when that was proved last",
+    summary: "Show the fence devices of each node and when fencing was last tested.",
     run: async ({ words, session }) => {
       const state = await session.state();
       const nodes = words[0] === undefined ? sortedKeys(state.layout.nodes) : [knownNode(state, words[0])];
@@ -49,17 +49,17 @@ export function nodeFencing(node: NodeName, state: ClusterState): string {
   const { levels, asked } = fencingPlan(revision.configuration, node);
   const named = levels.map((devices) => devices.join(" and "));
   const watchdog = watchdogOf(node, state);
-  const all = [...named, ...asked.map((device) => `${device} (if it says so)`), ...(watchdog ? [watchdog] : [])];
+  const all = [...named, ...asked.map((device) => `${device} (if it lists the node)`), ...(watchdog ? [watchdog] : [])];
   const devices = all.join(", then ");
   const proof = lastProof(status.fencing, node);
-  return `${node}: ${devices || "no fence device"}; ${proof ? `proved ${proofText(proof)}` : "never proved"}`;
+  return `${node}: ${devices || "no fence device"}; ${proof ? `tested ${proofText(proof)}` : "never tested"}`;
 }
 
 /** Describes the node's watchdog, or returns undefined if the cluster does not rely on one. */
 function watchdogOf(node: NodeName, { status, revision }: ClusterState): string | undefined {
   const deviceMs = status.nodes[node]?.watchdogMs;
   if (deviceMs === undefined || !countsOnWatchdogs(revision.configuration)) return undefined;
-  return `its watchdog of ${formatDuration(deviceMs)}`;
+  return `its ${formatDuration(deviceMs)} watchdog`;
 }
 
 function proofText({ time, device, action, delegate }: FencingRecord): string {
@@ -70,10 +70,10 @@ async function test({ words, options, session }: Call): Promise<number> {
   const state = await session.state();
   const node = knownNode(state, words[0] ?? "");
   const limitMs = options.timeout === undefined ? DEFAULT_LIMIT_MS : parseDuration(String(options.timeout));
-  if (limitMs === undefined) throw usageError(`${String(options.timeout)} is no time: 5min`);
+  if (limitMs === undefined) throw usageError(`--timeout must be a duration such as 5min, not '${String(options.timeout)}'`);
   const answers = await askDevices(session, node, state);
   if (options.askOnly === true) return answers ? ExitCode.ok : ExitCode.error;
-  if (!answers) throw new CommandError(ExitCode.error, `a device of ${node} does not answer: nobody was shot`);
+  if (!answers) throw new CommandError(ExitCode.error, `a fence device of ${node} is not responding; the node was not fenced`);
   return prove(session, node, state, limitMs);
 }
 
@@ -83,15 +83,15 @@ async function askDevices(session: Session, node: NodeName, state: ClusterState)
   const devices = [...new Set([...levels.flat(), ...asked])];
   const watchdog = watchdogOf(node, state);
   if (devices.length === 0 && !watchdog) {
-    throw new CommandError(ExitCode.error, `no fence device is there for ${node}`);
+    throw new CommandError(ExitCode.error, `no fence device is configured for ${node}`);
   }
   let all = true;
   for (const device of devices) {
     const problem = await session.request({ kind: "ask-device", device, question: "monitor" }).then(() => "", reason);
     if (problem !== "") all = false;
-    session.print([`${device}: ${problem === "" ? "answers" : `does not answer: ${problem}`}`]);
+    session.print([`${device}: ${problem === "" ? "responding" : `not responding: ${problem}`}`]);
   }
-  if (watchdog) session.print([`${watchdog}: fed`]);
+  if (watchdog) session.print([`${watchdog}: armed`]);
   return all;
 }
 
@@ -106,14 +106,14 @@ function rethrow(error: unknown): never {
 async function prove(session: Session, node: NodeName, before: ClusterState, limitMs: number): Promise<number> {
   const known = before.status.nodes[node];
   if (known?.state !== "member")
-    throw new CommandError(ExitCode.unsafe, `${node} is not online: its end would prove nothing`);
+    throw new CommandError(ExitCode.unsafe, `${node} is not online, so fencing it cannot be verified`);
   if (node === before.self) {
     throw new CommandError(
       ExitCode.unsafe,
-      `${node} is this node: run the test on another one, which can see the end of it`,
+      `${node} is the local node; run the test from another node`,
     );
   }
-  const notice = [`This really fences ${node}: what runs there is recovered elsewhere.`];
+  const notice = [`${node} will be fenced, and its resources will be recovered on other nodes.`];
   if (!(await session.confirm(`Do you want to fence ${node}`, notice))) {
     session.info("nothing was done");
     return ExitCode.error;
@@ -121,11 +121,11 @@ async function prove(session: Session, node: NodeName, before: ClusterState, lim
   const began = performance.now();
   const record = await shoot(session, { node, limitMs });
   if (record.state !== "succeeded") {
-    throw new CommandError(ExitCode.error, `${node} could not be fenced: ${record.reason}; the cluster goes on trying`);
+    throw new CommandError(ExitCode.error, `${node} could not be fenced: ${record.reason}; the cluster will keep trying`);
   }
   const seconds = ((performance.now() - began) / 1000).toFixed(1);
   session.print([
-    `${record.device}: says after ${seconds} s that ${node} is ${record.action === "off" ? "off" : "rebooted"}`,
+    `${record.device}: reported ${node} as ${record.action === "off" ? "off" : "rebooted"} after ${seconds} s`,
   ]);
   await believe(session, node, record, known.incarnation, limitMs);
   return ExitCode.ok;
@@ -146,7 +146,7 @@ async function believe(
     return row?.state === "member" && row.incarnation !== incarnation;
   };
   const staysOff = record.action === "off";
-  const verdict = await firstOf(session.states(), staysOff ? LIE_MS : limitMs, `${node} has not come back`, (state) => {
+  const verdict = await firstOf(session.states(), staysOff ? LIE_MS : limitMs, `${node} has not rejoined`, (state) => {
     if (lied(state)) return "lied";
     return isBack(state) ? "back" : undefined;
   }).catch((error: unknown) => {
@@ -156,8 +156,8 @@ async function believe(
   if (verdict === "lied") {
     throw new CommandError(
       ExitCode.error,
-      `${record.device} lies: ${node} is alive, though the device said that it is off`,
+      `${record.device} reported success, but ${node} is still running; check the device's parameters`,
     );
   }
-  session.print([verdict === "back" ? `${node}: is back, as a new start: proved` : `${node}: is silent: proved`]);
+  session.print([verdict === "back" ? `${node}: restarted and rejoined; test passed` : `${node}: stayed down; test passed`]);
 }

@@ -8,11 +8,11 @@ import { LEVELS_HERE, loadLevel } from "./levels.js";
 import { refusal } from "./refusals.js";
 
 const IN_THE_SHELL: readonly (readonly [typed: string, does: string])[] = [
-  ["LEVEL", "to the commands of that level"],
-  ["up, .., cd [../LEVEL]", "back, or to another level"],
-  ["ls", "what can be typed here"],
-  ["help [COMMAND], ?", "this help"],
-  ["quit, exit, bye", "leave"],
+  ["LEVEL", "Enter a level."],
+  ["up, .., cd [../LEVEL]", "Leave the level, or change to another."],
+  ["ls", "List the commands of the current level."],
+  ["help [COMMAND], ?", "Show help."],
+  ["quit, exit, bye", "Exit the shell."],
 ];
 
 export async function helpLines(words: readonly string[]): Promise<readonly string[]> {
@@ -49,10 +49,10 @@ async function overview(): Promise<readonly string[]> {
     "Commands:",
     ...(await levelLines(undefined)),
     "",
-    "Levels (`crm help LEVEL` lists the commands, `crm LEVEL` opens the shell there):",
+    "Levels (`crm help LEVEL` lists a level's commands; `crm LEVEL` opens the shell at that level):",
     ...Object.entries(LEVELS_HERE).map(([level, { about }]) => row(level, about)),
     "",
-    "In the shell (`crm` alone):",
+    "Shell commands (run `crm` without arguments to open the shell):",
     ...IN_THE_SHELL.map(([typed, does]) => row(typed, does)),
   ];
 }

@@ -16,5 +16,5 @@ export function parseTime(text: string, now: number): number {
   }
   const ago = parseDuration(text);
   if (ago !== undefined && /[a-z]/i.test(text)) return now - ago;
-  throw usageError(`'${text}' is no time: use 2026-11-21T09:28, 09:28 for today, 2h for so long ago, or now`);
+  throw usageError(`invalid time '${text}': use 2026-11-21T09:28, 09:28 (today), 2h (two hours ago) or now`);
 }

@@ -10,33 +10,33 @@ interface Level {
 /** The supported levels. */
 export const LEVELS_HERE: Readonly<Record<string, Level>> = {
   node: {
-    about: "nodes in and out of service, their attributes",
+    about: "Manage node states and attributes.",
     load: async () => (await import("./node.js")).NODE,
   },
-  resource: { about: "what runs, and where", load: async () => (await import("./resource.js")).RESOURCE },
-  configure: { about: "the configuration", load: async () => (await import("./configure.js")).CONFIGURE },
-  cib: { about: "shadow configurations, to try changes out", load: async () => (await import("./cib.js")).CIB },
+  resource: { about: "Start, stop, move and inspect resources.", load: async () => (await import("./resource.js")).RESOURCE },
+  configure: { about: "Show and change the configuration.", load: async () => (await import("./configure.js")).CONFIGURE },
+  cib: { about: "Test changes in shadow copies of the configuration.", load: async () => (await import("./cib.js")).CIB },
   cibstatus: {
-    about: "what if a node or an operation failed",
+    about: "Simulate node and operation failures.",
     load: async () => (await import("./cibstatus.js")).CIBSTATUS,
   },
   cluster: {
-    about: "which nodes there are, and their votes",
+    about: "Set up the cluster and manage its membership and quorum.",
     load: async () => (await import("./cluster.js")).CLUSTER,
   },
-  fence: { about: "whether fencing works", load: async () => (await import("./fence.js")).FENCE },
+  fence: { about: "Inspect and test fencing.", load: async () => (await import("./fence.js")).FENCE },
   corosync: {
-    about: "links and quorum, as corosync's tools show them",
+    about: "Show links and quorum in corosync's formats.",
     load: async () => (await import("./corosync.js")).COROSYNC,
   },
-  history: { about: "what happened, and why", load: async () => (await import("./history.js")).HISTORY },
-  ra: { about: "the agents on this node", load: async () => (await import("./ra.js")).RA },
+  history: { about: "Query the journal of cluster events.", load: async () => (await import("./history.js")).HISTORY },
+  ra: { about: "List and inspect the installed resource agents.", load: async () => (await import("./ra.js")).RA },
   maintenance: {
-    about: "leave things as they are while you work on them",
+    about: "Suspend and resume resource management.",
     load: async () => (await import("./maintenance.js")).MAINTENANCE,
   },
   options: {
-    about: "what you prefer: editor, pager, colours",
+    about: "Set preferences such as the editor, pager and colors.",
     load: async () => (await import("./options.js")).OPTIONS,
   },
 };

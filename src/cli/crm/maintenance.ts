@@ -6,12 +6,12 @@ import type { Session } from "../operations/session.js";
 import type { Call, Command, Commands } from "./command.js";
 
 export const MAINTENANCE: Commands = {
-  on: maintenance("on", "leave everything, or a resource, as it is: no start, stop or monitor"),
-  off: maintenance("off", "take care of everything, or of a resource, again"),
+  on: maintenance("on", "Put the cluster or one resource in maintenance mode: no starts, stops or monitors."),
+  off: maintenance("off", "Take the cluster or one resource out of maintenance mode."),
   action: {
     arguments: "<rsc> <action> [ssh]",
     summary:
-      "run one operation of a resource's agent on this node, past the cluster: monitor, start, stop...; ssh: on all nodes",
+      "Run an agent action such as monitor or start on this node, bypassing the scheduler. With `ssh`, run it on all nodes.",
     run: action,
   },
 };
@@ -20,11 +20,11 @@ const ACTIONS = ["monitor", "start", "stop", "promote", "demote", "reload", "rel
 
 async function action({ words, session }: Call): Promise<number> {
   const [resource = "", operation = "", way] = words;
-  if (way !== undefined && way !== "ssh") throw usageError(`unknown word '${way}': use ssh, or nothing`);
+  if (way !== undefined && way !== "ssh") throw usageError(`unexpected argument '${way}': only ssh may follow the action`);
   if (!ACTIONS.includes(operation)) {
     const nearest = nearestName(operation, ACTIONS);
     const hint = nearest === undefined ? `: ${ACTIONS.join(", ")}` : `, nearest: ${nearest}`;
-    throw usageError(`'${operation}' is no action${hint}`);
+    throw usageError(`unknown action '${operation}'${hint}`);
   }
   const { runByHand } = await import("../operations/forced-operations.js");
   const { lines, exitCode = ExitCode.ok } = await runByHand(session, { resource, operation });

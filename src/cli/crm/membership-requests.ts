@@ -19,8 +19,8 @@ export function addNodeEdit(words: readonly string[]): MembershipEdit {
     kind: "add-node",
     node,
     addresses: addresses.split(","),
-    ...(id === undefined ? {} : { id: wholeNumber("the id", id) }),
-    ...(votes === undefined ? {} : { votes: wholeNumber("the votes", votes) }),
+    ...(id === undefined ? {} : { id: wholeNumber("the node ID", id) }),
+    ...(votes === undefined ? {} : { votes: wholeNumber("the number of votes", votes) }),
   };
 }
 
@@ -31,7 +31,7 @@ export function wholeNumber(what: string, text: string): number {
 
 /** Parses `NAME VALUE [NAME VALUE...]` or `NAME=VALUE...`. A value with spaces must be a single argument. */
 export function quorumSettings(words: readonly string[]): Values {
-  if (words.length === 0) throw usageError("nothing to set: set NAME VALUE");
+  if (words.length === 0) throw usageError("specify the options to set: set NAME VALUE");
   const values: Record<string, string> = {};
   let rest = words;
   while (rest.length > 0) {
@@ -51,5 +51,5 @@ export function knownOption(name: string): string {
   if (Object.hasOwn(UNSUPPORTED_OPTIONS, name)) throw notSupported(name, UNSUPPORTED_OPTIONS[name]);
   const nearest = nearestName(name, QUORUM_OPTION_NAMES);
   const hint = nearest === undefined ? `known: ${QUORUM_OPTION_NAMES.join(", ")}` : `nearest: ${nearest}`;
-  throw usageError(`'${name}' is no quorum option, ${hint}`);
+  throw usageError(`unknown quorum option '${name}', ${hint}`);
 }

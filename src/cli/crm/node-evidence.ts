@@ -16,7 +16,7 @@ export function nodeEvidence(node: NodeName, state: ClusterState, now: number): 
   const active = resourcesOnNode(node, picture, options);
   return [
     ...nodeLines(picture, options),
-    ...(active.length > 0 ? [[{ text: "It was running, or could be:" }], ...active] : []),
+    ...(active.length > 0 ? [[{ text: "Resources that may still be active there:" }], ...active] : []),
     ...fencingLines(picture, options),
   ].map(plainText);
 }

@@ -17,7 +17,7 @@ export async function removeNode({ session, line }: Pick<Call, "session" | "line
     membershipChangeRequest({ kind: "remove-node", node }, line, session.options.force),
   );
   if (said) session.info(said);
-  session.info(`${node} is no longer a node of this cluster`);
+  session.info(`removed ${node} from the cluster`);
   await waitForRotation(session);
   return ExitCode.ok;
 }

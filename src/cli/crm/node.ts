@@ -15,12 +15,12 @@ import type { Call, Commands } from "./command.js";
 import { membershipChangeRequest, wholeNumber } from "./membership-requests.js";
 import { removeNode } from "./node-removal.js";
 
-const ALL = [{ flags: "--all", summary: "every node" }];
+const ALL = [{ flags: "--all", summary: "Apply to all nodes." }];
 
 export const NODE: Commands = {
   standby: {
     arguments: "[nodes...]",
-    summary: "move resources away from nodes (default: this one), for good or until `reboot`",
+    summary: "Move all resources off the given nodes (default: this node). Add `reboot` to end standby when the node restarts.",
     options: ALL,
     run: async ({ words, options, session, line }) => {
       const { nodes, reboot } = readNodes(words, options.all === true, await session.state());
@@ -33,7 +33,7 @@ export const NODE: Commands = {
   },
   online: {
     arguments: "[nodes...]",
-    summary: "let nodes (default: this one) run resources again",
+    summary: "Take the given nodes (default: this node) out of standby.",
     options: ALL,
     run: async ({ words, options, session, line }) => {
       const state = await session.state();
@@ -46,27 +46,27 @@ export const NODE: Commands = {
   },
   maintenance: {
     arguments: "[node]",
-    summary: "leave what runs on a node alone",
+    summary: "Stop managing the resources on a node (default: this node), leaving them running.",
     run: async ({ words, session, line }) => {
       const node = oneNode(words, await session.state());
       await session.request(permanentAttribute(node, { maintenance: "on" }, [], line));
       return ExitCode.ok;
     },
   },
-  ready: { arguments: "[node]", summary: "take care of what runs on a node again", run: ready },
-  fence: { arguments: "<node>", summary: "cut a node off, after asking", run: fence },
-  clearstate: { arguments: "[node]", summary: "confirm that a node is off, after asking", run: clearState },
+  ready: { arguments: "[node]", summary: "Take a node (default: this node) out of maintenance mode.", run: ready },
+  fence: { arguments: "<node>", summary: "Fence a node. Asks for confirmation.", run: fence },
+  clearstate: { arguments: "[node]", summary: "Declare that a lost node is powered off, so that its resources can be recovered. Asks for confirmation.", run: clearState },
   delete: {
     arguments: "<node>",
-    summary: "take a stopped node out of the cluster, after asking; --force drops what names it, too",
+    summary: "Remove a stopped node from the cluster. Asks for confirmation. With --force, also delete references to it.",
     run: (call) => removeNode(call, call.words[0] ?? ""),
   },
   votes: {
     arguments: "<node> <votes>",
-    summary: "how many votes a node has when quorum is counted",
+    summary: "Set the number of quorum votes of a node.",
     run: async ({ words, session, line }) => {
       const node = knownNode(await session.state(), words[0] ?? "");
-      const edit = { kind: "node-votes", node, votes: wholeNumber("the votes", words[1] ?? "") } as const;
+      const edit = { kind: "node-votes", node, votes: wholeNumber("the number of votes", words[1] ?? "") } as const;
       const said = await session.request(membershipChangeRequest(edit, line, session.options.force));
       if (said) session.info(said);
       return ExitCode.ok;
@@ -74,7 +74,7 @@ export const NODE: Commands = {
   },
   show: {
     arguments: "[node]",
-    summary: "nodes with their attributes",
+    summary: "Show nodes and their attributes.",
     run: async ({ words, session }) => {
       const state = await session.state();
       const nodes = words[0] === undefined ? sortedKeys(state.layout.nodes) : [knownNode(state, words[0])];
@@ -84,22 +84,22 @@ export const NODE: Commands = {
   },
   attribute: {
     arguments: "<node> <set|delete|show> <attribute> [value]",
-    summary: "a node's permanent attribute",
+    summary: "Show, set or delete a permanent node attribute.",
     run: (call) => attribute(call, "nodes"),
   },
   "status-attr": {
     arguments: "<node> <set|delete|show> <attribute> [value]",
-    summary: "a node's attribute until it restarts",
+    summary: "Show, set or delete a transient node attribute, which lasts until the node restarts.",
     run: (call) => attribute(call, "status"),
   },
   utilization: {
     arguments: "<node> <set|delete|show> <capacity> [number]",
-    summary: "what a node has to give to those that need it",
+    summary: "Show, set or delete a utilization capacity of a node.",
     run: (call) => attribute(call, "utilization"),
   },
   server: {
     arguments: "[nodes...]",
-    summary: "the addresses at which nodes hear each other; without a node the names of all",
+    summary: "Show the link addresses of the given nodes, or list all node names.",
     run: async ({ words, session }) => {
       const state = await session.state();
       const { nodes } = state.layout;
@@ -115,7 +115,7 @@ export function readNodes(words: readonly string[], all: boolean, state: Cluster
   const last = words.at(-1);
   const lifetime = last === "reboot" || last === "forever" ? last : undefined;
   const names = lifetime ? words.slice(0, -1) : words;
-  if (all && names.length > 0) throw usageError(`name nodes or --all, not both: '${names[0]}'`);
+  if (all && names.length > 0) throw usageError(`--all cannot be combined with a node name ('${names[0]}')`);
   const nodes = all ? sortedKeys(state.layout.nodes) : names.map((name) => knownNode(state, name));
   return { nodes: nodes.length > 0 ? [...new Set(nodes)] : [state.self], reboot: lifetime === "reboot" };
 }
@@ -128,8 +128,8 @@ async function ready({ words, session, line }: Call): Promise<number> {
   const state = await session.state();
   const node = oneNode(words, state);
   for (const { id, name } of ownFlags(state)) {
-    if (!(await session.offer(`${id} has ${name} of its own and stays as it is. Do you want to remove that?`))) {
-      session.warn(`${id} keeps its own ${name}: the cluster leaves it alone`);
+    if (!(await session.offer(`Resource ${id} has its own ${name} setting and would stay unmanaged. Do you want to remove the setting`))) {
+      session.warn(`${id} stays unmanaged because of its own ${name} setting`);
       continue;
     }
     const edit = { kind: "resource-meta" as const, resource: id, set: {}, remove: [name] };
@@ -149,7 +149,7 @@ export function ownFlags(state: ClusterState): { readonly id: string; readonly n
 
 async function fence({ words, session }: Call): Promise<number> {
   const node = knownNode(await session.state(), words[0] ?? "");
-  const notice = [`Fencing ${node} stops it at once; what runs there is recovered elsewhere.`];
+  const notice = [`Fencing stops ${node} immediately. Its resources will be recovered on other nodes.`];
   if (!(await session.confirm(`Do you want to fence ${node}`, notice))) return declined(session);
   session.info(await session.request({ kind: "fence", node }));
   return ExitCode.ok;
@@ -159,7 +159,7 @@ async function clearState({ words, session }: Call): Promise<number> {
   const state = await session.state();
   const node = oneNode(words, state);
   const { nodeEvidence } = await import("./node-evidence.js");
-  const danger = `If ${node} is not really off, its resources will run twice and data can be lost.`;
+  const danger = `If ${node} is still running, its resources will run on two nodes and data may be lost.`;
   const notice = [...nodeEvidence(node, state, Date.now()), danger];
   if (!(await session.confirm(`Do you confirm that ${node} is off`, notice))) return declined(session);
   session.info(await session.request({ kind: "confirm-off", node }));
@@ -232,7 +232,7 @@ function attributeChange(action: string, name: string, value: string | undefined
       if (value === undefined) throw usageError(`the value of ${name} is missing: set ATTRIBUTE VALUE`);
       return { set: { [name]: value }, remove: [] };
     case "delete":
-      if (value !== undefined) throw usageError(`too much: '${value}' behind delete ${name}`);
+      if (value !== undefined) throw usageError(`unexpected argument '${value}' after delete ${name}`);
       return { set: {}, remove: [name] };
     default:
       throw new CommandError(ExitCode.usage, `unknown action '${action}': use set, delete or show`);

@@ -7,23 +7,23 @@ import { forgetPreferences, keepGiven, keepPreference, PREFERENCES, preference }
 export const OPTIONS: Commands = {
   show: {
     arguments: "[name]",
-    summary: "what is set, or its default",
+    summary: "Show one preference or all of them.",
     run: async ({ words, session }) => {
       const shown = PREFERENCES.filter(({ name }) => words[0] === undefined || words[0] === name);
-      if (shown.length === 0) throw usageError(`there is no option '${words[0]}'`);
+      if (shown.length === 0) throw usageError(`unknown option '${words[0]}'; see \`crm options show\``);
       session.print(shown.map(({ name }) => `${name} = ${preference(name)}`));
       return ExitCode.ok;
     },
   },
   set: {
     arguments: `<${PREFERENCES.map(({ name }) => name).join("|")}> <value>`,
-    summary: "set one of them",
+    summary: "Set a preference.",
     run: async ({ words }) => set(words[0] ?? "", words[1] ?? ""),
   },
   ...Object.fromEntries(PREFERENCES.map(({ name, about }) => [name, setter(name, about)])),
   reset: {
     arguments: "",
-    summary: "back to the defaults",
+    summary: "Restore the default preferences.",
     run: async () => {
       forgetPreferences();
       return ExitCode.ok;
@@ -31,7 +31,7 @@ export const OPTIONS: Commands = {
   },
   save: {
     arguments: "",
-    summary: "keep what was given with -o, too; all else is kept already",
+    summary: "Save the preferences given with -o. All other changes are saved automatically.",
     run: async () => {
       keepGiven();
       return ExitCode.ok;

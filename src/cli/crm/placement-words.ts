@@ -23,7 +23,7 @@ export function readPlacement(words: readonly string[], state: ClusterState, now
     if (word === "force" && !read.force) read = { ...read, force: true };
     else if (isLifetime(word) && !read.until) read = { ...read, until: readEnd(word, now) };
     else if (!read.node) read = { ...read, node: knownNode(state, word) };
-    else throw usageError(`too much: '${word}'; expected RSC [NODE] [LIFETIME] [force]`);
+    else throw usageError(`unexpected argument '${word}'; expected RSC [NODE] [LIFETIME] [force]`);
   }
   return read;
 }
@@ -31,13 +31,13 @@ export function readPlacement(words: readonly string[], state: ClusterState, now
 export function readEnd(word: string, now: number): string {
   const until = endOfLifetime(word, now);
   if (until !== undefined) return until;
-  throw usageError(`'${word}' is no lifetime that ends in the future: use PT10M, P1D, 1h or 2026-12-24T18:00`);
+  throw usageError(`lifetime '${word}' is invalid or in the past; examples: PT10M, P1D, 1h, 2026-12-24T18:00`);
 }
 
 /** The node on which the resource is active. Throws CommandError unless there is exactly one. */
 export function onlyPlace(resource: string, state: ClusterState, now: number): NodeName {
   const [place, ...more] = placesOf(resource, state, now);
-  if (place === undefined) throw usageError(`${resource} is not running anywhere: name a node`);
-  if (more.length > 0) throw usageError(`${resource} is running on ${[place, ...more].join(" ")}: name one of them`);
+  if (place === undefined) throw usageError(`${resource} is not running; specify a node`);
+  if (more.length > 0) throw usageError(`${resource} is running on ${[place, ...more].join(" ")}; specify one of these nodes`);
   return place;
 }

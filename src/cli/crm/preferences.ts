@@ -14,20 +14,20 @@ import { usageError } from "../common/command-error.js";
 export const DISPLAYS = ["plain", "color", "color-always"];
 
 export const PREFERENCES = [
-  { name: "editor", value: TEXT, byDefault: "", about: "what `configure edit` opens; else $VISUAL or $EDITOR" },
+  { name: "editor", value: TEXT, byDefault: "", about: "Set the editor for `configure edit` (default: $VISUAL or $EDITOR)." },
   {
     name: "pager",
     value: TEXT,
     byDefault: "",
-    about: "what shows long answers in the shell; else $PAGER or less; cat: none",
+    about: "Set the pager for long output in the shell (default: $PAGER or less). Use cat to disable paging.",
   },
   {
     name: "output",
     value: oneOf(...DISPLAYS),
     byDefault: "color",
-    about: "plain, color, or color-always: also into a pipe",
+    about: "Set the output style: plain, color, or color-always (also when piped).",
   },
-  { name: "wait", value: BOOLEAN, byDefault: "false", about: "every change is waited for, as with --wait" },
+  { name: "wait", value: BOOLEAN, byDefault: "false", about: "Set whether every change waits for the cluster, as with --wait." },
 ] as const satisfies readonly OptionSpec[];
 
 export type PreferenceName = (typeof PREFERENCES)[number]["name"];
@@ -72,7 +72,7 @@ function readSetting(setting: string): [name: PreferenceName, value: string] {
   if (!option) {
     const names = PREFERENCES.map(({ name }) => name);
     const nearest = nearestName(typed || setting, names);
-    throw usageError(`'${setting}' sets no option: ${nearest ? `nearest: ${nearest}` : `known: ${names.join(" ")}`}`);
+    throw usageError(`unknown option in '${setting}', ${nearest ? `nearest: ${nearest}` : `known: ${names.join(" ")}`}`);
   }
   const complaint = checkValue(option.value, value);
   if (complaint) throw usageError(`${typed} must be ${complaint.expected}, not '${value}'`);

@@ -13,7 +13,7 @@ const CLASSES: readonly AgentClass[] = ["lsb", "ocf", "service", "stonith", "sys
 export const RA: Commands = {
   classes: {
     arguments: "",
-    summary: "the classes of agents, and the providers of ocf",
+    summary: "List the agent classes and the OCF providers.",
     run: async ({ session }) => {
       const { ocfProviders } = await files();
       session.print(CLASSES.map((each) => (each === "ocf" ? `ocf / ${ocfProviders().join(" ")}` : each)));
@@ -22,12 +22,12 @@ export const RA: Commands = {
   },
   list: {
     arguments: "<lsb|ocf|service|stonith|systemd> [provider]",
-    summary: "the agents of a class",
+    summary: "List the agents of a class.",
     run: list,
   },
   providers: {
     arguments: "<type> [class]",
-    summary: "who provides agents of that name",
+    summary: "List the OCF providers that supply an agent.",
     run: async ({ words, session }) => {
       const { installedTypes, ocfProviders } = await files();
       const having = ocfProviders().filter((provider) => installedTypes("ocf", provider).includes(words[0] ?? ""));
@@ -37,7 +37,7 @@ export const RA: Commands = {
   },
   info: {
     arguments: "<agent>",
-    summary: "what an agent does, its parameters and operations: [CLASS:[PROVIDER:]]TYPE",
+    summary: "Describe an agent, its parameters and its actions. Syntax: [CLASS:[PROVIDER:]]TYPE",
     run: async ({ words, session }) => {
       const agent = await installedAgent(words[0] ?? "");
       const { readAgentMetadata } = await import("../../agents/metadata-run.js");
@@ -52,7 +52,7 @@ export const RA: Commands = {
   },
   validate: {
     arguments: "<agent> [parameters...]",
-    summary: "ask an agent whether it could run on this node with these parameters: NAME=VALUE",
+    summary: "Ask an agent to validate NAME=VALUE parameters on this node.",
     run: validate,
   },
 };
@@ -64,10 +64,10 @@ function files() {
 async function list({ words, session }: Call): Promise<number> {
   const [name = "", provider] = words;
   const agentClass = CLASSES.find((each) => each === name);
-  if (!agentClass) throw noSuchObject(`there is no class '${name}': ${CLASSES.join(" ")}`);
+  if (!agentClass) throw noSuchObject(`unknown class '${name}', known: ${CLASSES.join(" ")}`);
   const { installedTypes, ocfProviders } = await files();
   if (provider !== undefined && (agentClass !== "ocf" || !ocfProviders().includes(provider))) {
-    throw noSuchObject(`there is no provider '${provider}' of ${name}: ${ocfProviders().join(" ")}`);
+    throw noSuchObject(`unknown provider '${provider}' for class ${name}; the OCF providers are ${ocfProviders().join(" ")}`);
   }
   session.print(inColumns(installedTypes(agentClass, provider)));
   return ExitCode.ok;
@@ -77,7 +77,7 @@ async function list({ words, session }: Call): Promise<number> {
 async function installedAgent(text: string): Promise<AgentName> {
   const { installedAgents, isInstalled } = await files();
   const agent = parseAgent(text);
-  if (!agent) throw usageError(`'${text}' is no agent: expected [CLASS:[PROVIDER:]]TYPE`);
+  if (!agent) throw usageError(`invalid agent name '${text}': expected [CLASS:[PROVIDER:]]TYPE`);
   if (agent.class === "systemd" || isInstalled(agent)) return agent;
   const all = installedAgents();
   const namesake = text.includes(":") ? undefined : all.find(({ type }) => type === text);
@@ -155,7 +155,7 @@ async function validate({ words, session }: Call): Promise<number> {
 /** Runs the agent's validate-all action on this node. Throws CommandError with the agent's exit code if it fails. */
 export async function askAgent(agent: AgentName, parameters: Values, session: Session): Promise<number> {
   if (agent.class !== "ocf")
-    throw usageError(`agents of class ${agent.class} cannot judge parameters: only those of ocf`);
+    throw usageError(`${agent.class} agents cannot validate parameters; only ocf agents can`);
   const [{ agentPath }, { agentEnvironment }, { runAgent }] = await Promise.all([
     files(),
     import("../../agents/agent-environment.js"),
@@ -169,7 +169,7 @@ export async function askAgent(agent: AgentName, parameters: Values, session: Se
   });
   if (end.kind === "failed") throw new CommandError(ExitCode.error, `${formatAgent(agent)}: ${end.reason}`);
   for (const line of `${end.output}${end.errors}`.split("\n").filter(Boolean)) session.info(line);
-  if (end.rc !== 0) throw new CommandError(end.rc, `${formatAgent(agent)} could not run so on this node`);
+  if (end.rc !== 0) throw new CommandError(end.rc, `${formatAgent(agent)} failed to validate these parameters on this node`);
   return ExitCode.ok;
 }
 
@@ -181,7 +181,7 @@ function readParameters(pairs: readonly string[]): Values {
   return Object.fromEntries(
     pairs.map((pair) => {
       const [, parameter = "", value = ""] = /^([A-Za-z_]\w*)=(.*)$/s.exec(pair) ?? [];
-      if (parameter === "") throw usageError(`'${pair}' is no parameter: expected NAME=VALUE`);
+      if (parameter === "") throw usageError(`invalid parameter '${pair}': expected NAME=VALUE`);
       return [parameter, value];
     }),
   );

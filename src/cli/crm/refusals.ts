@@ -3,34 +3,34 @@ import { CommandError, notSupported, SITES } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { commandName } from "./command.js";
 
-const EXAMPLES = "take a file of examples/ and load it: crm configure load update FILE";
-const SAME_EVERYWHERE = "every node has the same configuration by itself, there is nothing to copy or to compare";
+const EXAMPLES = "adapt a file from examples/ and load it with `crm configure load update FILE`";
+const SAME_EVERYWHERE = "the configuration is replicated to all nodes automatically";
 
 /** Keyed by level, or by level and command. */
 const INSTEAD: Readonly<Record<string, string>> = {
   site: SITES,
   script: EXAMPLES,
   template: EXAMPLES,
-  assist: "crm configure rsc_template for what primitives share; crm configure colocation ID 100: A B for a weak bond",
+  assist: "use `crm configure rsc_template` for shared settings, or `crm configure colocation ID 100: A B` for a weak bond",
   "configure bundle":
-    "run the container by the agent ocf:heartbeat:podman or ocf:heartbeat:docker, or as a unit of systemd",
+    "run the container with ocf:heartbeat:podman, ocf:heartbeat:docker or a systemd unit",
   "configure rsc_ticket": SITES,
-  "configure user": "crm configure role and crm configure acl_target",
-  "configure filter": "crm configure save FILE, change it, and crm configure load replace FILE",
-  "configure graph": "crm_simulate -L -R -D FILE writes what would be done as a graph",
-  "configure rsctest": "crm configure validate-all RSC asks the agent without starting anything",
+  "configure user": "use `crm configure role` and `crm configure acl_target`",
+  "configure filter": "run `crm configure save FILE`, edit the file, then run `crm configure load replace FILE`",
+  "configure graph": "use `crm_simulate -L -R -D FILE` to write the transition graph",
+  "configure rsctest": "use `crm configure validate-all RSC` to validate a resource without starting it",
   "configure template": EXAMPLES,
-  "configure xml": "crm configure load xml update FILE",
+  "configure xml": "use `crm configure load xml update FILE`",
   "cluster geo_init": SITES,
   "cluster geo_join": SITES,
-  "cluster geo_init_arbitrator": "quorate-witness is the arbitrator",
-  "corosync edit": "crm corosync set PATH VALUE",
+  "cluster geo_init_arbitrator": "use quorate-witness as the arbitrator",
+  "corosync edit": "use `crm corosync set PATH VALUE`",
   "corosync diff": SAME_EVERYWHERE,
   "corosync push": SAME_EVERYWHERE,
   "corosync pull": SAME_EVERYWHERE,
-  "corosync log": "crm history log; the daemon's own log: journalctl -u quorated",
-  "corosync add-node": "crm cluster add NODE ADDRESSES",
-  "corosync del-node": "crm node delete NODE",
+  "corosync log": "use `crm history log`, or `journalctl -u quorated` for the daemon's log",
+  "corosync add-node": "use `crm cluster add NODE ADDRESSES`",
+  "corosync del-node": "use `crm node delete NODE`",
 };
 
 export function refusal(level: string | undefined, name: string): CommandError {

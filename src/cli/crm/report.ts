@@ -31,22 +31,22 @@ interface Window {
 /** Maps file names to their contents. */
 type Parts = Readonly<Record<string, string>>;
 
-const OTHER_NODES = "all but the daemon's log is the same on every node; for that run `crm report` there";
+const OTHER_NODES = "one report covers the whole cluster; for another node's daemon log, run `crm report` there";
 const REFUSED: Readonly<Record<string, string>> = {
   nodes: OTHER_NODES,
   user: OTHER_NODES,
-  lookFor: "the log is in the report: search it with grep",
+  lookFor: "search the log in the report with grep",
 };
 
 export async function report({ words, options, session }: Call): Promise<number> {
   for (const [option, instead] of Object.entries(REFUSED)) {
-    if (options[option] !== undefined) throw notSupported(`the option for ${option}`, instead);
+    if (options[option] !== undefined) throw notSupported(`the option --${option.replace("lookFor", "look-for")}`, instead);
   }
   const window = readWindow(options);
   const mask = secretMask(list(options.secret));
   const folder = resolve(words[0] ?? `crm_report-${hostname()}-${localTime(Date.now()).replaceAll(":", "")}`);
   const archive = `${folder}.tar.gz`;
-  for (const path of [folder, archive]) if (existsSync(path)) throw usageError(`${path} is there already`);
+  for (const path of [folder, archive]) if (existsSync(path)) throw usageError(`${path} already exists; specify another destination`);
   const files = [...list(options.log), ...list(options.extra)];
   const projection = await projectionFor(session);
   const maskLog = projection === PUBLIC ? (text: string) => text : projection.output;
@@ -60,7 +60,7 @@ export async function report({ words, options, session }: Call): Promise<number>
   mkdirSync(folder, { mode: 0o700 });
   for (const [name, text] of Object.entries(parts)) writeFileSync(join(folder, name), mask(text), { mode: 0o600 });
   if (options.directory !== true) pack(folder, archive);
-  session.info(`the report is in ${options.directory === true ? folder : archive}`);
+  session.info(`saved the report to ${options.directory === true ? folder : archive}`);
   return ExitCode.ok;
 }
 
@@ -82,7 +82,7 @@ function list(option: unknown): readonly string[] {
 function readWindow({ from = "12h", to = "now" }: Call["options"]): Window {
   const now = Date.now();
   const [since, until] = [parseTime(String(from), now), parseTime(String(to), now)];
-  if (since >= until) throw usageError("the report would end before it begins: -f must be earlier than -t");
+  if (since >= until) throw usageError("the start time (-f) must be earlier than the end time (-t)");
   return { from: localTime(since), to: localTime(until + 1000) };
 }
 
@@ -164,14 +164,14 @@ const LARGEST_OUTPUT = 256 * 1024 * 1024;
 
 function printed(program: string, args: readonly string[]): string {
   const { stdout, stderr, error } = spawnSync(program, args, { encoding: "utf8", maxBuffer: LARGEST_OUTPUT });
-  return error ? `${program} cannot be run: ${error.message}\n` : stdout + stderr;
+  return error ? `cannot run ${program}: ${error.message}\n` : stdout + stderr;
 }
 
 function readOther(file: string): string {
   try {
     return readFileSync(file, "utf8");
   } catch (error) {
-    return `${file} cannot be read: ${error instanceof Error ? error.message : String(error)}\n`;
+    return `cannot read ${file}: ${error instanceof Error ? error.message : String(error)}\n`;
   }
 }
 
@@ -183,7 +183,7 @@ function pack(folder: string, archive: string): void {
   const { status, stderr, error } = spawnSync("tar", args, { encoding: "utf8", stdio: ["ignore", file, "pipe"] });
   closeSync(file);
   if (status !== 0) {
-    throw new CommandError(ExitCode.error, `tar failed, the report is left in ${folder}: ${error?.message ?? stderr}`);
+    throw new CommandError(ExitCode.error, `tar failed: ${error?.message ?? stderr.trim()}; the report files are in ${folder}`);
   }
   rmSync(folder, { recursive: true });
 }

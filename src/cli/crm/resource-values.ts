@@ -14,7 +14,7 @@ export async function valueCommand({ words, session, line }: Call, kind: ValueKi
     return ExitCode.ok;
   }
   if (action !== "show" && action !== "delete") throw usageError(`unknown action '${action}': use set, delete or show`);
-  if (value !== undefined) throw usageError(`too much: '${value}' behind ${action} ${name}`);
+  if (value !== undefined) throw usageError(`unexpected argument '${value}' after ${action} ${name}`);
   if (action === "delete") session.print(await changeValue(session, { kind, id, name }, line));
   else session.print(valueAnswer(await session.state(), kind, id, name).lines);
   return ExitCode.ok;

@@ -22,96 +22,96 @@ import { EXPLAIN, WHY } from "./explanation.js";
 import { onlyPlace, readEnd, readPlacement } from "./placement-words.js";
 import { TRACING } from "./tracing.js";
 
-const PROMOTED = { flags: "--promoted", summary: "only the promoted copy of a promotable clone" };
+const PROMOTED = { flags: "--promoted", summary: "Apply only to the promoted instance of a promotable clone." };
 
 export const RESOURCE: Commands = {
-  status: { arguments: "[rsc...]", summary: "all resources as a tree, or where some are running", run: status },
-  locate: { arguments: "<rsc...>", summary: "where resources are running", run: status },
+  status: { arguments: "[rsc...]", summary: "Show all resources, or where the given resources are running.", run: status },
+  locate: { arguments: "<rsc...>", summary: "Show where resources are running.", run: status },
   start: {
     arguments: "<rsc...>",
-    summary: "let resources run",
+    summary: "Start resources (sets target-role=Started).",
     run: (call) => setOption(call, TARGET_ROLE, "Started"),
   },
   stop: {
     arguments: "<rsc...>",
-    summary: "keep resources stopped",
+    summary: "Stop resources (sets target-role=Stopped).",
     run: (call) => setOption(call, TARGET_ROLE, "Stopped"),
   },
   promote: {
     arguments: "<rsc...>",
-    summary: "let copies of promotable clones be promoted",
+    summary: "Allow instances of promotable clones to be promoted.",
     run: (call) => setRole(call, "Promoted"),
   },
   demote: {
     arguments: "<rsc...>",
-    summary: "keep copies of promotable clones running, and none promoted",
+    summary: "Demote all instances of promotable clones, leaving them running.",
     run: (call) => setRole(call, "Unpromoted"),
   },
-  restart: { arguments: "<rsc...>", summary: "stop and start again, and wait until it is done", run: restart },
+  restart: { arguments: "<rsc...>", summary: "Stop and start resources, and wait for the result.", run: restart },
   manage: {
     arguments: "<rsc...>",
-    summary: "take resources into the cluster's hands",
+    summary: "Let the cluster manage resources again (sets is-managed=true).",
     run: (call) => setOption(call, IS_MANAGED, "true"),
   },
   unmanage: {
     arguments: "<rsc...>",
-    summary: "leave resources as they are: neither start nor stop them",
+    summary: "Keep monitoring resources, but never start or stop them (sets is-managed=false).",
     run: (call) => setOption(call, IS_MANAGED, "false"),
   },
   maintenance: {
     arguments: "<rsc> [on|off]",
-    summary: "leave a resource alone, monitors too (default: on)",
+    summary: "Turn maintenance mode on (the default) or off for a resource: no starts, stops or monitors.",
     run: maintenance,
   },
   move: {
     arguments: "<rsc> [node] [lifetime] [force]",
-    summary: "go to a node once; without a node, `force` makes it leave the one where it is",
+    summary: "Move a resource to a node without leaving a constraint. With `force` and no node, move it off its current node.",
     options: [
-      { flags: "--pin", summary: "keep it there, until `clear`" },
-      { flags: "--for <lifetime>", summary: "keep it there that long, as in 1h or PT10M" },
+      { flags: "--pin", summary: "Add a location constraint that keeps it there until `crm resource clear`." },
+      { flags: "--for <lifetime>", summary: "Add a location constraint that expires after this time, such as 1h or PT10M." },
       PROMOTED,
     ],
     run: move,
   },
   ban: {
     arguments: "<rsc> [node] [lifetime] [force]",
-    summary: "keep off a node (default: where it is)",
-    options: [{ flags: "--for <lifetime>", summary: "that long only, as in 1h or PT10M" }, PROMOTED],
+    summary: "Keep a resource off a node (default: its current node).",
+    options: [{ flags: "--for <lifetime>", summary: "End the ban after this time, such as 1h or PT10M." }, PROMOTED],
     run: ban,
   },
   clear: {
     arguments: "<rsc> [node]",
-    summary: "drop the pins and bans of a resource, or those of one node",
-    options: [{ flags: "--expired", summary: "only those whose time is over" }],
+    summary: "Remove the constraints that `move` and `ban` created for a resource, optionally for one node only.",
+    options: [{ flags: "--expired", summary: "Remove only expired constraints." }],
     run: clear,
   },
   cleanup: {
     arguments: "[rsc] [node] [force]",
-    summary: "forget failures, and look again",
+    summary: "Clear failures and probe the failed resources again.",
     run: (call) => forget(call, "cleanup"),
   },
   refresh: {
     arguments: "[rsc] [node] [force]",
-    summary: "forget all history, and look again",
+    summary: "Clear the operation history and probe the resources again.",
     run: (call) => forget(call, "refresh"),
   },
   ...TRACING,
   secret: {
     arguments: "<rsc> <action> <name> [value]",
-    summary: "keep a parameter out of the configuration: set NAME VALUE (or -), stash|unstash|delete|show|check NAME",
+    summary: "Store a parameter outside the configuration. Actions: set NAME VALUE (- reads standard input), or stash|unstash|delete|show|check NAME",
     run: async (call) => (await import("./secret.js")).secretCommand(call),
   },
   failcount: {
     arguments: "<rsc> <show|set|delete> <node> [count] [operation] [interval]",
-    summary: "how often a resource failed on a node",
+    summary: "Show, set or delete the fail count of a resource on a node.",
     run: async (call) => (await import("./fail-counts.js")).failCountCommand(call),
   },
-  param: valueCommands("a parameter of a resource", "param"),
-  meta: valueCommands("a meta-attribute of a resource", "meta"),
-  utilization: valueCommands("what a resource needs of its node's capacities", "utilization"),
+  param: valueCommands("Show, set or delete a parameter of a resource.", "param"),
+  meta: valueCommands("Show, set or delete a meta-attribute of a resource.", "meta"),
+  utilization: valueCommands("Show, set or delete a utilization requirement of a resource.", "utilization"),
   constraints: {
     arguments: "<rsc>",
-    summary: "where a resource is said to run, and beside what",
+    summary: "Show the location and colocation constraints of a resource.",
     run: async ({ words, session }) => {
       const { constraintsAnswer } = await import("../operations/resource-constraints.js");
       const { lines } = constraintsAnswer(await session.state(), words[0] ?? "", false);
@@ -122,14 +122,14 @@ export const RESOURCE: Commands = {
   },
   operations: {
     arguments: "[rsc] [node]",
-    summary: "starts and monitors in force of what is active",
+    summary: "Show the start and monitor operations of active resources.",
     run: async ({ words: [resource, node], session }) => {
       const { operationsAnswer } = await import("../operations/resource-operations.js");
       session.print(operationsAnswer(await session.state(), { resource, node, all: false }).lines);
       return ExitCode.ok;
     },
   },
-  scores: { arguments: "", summary: "the score of every resource on every node", run: scores },
+  scores: { arguments: "", summary: "Show the score of every resource on every node.", run: scores },
   explain: EXPLAIN,
   why: WHY,
 };
@@ -189,7 +189,7 @@ async function setOption({ words, session, line }: Call, option: string, value: 
     for (const child of contraryChildren(state, id, option, value)) {
       if (await session.offer(`Do you want to override ${option} for child resource ${child} of ${id}`)) {
         await session.request(editRequest({ kind: "resource-meta", resource: child, set: {}, remove: [option] }, line));
-      } else session.warn(`${child} has a ${option} of its own and keeps it`);
+      } else session.warn(`${child} keeps its own ${option} setting`);
     }
     await session.request(optionRequest(id, option, value, line));
   }
@@ -199,7 +199,7 @@ async function setOption({ words, session, line }: Call, option: string, value: 
 export function maintenance(call: Call): Promise<number> {
   const [rsc = "", word = "on"] = call.words;
   const state = parseBoolean(word);
-  if (state === undefined) throw usageError(`'${word}' is no state: use on or off`);
+  if (state === undefined) throw usageError(`invalid state '${word}': use on or off`);
   return setOption({ ...call, words: [rsc] }, "maintenance", String(state));
 }
 
@@ -251,7 +251,7 @@ async function move({ words, options, session, line }: Call): Promise<number> {
   const wanted = readMove(words, options, await session.state(), session.options.force, Date.now());
   try {
     if (wanted.kind === "pin") tellOfPin(await session.request(editRequest(wanted, line)), wanted, session);
-    else session.info(`${await session.request(wanted)}; nothing of this stays in the configuration`);
+    else session.info(`${await session.request(wanted)}; no constraint was added`);
   } catch (error) {
     if (!(error instanceof CommandError) || error.exitCode !== ExitCode.alreadySo) throw error;
     throw new CommandError(error.exitCode, `${error.message} (Requested item already exists)`);

@@ -11,7 +11,7 @@ import { followStates, underWay } from "../operations/wait-idle.js";
 
 export async function restartResource(id: string, before: ClusterState, session: Session): Promise<void> {
   if (placesOf(id, before, Date.now()).length === 0) {
-    throw new CommandError(ExitCode.error, `${id} is not running: use \`crm resource start ${id}\``);
+    throw new CommandError(ExitCode.error, `${id} is not running; to start it, run: crm resource start ${id}`);
   }
   session.info(await session.request({ kind: "restart", resource: id }));
   const progress = new Progress(id, before);
@@ -21,7 +21,7 @@ export async function restartResource(id: string, before: ClusterState, session:
   });
   const places = placesOf(id, after, Date.now());
   if (places.length === 0)
-    throw new CommandError(ExitCode.error, `${id} is not running after the restart: see crm status`);
+    throw new CommandError(ExitCode.error, `${id} did not start again; for the reason, run: crm why ${id}`);
   session.info(`${id} is running on ${places.join(" ")}`);
 }
 

@@ -24,6 +24,6 @@ function masked({ head = "", quote = "" }: Readonly<Record<string, string | unde
 
 function expression(name: string): string {
   if (!/^[\w-]+(?:\.?\*[\w-]*)*$/.test(name))
-    throw usageError(`'${name}' names no secret: use letters and *, as in usern*`);
+    throw usageError(`invalid name pattern '${name}': use letters, digits and *, as in usern*`);
   return name.replace(/\.?\*/g, String.raw`[\w-]*`);
 }

@@ -16,7 +16,7 @@ export async function secretCommand({ words, session }: Call): Promise<number> {
   const [id = "", action = "", name = "", typed, ...surplus] = words;
   if (surplus.length > 0 || (typed !== undefined) !== (action === "set")) {
     throw usageError(
-      action === "set" ? "expected: set NAME VALUE, in quotes where it has spaces" : `expected: ${action} NAME`,
+      action === "set" ? "expected: set NAME VALUE (quote a value that contains spaces)" : `expected: ${action} NAME`,
     );
   }
   const state = await session.state();
@@ -43,12 +43,12 @@ function unknownAction(action: string): CommandError {
 
 function secretIn({ revision }: ClusterState, resource: string, name: string): string {
   if (!secretNames(revision.configuration, resource).includes(name)) {
-    throw noSuchObject(`${name} of ${resource} is no secret`);
+    throw noSuchObject(`parameter ${name} of ${resource} is not a secret`);
   }
   const value = secretOf(revision.secrets, resource, name);
   if (value !== undefined) return value;
   throw new CommandError(
     ExitCode.error,
-    "secrets are shown to root and the group haclient only; with enable-acl, this needs `write cib`",
+    "only root and members of haclient can read secrets; with enable-acl, the `write cib` permission is required",
   );
 }

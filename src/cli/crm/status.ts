@@ -63,10 +63,10 @@ function readWord(word: string): Change | StatusForm {
   const all = new Map<string, Change | StatusForm | "tickets">([...WORDS, ...FORMS, ["tickets", "tickets"]]);
   const match = matchWord(word, all);
   if (match.kind === "ambiguous")
-    throw usageError(`ambiguous word '${word}': it could be ${match.candidates.join(", ")}`);
+    throw usageError(`ambiguous argument '${word}': it could be ${match.candidates.join(", ")}`);
   if (match.kind === "unknown") {
     const hint = match.nearest ? `nearest: ${match.nearest}` : `known: ${[...WORDS.keys(), ...FORMS.keys()].join(" ")}`;
-    throw usageError(`unknown word '${word}', ${hint}`);
+    throw usageError(`unknown argument '${word}', ${hint}`);
   }
   if (match.value === "tickets") throw notSupported("`crm status tickets`", SITES);
   return match.value;
@@ -82,45 +82,45 @@ async function status({ words, session }: Call): Promise<number> {
 }
 
 const REPORT_OPTIONS: readonly CommandOption[] = [
-  { flags: "-f, --from <time>", summary: "since then (default: 12h): 2026-11-21T09:28, 09:28, or 2h for so long ago" },
-  { flags: "-t, --to <time>", summary: "until then (default: now)" },
-  { flags: "-l, --log <file...>", summary: "a log to take in, too" },
-  { flags: "-E, --extra <file...>", summary: "any other file to take in" },
-  { flags: "-p, --secret <name...>", summary: "mask what is called so, too, as in usern*" },
-  { flags: "-s, --sanitize", summary: "mask passwords: always done" },
-  { flags: "-S, --single-node", summary: "ask this node only: always so, and it tells of the whole cluster" },
-  { flags: "-Q, --quick", summary: "do nothing that takes long: always so" },
-  { flags: "-n, --nodes <names>", summary: "not supported: see -S" },
-  { flags: "-u, --user <name>", summary: "not supported: see -S" },
-  { flags: "-L, --look-for <pattern>", summary: "not supported: look into the log yourself" },
-  { flags: "-M, --no-own-log", summary: "without the daemon's log" },
-  { flags: "-d, --directory", summary: "leave a folder instead of an archive" },
+  { flags: "-f, --from <time>", summary: "Start time, such as 2026-11-21T09:28, 09:28, or 2h for two hours ago (default: 12h)." },
+  { flags: "-t, --to <time>", summary: "End time (default: now)." },
+  { flags: "-l, --log <file...>", summary: "Include this log file." },
+  { flags: "-E, --extra <file...>", summary: "Include this additional file." },
+  { flags: "-p, --secret <name...>", summary: "Also mask the values of parameters that match this pattern, such as usern*." },
+  { flags: "-s, --sanitize", summary: "Ignored: passwords are always masked." },
+  { flags: "-S, --single-node", summary: "Ignored: one node's report covers the whole cluster." },
+  { flags: "-Q, --quick", summary: "Ignored: no slow steps are performed." },
+  { flags: "-n, --nodes <names>", summary: "Not supported: one node's report covers the whole cluster." },
+  { flags: "-u, --user <name>", summary: "Not supported: the report does not use SSH." },
+  { flags: "-L, --look-for <pattern>", summary: "Not supported: search the log in the report with grep." },
+  { flags: "-M, --no-own-log", summary: "Omit the daemon's log." },
+  { flags: "-d, --directory", summary: "Create a directory instead of an archive." },
 ];
 
 export const TOP_LEVEL: Commands = {
   status: {
     arguments: `[${[...WORDS.keys(), ...FORMS.keys()].join("|")}...]`,
-    summary: "show nodes and resources",
+    summary: "Show the status of nodes and resources.",
     run: status,
   },
   verify: {
     arguments: "[scores]",
-    summary: "check the configuration, and say what the cluster would do next",
+    summary: "Validate the configuration and show what the cluster would do next.",
     run: async (call) => (await import("./what-next.js")).verify(call),
   },
   simulate: {
     arguments: "",
-    summary: "what would happen if nodes went offline, were lost, or came back",
+    summary: "Show what the cluster would do if nodes left, failed or joined.",
     options: [
-      { flags: "--down <node...>", summary: "a node leaves, as when its daemon is stopped" },
-      { flags: "--fail <node...>", summary: "a node is lost, and must be fenced" },
-      { flags: "--up <node...>", summary: "a node is online" },
+      { flags: "--down <node...>", summary: "Simulate a clean shutdown of this node." },
+      { flags: "--fail <node...>", summary: "Simulate the loss of this node, which requires fencing." },
+      { flags: "--up <node...>", summary: "Simulate this node coming online." },
     ],
     run: async (call) => (await import("./what-next.js")).simulate(call),
   },
   report: {
     arguments: "[destination]",
-    summary: "an archive for those who look for a cause: journal, configuration, status, versions, the daemon's log",
+    summary: "Collect the journal, configuration, status, versions and daemon log in an archive for troubleshooting.",
     options: REPORT_OPTIONS,
     run: async (call) => (await import("./report.js")).report(call),
   },

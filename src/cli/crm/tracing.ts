@@ -19,12 +19,12 @@ import type { Call, Commands } from "./command.js";
 export const TRACING: Commands = {
   trace: {
     arguments: "<rsc> [op] [interval] [logdir]",
-    summary: "record runs of its agent: all, or those of one operation (or `probe`)",
+    summary: "Record the runs of a resource's agent: all of them, or those of one operation (or `probe`).",
     run: trace,
   },
   untrace: {
     arguments: "<rsc> [op] [interval]",
-    summary: "record them no longer",
+    summary: "Stop recording the runs of a resource's agent.",
     run: untrace,
   },
 };
@@ -61,8 +61,8 @@ async function untrace(call: Call): Promise<number> {
 }
 
 function notTraced({ id }: Primitive, run: string, known: readonly string[]): CommandError {
-  const hint = known.length > 0 ? `; what is traced of it: ${known.join(" ")}` : "";
-  return new CommandError(ExitCode.alreadySo, `${run} of ${id} is not traced by itself${hint}`);
+  const hint = known.length > 0 ? `; traced operations: ${known.join(" ")}` : "";
+  return new CommandError(ExitCode.alreadySo, `${run} of ${id} is not traced individually${hint}`);
 }
 
 function nameOf({ id }: Primitive, run: string): string {
@@ -107,14 +107,14 @@ function readRun(
   if (!TRACEABLE.includes(operation)) throw unknownOperation(operation);
   const interval = parseDuration(every ?? "0");
   if (interval === undefined || surplus !== undefined)
-    throw usageError(`'${surplus ?? every}' is neither an interval, such as 10s, nor a directory, which begins with /`);
+    throw usageError(`'${surplus ?? every}' is neither an interval (such as 10s) nor an absolute directory path`);
   if (interval > 0) checkInterval(primitive, state, operation, interval);
   return operation === "monitor" && every !== undefined && interval === 0 ? "probe" : tracedRun(operation, interval);
 }
 
 function unknownOperation(word: string): CommandError {
   const nearest = nearestName(word, TRACEABLE);
-  return usageError(`'${word}' is no operation${nearest === undefined ? "" : `, nearest: ${nearest}`}`);
+  return usageError(`unknown operation '${word}'${nearest === undefined ? "" : `, nearest: ${nearest}`}`);
 }
 
 function checkInterval(primitive: Primitive, { revision }: ClusterState, operation: string, interval: Millis): void {
@@ -122,6 +122,6 @@ function checkInterval(primitive: Primitive, { revision }: ClusterState, operati
   const recurring = [...primitive.operations, ...(template?.operations ?? [])].filter((each) => each.interval > 0);
   if (recurring.some((each) => each.name === operation && each.interval === interval)) return;
   const known = recurring.map((each) => `${each.name} ${formatDuration(each.interval)}`);
-  const hint = known.length > 0 ? `it has ${known.join(", ")}` : "it has nothing that recurs";
-  throw noSuchObject(`${primitive.id} has no ${operation} every ${formatDuration(interval)}: ${hint}`);
+  const hint = known.length > 0 ? `its recurring operations are ${known.join(", ")}` : "it has no recurring operations";
+  throw noSuchObject(`${primitive.id} has no ${operation} with interval ${formatDuration(interval)}; ${hint}`);
 }

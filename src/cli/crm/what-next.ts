@@ -14,7 +14,7 @@ import { agentIssues } from "./configuration-reader.js";
 
 /** Exits with 1 if there are any errors or warnings. */
 export async function verify({ words, session }: Call): Promise<number> {
-  if (words[0] !== undefined && words[0] !== "scores") throw usageError(`too much: '${words[0]}'; expected [scores]`);
+  if (words[0] !== undefined && words[0] !== "scores") throw usageError(`unexpected argument '${words[0]}'; expected [scores]`);
   const state = await session.state();
   const { configuration } = state.revision;
   const issues = [
@@ -39,7 +39,7 @@ export async function simulate({ options, session }: Call): Promise<number> {
     ((options[option] ?? []) as readonly string[]).map((name) => knownNode(state, name));
   const nodes = { down: named("down"), fail: named("fail"), up: named("up") };
   if (Object.values(nodes).every(({ length }) => length === 0)) {
-    throw usageError("what shall have happened? --down NODE, --fail NODE or --up NODE; crm_simulate can do more");
+    throw usageError("specify an event with --down NODE, --fail NODE or --up NODE; crm_simulate supports more events");
   }
   const [{ modify }, { runScheduler }, { schedulerInput }] = await Promise.all([
     import("../operations/simulation/modifications.js"),
@@ -54,5 +54,5 @@ export async function simulate({ options, session }: Call): Promise<number> {
 async function nextLines(run: Run): Promise<readonly string[]> {
   const { transitionSummary } = await import("../../core/scheduler/explain/summary.js");
   const lines = transitionSummary(run, { why: true });
-  return lines.length === 0 ? ["There is nothing to do for the cluster."] : ["The cluster would:", ...lines];
+  return lines.length === 0 ? ["The cluster would take no action."] : ["Planned actions:", ...lines];
 }
