@@ -73,7 +73,7 @@ async function lookAtMistake(site: Site, holder: NodeName): Promise<void> {
   await site.step(`a mistake in haproxy.cfg on ${holder}`, "planned", async () => {
     await machine.runOrFail(["sed", "-i.good", "s/balance roundrobin/balance roundrobbin/", CONFIGURATION]);
     const { stderr } = await site.cluster.node(holder).command("crm", "cluster", "copy", CONFIGURATION);
-    site.expect("crm cluster copy refuses it", /is not copied/.test(stderr), true);
+    site.expect("crm cluster copy refuses it", /was not copied/.test(stderr), true);
     let shown = false;
     for (let poll = 0; poll < STATUS_POLLS && !shown; poll++) {
       await delay(1000);

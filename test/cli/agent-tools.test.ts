@@ -94,7 +94,7 @@ test("a stopped node is taken out", async () => {
   const edit = '{"kind":"remove-node","node":"lb3"}';
   assert.equal(
     await seen("crm_node -R lb3 -f"),
-    `INFO: lb3 is no longer a node of this cluster\nINFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid\n> {"kind":"change-layout","edits":[${edit}],"force":true,"comment":"crm_node --remove lb3"}\nexit 0`,
+    `INFO: removed lb3 from the cluster\nINFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid\n> {"kind":"change-layout","edits":[${edit}],"force":true,"comment":"crm_node --remove lb3"}\nexit 0`,
   );
 });
 

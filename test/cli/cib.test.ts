@@ -36,7 +36,7 @@ test("what is tried out on a shadow reaches the cluster when it is committed", a
 $ crm cib new t
 ! INFO: t shadow CIB created
 $ crm cib commit t
-! INFO: the cluster's configuration is like t already: nothing was changed
+! INFO: the live configuration already matches t; nothing was changed
 $ crm -c t configure location l2 d 5: lb2
 $ crm -c t resource stop vip
 $ crm -c t node fence lb2 --yes
@@ -56,7 +56,7 @@ $ crm cib commit t
 test("names that are wrong, or taken", async () => {
   await play(`
 $ crm cib new t
-! ERROR: cib.new: the shadow t exists already; add force to begin it anew
+! ERROR: cib.new: shadow CIB t already exists; add --force to overwrite it
 exit 108
 $ crm cib new ../t
 ! ERROR: cib.new: '../t' is no name for a shadow: letters, digits, . - _
@@ -71,7 +71,7 @@ $ crm cib list
 });
 
 test("what if: taken as given as long as the shell lasts", async () => {
-  const told = "! INFO: taken as given as long as this shell lasts: `run` and `simulate` show what would follow";
+  const told = "! INFO: recorded for this shell session; use `run` or `simulate` to see the effect";
   await playOn(
     { daemon, shown, environment: { CIB_shadow_dir: directory } },
     `

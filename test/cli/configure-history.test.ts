@@ -34,8 +34,8 @@ test("every revision with its author, time and comment, the one in force first, 
   assert.equal(exitCode, 0);
   assert.deepEqual(stdout.trimEnd().split("\n"), [
     "VERSION  TIME                      AUTHOR  COMMENT",
-    "8.3      Sat Nov 21 09:00:00 2026  root    crm resource stop vip (in force)",
-    "7.3      Sat Nov 21 09:00:00 2026  root    crm node standby lb2 (orphaned: 8.3 was written meanwhile)",
+    "8.3      Sat Nov 21 09:00:00 2026  root    crm resource stop vip (current)",
+    "7.3      Sat Nov 21 09:00:00 2026  root    crm node standby lb2 (orphaned: superseded by 8.3)",
     "7.2      Sat Nov 21 09:00:00 2026  root    crm configure load replace web.yaml",
   ]);
 });
@@ -64,9 +64,9 @@ test("the same as JSON", async () => {
 test("a new cluster has none; another form is refused", async () => {
   known = [];
   const empty = await runTool("crm", ["configure", "history"], daemon.socket, "");
-  assert.equal(empty.stdout, "No configuration was ever written.\n");
+  assert.equal(empty.stdout, "The cluster has never been configured.\n");
   const refused = await runTool("crm", ["configure", "history", "--output-as=xml"], daemon.socket, "");
-  assert.match(refused.stderr, /unknown output form 'xml'/);
+  assert.match(refused.stderr, /unknown output format 'xml'/);
   assert.notEqual(refused.exitCode, 0);
 });
 
@@ -80,8 +80,8 @@ test("between revisions, and back to one of them", async () => {
   const crm = (...words: string[]) => runTool("crm", ["configure", ...words], daemon.socket, "");
   assert.equal((await crm("diff")).stdout, "- property stonith-enabled: true\n");
   assert.equal((await crm("diff", "7.2", "4")).stdout, "+ property stonith-enabled: true\n");
-  assert.match((await crm("diff", "3")).stderr, /3 could be 7.3, 8.3/);
-  assert.match((await crm("rollback", "9.9")).stderr, /there is no revision 9.9: `crm configure history` lists them/);
+  assert.match((await crm("diff", "3")).stderr, /ambiguous version 3: it could be 7.3, 8.3/);
+  assert.match((await crm("rollback", "9.9")).stderr, /revision 9.9 not found; see `crm configure history`/);
   const asked = daemon.requests.length;
   assert.equal((await crm("rollback", "4")).exitCode, 0);
   const request = daemon.requests.slice(asked).find(({ kind }) => kind === "replace-configuration");

@@ -92,17 +92,17 @@ $ crm configure default-timeouts d
 test("what refers to an object is named before it is gone", async () => {
   await play(`
 $ crm configure delete g-web
-! ERROR: configure.delete: g-web: still used by location l-web, colocation c-web: name these, too, or add --force
+! ERROR: configure.delete: g-web: still used by location l-web, colocation c-web; delete those as well, or add --force
 exit 107
 $ crm configure delete g-web -F
-! INFO: location l-web referred to it: deleted
-! INFO: colocation c-web referred to it: deleted
+! INFO: also deleted location l-web, which referred to it
+! INFO: also deleted colocation c-web, which referred to it
 > crm configure delete g-web -F
 > - group g-web (vip haproxy)
 > - constraint l-web: location g-web 100 on lb1
 > - constraint c-web: colocation g-web with cl-api INFINITY
 $ crm configure delete haproxy web
-! WARNING: haproxy is running on lb1: it will be stopped
+! WARNING: haproxy is running on lb1 and will be stopped
 > crm configure delete haproxy web
 > - tag web: vip haproxy
 > - primitive haproxy (ocf:quorate:haproxy)
@@ -117,7 +117,7 @@ $ crm configure rename d dummy
 > - primitive d (ocf:quorate:Dummy)
 > + primitive dummy (ocf:quorate:Dummy)
 $ crm configure rename vip address
-! ERROR: configure.rename: vip is running on lb1: it would be stopped, and started as address; stop it first, or add --force
+! ERROR: configure.rename: vip is running on lb1 and would be restarted as address; stop it first, or add --force
 exit 107
 `);
 });
@@ -151,7 +151,7 @@ $ crm configure show changed
 test("what was typed wrongly is named, with what was meant", async () => {
   await play(`
 $ crm configure primitive vip ocf:quorate:Dummy
-! ERROR: configure.primitive: vip exists already: \`crm configure edit vip\` and \`set\` change it, --force puts this in its place
+! ERROR: configure.primitive: vip already exists; change it with \`crm configure edit vip\` or \`crm configure set\`, or add --force to replace it
 exit 108
 $ crm configure primitive e ocf:quorate:Dummy params stat=/x op monitor intervall=5s
 ! ERROR: configure.primitive: unknown operation option "intervall" (did you mean "interval"?)
@@ -170,13 +170,13 @@ $ crm configure modgroup g-web add d before hapoxy
 ! ERROR: configure.modgroup: hapoxy is not in g-web, nearest: haproxy
 exit 105
 $ crm configure delete lb1
-! ERROR: configure.delete: lb1 is a node: \`crm node delete lb1\` removes it
+! ERROR: configure.delete: lb1 is a node; to remove it, run: crm node delete lb1
 exit 64
 $ crm configure show type:grop
 ! ERROR: configure.show: unknown type 'grop', nearest: group
 exit 64
 $ crm configure erase
-! ERROR: configure.erase: there is no terminal to ask on: "This removes every resource, constraint and option. Do you want that?"; add --yes to mean it
+! ERROR: configure.erase: there is no terminal to ask on: "Do you want to delete all resources, constraints and options?"; add --yes to mean it
 exit 107
 `);
 });
@@ -212,12 +212,12 @@ test("a plan says what changes, what the cluster would do, and how long services
   await play(
     `
 $ crm -F configure plan -
-Changes of the configuration (1.4):
+Changes to the configuration (1.4):
   - primitive d (ocf:quorate:Dummy)
   + cl-api: meta clone-max: 2
   ~ constraint l-web: location g-web 100 on lb1 -> location g-web INFINITY on lb2
 
-What the cluster would do:
+Planned actions:
   * Move       vip         ( lb1 -> lb2 )
       because: constraint l-web gives vip a score of INFINITY on lb2
   * Move       haproxy     ( lb1 -> lb2 )
@@ -226,7 +226,7 @@ What the cluster would do:
 Expected downtime:
   g-web: about 0.0 s
 $ crm -F configure apply - --base 1.3
-! ERROR: configure.apply: the configuration is 1.4 now, not 1.3: somebody has changed it; \`crm configure plan -\` shows what would happen now
+! ERROR: configure.apply: the configuration changed from version 1.3 to 1.4; to preview the change again, run: crm configure plan -
 exit 103
 $ crm -F configure apply - --base 1.4
 > crm configure apply - --base 1.4

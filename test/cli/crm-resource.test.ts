@@ -143,7 +143,7 @@ $ crm_resource -M -r vip -N lb9
 ! crm_resource: Node "lb9" is not a cluster node, nearest: lb1
 exit 105
 $ crm_resource -B -r cl-api
-! crm_resource: cl-api is running on lb1 lb2: name one of them
+! crm_resource: cl-api is running on lb1 lb2; specify one of these nodes
 exit 64
 $ crm_resource -B -r cl-api -N lb2 --promoted
 ! INFO: pin done
@@ -229,7 +229,7 @@ $ crm_resource -D -r haproxy -t primitve
 ! crm_resource: 'primitve' is no type: primitive, group, clone, master
 exit 64
 $ crm_resource -D -r cl-api -t clone
-! crm_resource: cl-api: still used by location l-ban, colocation c-web: name these, too, or add --force
+! crm_resource: cl-api: still used by location l-ban, colocation c-web; delete those as well, or add --force
 exit 107
 `,
   );
@@ -277,7 +277,7 @@ Operation monitor for vip (ocf:heartbeat:IPaddr2) returned 7 (not running)
 > {"kind":"run-by-hand","resource":"vip","operation":"monitor"}
 exit 7
 $ crm maintenance action vip moniter
-! ERROR: maintenance.action: 'moniter' is no action, nearest: monitor
+! ERROR: maintenance.action: unknown action 'moniter', nearest: monitor
 exit 64
 $ crm_resource --force-stop -r g-web
 ! crm_resource: g-web is a group: name one of its primitives
@@ -295,7 +295,7 @@ test("whether an agent could run so", async () => {
     `
 $ crm_resource --validate --provider quorate --agent Dummy --option state=/tmp/x
 $ crm_resource --validate --provider quorate --agent Dummy --option state
-! crm_resource: 'state' is no parameter: expected NAME=VALUE
+! crm_resource: invalid parameter 'state': expected NAME=VALUE
 exit 64
 $ crm_resource --validate
 ! crm_resource: of what? add --resource ID, or --agent TYPE with --option NAME=VALUE

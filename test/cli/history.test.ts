@@ -218,14 +218,14 @@ test("a transition that is not there, and one that is none", async () => {
   assert.equal(
     await seen("transition", "9"),
     `
-! ERROR: history.transition: there is no transition 9 in the journal: \`crm history transitions\` lists them
+! ERROR: history.transition: transition 9 is not in the journal; see \`crm history transitions\`
 exit 105
 `,
   );
   assert.equal(
     await seen("transition", "x"),
     `
-! ERROR: history.transition: 'x' names no transition: use N, -N or VIEW#N as in 7@lb1#3
+! ERROR: history.transition: invalid transition 'x': use N, -N or VIEW#N, such as 7@lb1#3
 exit 64
 `,
   );
@@ -326,13 +326,13 @@ test("nothing in the last hour is said, and what is no time", async () => {
   assert.equal(
     await seen("log"),
     `
-! INFO: nothing in the last hour: the journal goes back to Sat Nov 21 08:20:30 2020
+! INFO: no entries in the last hour; the journal starts at Sat Nov 21 08:20:30 2020
 `,
   );
   assert.equal(
     await seen("log", "--from=yesterday"),
     `
-! ERROR: history.log: 'yesterday' is no time: use 2026-11-21T09:28, 09:28 for today, 2h for so long ago, or now
+! ERROR: history.log: invalid time 'yesterday': use 2026-11-21T09:28, 09:28 (today), 2h (two hours ago) or now
 exit 64
 `,
   );

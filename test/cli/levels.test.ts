@@ -38,13 +38,16 @@ test("crm ra: agents, and what they say of themselves", async () => {
     await said("ra info ocf:quorate:vpi"),
     "! ERROR: ra.info: ocf:quorate:vpi is not installed on this node, nearest: vip\nexit 105\n",
   );
-  assert.match(await said("ra list nix"), /there is no class 'nix': lsb ocf service stonith systemd\nexit 105\n$/);
+  assert.match(await said("ra list nix"), /unknown class 'nix', known: lsb ocf service stonith systemd\nexit 105\n$/);
   assert.equal(await said("ra validate ocf:quorate:Dummy"), "");
   assert.match(
     await said("ra validate ocf:quorate:Dummy state"),
-    /'state' is no parameter: expected NAME=VALUE\nexit 64\n$/,
+    /invalid parameter 'state': expected NAME=VALUE\nexit 64\n$/,
   );
-  assert.match(await said("ra validate ocf:quorate:vip ip=lb1"), /could not run so on this node\nexit \d+\n$/);
+  assert.match(
+    await said("ra validate ocf:quorate:vip ip=lb1"),
+    /failed to validate these parameters on this node\nexit \d+\n$/,
+  );
 });
 
 test("crm maintenance: everything, or one resource", async () => {
@@ -54,14 +57,14 @@ test("crm maintenance: everything, or one resource", async () => {
 });
 
 test("crm verify and crm simulate: what the cluster would do next", async () => {
-  assert.match(await said("verify -F"), /^The cluster would:\n {2}\* Start +api:2 +\( lb3 \)\n {6}because: /);
-  assert.match(await said("verify -F scores"), /^fence-lb1 score on lb1: .*\nThe cluster would:\n/s);
+  assert.match(await said("verify -F"), /^Planned actions:\n {2}\* Start +api:2 +\( lb3 \)\n {6}because: /);
+  assert.match(await said("verify -F scores"), /^fence-lb1 score on lb1: .*\nPlanned actions:\n/s);
   assert.match(
     await said("simulate --fail lb1"),
-    /^Failing node lb1\nThe cluster would:\n {2}\* Fence \(reboot\) lb1 .*\n {2}\* Move +vip .*\n {6}because: /s,
+    /^Failing node lb1\nPlanned actions:\n {2}\* Fence \(reboot\) lb1 .*\n {2}\* Move +vip .*\n {6}because: /s,
   );
   assert.match(await said("simulate --down lb9"), /Node "lb9" is not a cluster node, nearest: lb1\nexit 105\n$/);
-  assert.match(await said("simulate"), /what shall have happened\?.*\nexit 64\n$/);
+  assert.match(await said("simulate"), /specify an event with .*\nexit 64\n$/);
 });
 
 test("what is not supported names what to use instead", async () => {
@@ -71,7 +74,7 @@ test("what is not supported names what to use instead", async () => {
   );
   assert.match(
     await said("help configure rsctest"),
-    /^`crm configure rsctest` is not supported: crm configure validate-all /,
+    /^`crm configure rsctest` is not supported: use `crm configure validate-all /,
   );
 });
 
@@ -81,7 +84,7 @@ test("crm report: an archive that tells of everything, but no secret", async () 
   writeFileSync(log, 'login failed: user=admin passwd="a b" usern=bob\n');
   const folder = join(place, "failover");
   const answer = await said(`report -d -M -l ${log} -p usern* ${folder}`);
-  assert.ok(answer.startsWith(`! INFO: the report is in ${folder}\n`), answer);
+  assert.ok(answer.startsWith(`! INFO: saved the report to ${folder}\n`), answer);
   const read = (file: string) => readFileSync(join(folder, file), "utf8");
   assert.equal(read("haproxy.log"), 'login failed: user=admin passwd="******" usern=******\n');
   assert.match(read("status.txt"), /Node lb1: online/);
@@ -89,10 +92,10 @@ test("crm report: an archive that tells of everything, but no secret", async () 
   assert.match(read("journal.json"), /"format": "quorate-journal/);
   assert.match(read("versions.txt"), /^quorate \d/);
   assert.equal(statSync(folder).mode & 0o777, 0o700);
-  assert.match(await said(`report -d ${folder}`), /is there already\nexit 64\n$/);
-  assert.match(await said("report -f 1h -t 2h"), /-f must be earlier than -t\nexit 64\n$/);
-  assert.match(await said("report -n lb2"), /is the same on every node.*\nexit 3\n$/);
-  assert.match(await said(`report -M ${folder}2`), /^! INFO: the report is in .*failover2\.tar\.gz\n/);
+  assert.match(await said(`report -d ${folder}`), /already exists; specify another destination\nexit 64\n$/);
+  assert.match(await said("report -f 1h -t 2h"), /\(-f\) must be earlier than the end time \(-t\)\nexit 64\n$/);
+  assert.match(await said("report -n lb2"), /one report covers the whole cluster.*\nexit 3\n$/);
+  assert.match(await said(`report -M ${folder}2`), /^! INFO: saved the report to .*failover2\.tar\.gz\n/);
   assert.equal(statSync(`${folder}2.tar.gz`).mode & 0o777, 0o600);
   rmSync(place, { recursive: true });
 });

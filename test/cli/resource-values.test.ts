@@ -72,7 +72,7 @@ $ crm resource failcount haproxy set lb1 INFINITY start
 $ crm resource failcount haproxy set lb1 0
 > {"kind":"set-status-attributes","node":"lb1","set":{},"remove":["fail-count-haproxy#monitor_10000","last-failure-haproxy#monitor_10000"]}
 $ crm resource failcount haproxy set lb1 many
-! ERROR: resource.failcount: 'many' is no count: 0, 3 or INFINITY is
+! ERROR: resource.failcount: invalid fail count 'many': use a non-negative integer or INFINITY
 exit 64
 $ crm resource failcount haproxy delete lb1
 ! INFO: Cleaned up haproxy on lb1

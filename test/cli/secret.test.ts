@@ -30,13 +30,13 @@ $ crm resource secret d show key
 hidden
 $ crm resource secret d check key
 $ crm resource secret d show other
-! ERROR: resource.secret: other of d is no secret
+! ERROR: resource.secret: parameter other of d is not a secret
 exit 105
 $ crm resource secret d stsh key
 ! ERROR: resource.secret: unknown action 'stsh', nearest: stash; known: set, stash, unstash, delete, show, check
 exit 64
 $ crm resource secret d set key
-! ERROR: resource.secret: expected: set NAME VALUE, in quotes where it has spaces
+! ERROR: resource.secret: expected: set NAME VALUE (quote a value that contains spaces)
 exit 64
 $ crm configure show d
 primitive d ocf:quorate:Dummy \\

@@ -81,7 +81,7 @@ test("changes of the configuration wait for the end of the level, and are droppe
   assert.equal(await said("delete l-web\n", "configure"), change);
   assert.equal(
     await said("configure\ndelete l-web\nshwo\n"),
-    "! ERROR: configure: unknown command 'shwo' of `crm configure`, nearest: show\n! WARNING: what was not committed is dropped\nexit 64\n",
+    "! ERROR: configure: unknown command 'shwo' of `crm configure`, nearest: show\n! WARNING: discarded the uncommitted changes\nexit 64\n",
   );
   const file = join(home, "change.crm");
   writeFileSync(file, "configure\r\ndelete l-web\r\nup\r\nnode show lb1\r\n");
@@ -123,9 +123,9 @@ test("a person is prompted, asked before changes are lost, and finds the last li
   await shell.see("crm(live/lb1)# ");
   // Ctrl-C ends what is waited for, and not the shell.
   shell.type("fence test lb2 -y\r");
-  await shell.see("fence-lb1: answers");
+  await shell.see("fence-lb1: responding");
   shell.type("\u0003");
-  await shell.see("interrupted: what the cluster was asked for goes on");
+  await shell.see("interrupted; requests already sent to the cluster will still be carried out");
   await shell.see("crm(live/lb1)# ");
   shell.type("node\r");
   await shell.see("crm(live/lb1)node# ");

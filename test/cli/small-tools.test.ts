@@ -250,7 +250,7 @@ nodeid: 2 reachable
    LINK: 0 (198.18.0.1->198.18.0.2) enabled connected
 
 $ corosync-cfgtool -R
-! INFO: there is nothing to reload: what is set is in force on all nodes at once
+! INFO: nothing to reload: changes apply to all nodes immediately
 $ corosync-cfgtool -H
 ! corosync-cfgtool: --shutdown is not supported yet: \`systemctl stop quorated\`
 exit 3

@@ -134,7 +134,7 @@ test("resources", async () => {
 $ crm resource stop vip
 > {"kind":"edit","edit":{"kind":"resource-meta","resource":"vip","set":{"target-role":"Stopped"},"remove":[]},"comment":"crm resource stop vip"}
 $ crm resource move g-web lb2
-! INFO: g-web moves to lb2; nothing of this stays in the configuration
+! INFO: g-web moves to lb2; no constraint was added
 > {"kind":"move","resource":"g-web","to":"lb2"}
 $ crm resource move g-web lb1
 ! ERROR: resource.move: g-web is already on lb1 (Requested item already exists)
@@ -167,16 +167,16 @@ $ crm resource trace vip monitor 10
 ! INFO: Trace for vip:monitor:10s is written to /var/lib/quorate/trace/vip on each node that runs it
 > {"kind":"edit","edit":{"kind":"resource-meta","resource":"vip","set":{"trace":"monitor:10s"},"remove":[]},"comment":"crm resource trace vip monitor 10"}
 $ crm resource trace vip monitor 7s
-! ERROR: resource.trace: vip has no monitor every 7s: it has monitor 10s
+! ERROR: resource.trace: vip has no monitor with interval 7s; its recurring operations are monitor 10s
 exit 105
 $ crm resource trace vip strat
-! ERROR: resource.trace: 'strat' is no operation, nearest: start
+! ERROR: resource.trace: unknown operation 'strat', nearest: start
 exit 64
 $ crm resource untrace vip
 ! INFO: Stop tracing vip
 > {"kind":"edit","edit":{"kind":"resource-meta","resource":"vip","set":{},"remove":["trace","trace-directory"]},"comment":"crm resource untrace vip"}
 $ crm resource untrace vip probe
-! ERROR: resource.untrace: probe of vip is not traced by itself
+! ERROR: resource.untrace: probe of vip is not traced individually
 exit 108
 `);
 });
@@ -214,7 +214,7 @@ test("a text without resources does not take all of them away unasked", async ()
   await play(
     `
 $ crm configure load replace -
-! ERROR: configure.load: there is no terminal to ask on: "This removes every resource. Do you want that?"; add --yes to mean it
+! ERROR: configure.load: there is no terminal to ask on: "Do you want to delete all resources?"; add --yes to mean it
 exit 107
 `,
     "properties: { stonith-enabled: false }\n",
@@ -396,24 +396,24 @@ $ crm cluster join a-token
 ! ERROR: cluster.join: the join token is invalid or incomplete: copy all of it, or create a new token on a member with: crm cluster token
 exit 64
 $ crm cluster init -n web/1
-! ERROR: cluster.init: 'web/1' is no name for a cluster: use letters, digits, ".", "_" and "-"
+! ERROR: cluster.init: 'web/1' is not a valid cluster name: use letters, digits, ".", "_" and "-"
 exit 64
 $ crm cluster init -N lb2
-! ERROR: cluster.init: -N/--nodes is not supported yet: type \`crm cluster join TOKEN\` on each other machine
+! ERROR: cluster.init: -N/--nodes is not supported yet: run \`crm cluster join TOKEN\` on each of the other machines
 exit 3
 $ crm cluster init csync2
-! ERROR: cluster.init: the stage csync2 is not supported yet: \`crm cluster init\` goes through all that is needed, and on where it was interrupted
+! ERROR: cluster.init: the stage csync2 is not supported yet: run the command without a stage: it performs all steps and resumes after an interruption
 exit 3
 $ crm cluster stop lb9
-! ERROR: cluster.stop: there is no node 'lb9': there are lb1 lb2 lb3
+! ERROR: cluster.stop: unknown node 'lb9'; the nodes are lb1 lb2 lb3
 exit 105
 $ crm cluster run 'echo here' lb1
 here
 ! INFO: [lb1]
 $ crm cluster status
-quorated runs; lb1 is a member of web; DC: lb1; quorum: 3 of 3 votes
+quorated is running; lb1 is a member of web; DC: lb1; quorum: 3 of 3 votes
 $ crm cluster wait_for_startup soon
-! ERROR: cluster.wait_for_startup: 'soon' is no number of seconds
+! ERROR: cluster.wait_for_startup: 'soon' is not a valid number of seconds
 exit 64
 `);
 });
@@ -477,13 +477,13 @@ votes:
 $ crm cluster quorum set two_node 0 auto_tie_breaker=1
 > {"kind":"change-layout","edits":[{"kind":"quorum","set":{"two_node":"0","auto_tie_breaker":"1"},"remove":[]}],"force":false,"comment":"crm cluster quorum set two_node 0 auto_tie_breaker=1"}
 $ crm cluster quorum set two_nodes 0
-! ERROR: cluster.quorum: 'two_nodes' is no quorum option, nearest: two_node
+! ERROR: cluster.quorum: unknown quorum option 'two_nodes', nearest: two_node
 exit 64
 $ crm cluster quorum set two_node
 ! ERROR: cluster.quorum: the value of two_node is missing: set NAME VALUE
 exit 64
 $ crm cluster quorum set allow_downscale 1
-! ERROR: cluster.quorum: allow_downscale is not supported yet: remove nodes that shall no longer count (crm node delete NODE)
+! ERROR: cluster.quorum: allow_downscale is not supported yet: remove nodes that shall no longer count (use \`crm node delete NODE\`)
 exit 3
 $ crm cluster quorum unset expected_votes
 > {"kind":"change-layout","edits":[{"kind":"quorum","set":{},"remove":["expected_votes"]}],"force":false,"comment":"crm cluster quorum unset expected_votes"}
@@ -495,15 +495,15 @@ $ crm cluster quorum cancel-wait -F
 > {"kind":"cancel-wait-for-all"}
 exit 108
 $ crm cluster add lb4 198.18.0.4,198.18.1.4 7 2
-! INFO: lb4 is a node of this cluster: start quorated on it, with the current key file and a quorate.yaml that lists all nodes
+! INFO: added lb4 to the cluster; give it the current key file and a quorate.yaml that lists all nodes, then run \`crm cluster start\` there
 > {"kind":"change-layout","edits":[{"kind":"add-node","node":"lb4","id":7,"addresses":["198.18.0.4","198.18.1.4"],"votes":2}],"force":false,"comment":"crm cluster add lb4 198.18.0.4,198.18.1.4 7 2"}
 $ crm cluster add lb4 198.18.0.4 seven
-! ERROR: cluster.add: the id must be a whole number, not 'seven'
+! ERROR: cluster.add: the node ID must be a whole number, not 'seven'
 exit 64
 $ crm node votes lb2 3
 > {"kind":"change-layout","edits":[{"kind":"node-votes","node":"lb2","votes":3}],"force":false,"comment":"crm node votes lb2 3"}
 $ crm node votes lb2 many
-! ERROR: node.votes: the votes must be a whole number, not 'many'
+! ERROR: node.votes: the number of votes must be a whole number, not 'many'
 exit 64
 $ crm node delete lb3
 ! ERROR: node.delete: there is no terminal to ask on: "Do you want to remove lb3 from the cluster?"; add --yes to mean it
@@ -513,7 +513,7 @@ $ crm node delete lb3 --yes
 > {"kind":"change-layout","edits":[{"kind":"remove-node","node":"lb3"}],"force":false,"comment":"crm node delete lb3 --yes"}
 exit 107
 $ crm node delete lb3 -F
-! INFO: lb3 is no longer a node of this cluster
+! INFO: removed lb3 from the cluster
 ! INFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid
 > {"kind":"change-layout","edits":[{"kind":"remove-node","node":"lb3"}],"force":true,"comment":"crm node delete lb3 -F"}
 $ crm cluster remove lb9 -F
@@ -554,7 +554,7 @@ quorum {
 $ crm corosync get quorum.two_node
 0
 $ crm corosync get quorum.two_nod
-! ERROR: corosync.get: there is no quorum.two_nod, nearest: quorum.two_node
+! ERROR: corosync.get: unknown path quorum.two_nod, nearest: quorum.two_node
 exit 105
 $ crm corosync set quorum.two_node 1
 > {"kind":"change-layout","edits":[{"kind":"quorum","set":{"two_node":"1"},"remove":[]}],"force":false,"comment":"crm corosync set quorum.two_node 1"}

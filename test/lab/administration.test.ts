@@ -70,7 +70,7 @@ await inLab(import.meta.url, () => {
     const seen = await prober.measure({ fromMs, toMs: monotonicMs() });
     assert.ok(await prober.firstGood(monotonicMs(), 60_000), "the service answers again");
     prober.stop();
-    const away = [...said.matchAll(/^([\w-]+): away for ([\d.]+) s$/gm)].map(
+    const away = [...said.matchAll(/^([\w-]+): down for ([\d.]+) s$/gm)].map(
       ([, name, s]) => [name, Number(s) * 1000] as const,
     );
     context.diagnostic(

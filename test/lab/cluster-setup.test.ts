@@ -91,7 +91,7 @@ await inLab(import.meta.url, () => {
     writeFileSync(join(cs1.disk, "corosync.conf"), text);
     await crm(cs1, "configure", "import", join(cs1.disk, "corosync.conf"), "--apply");
     const again = await cs1.run(programLine("crm", "configure", "import", join(cs1.disk, "corosync.conf"), "--apply"));
-    assert.match(again.stderr, /quorate.yaml is there already: it is not replaced/);
+    assert.match(again.stderr, /quorate.yaml already exists; move it elsewhere and try again/);
     for (const file of ["etc/quorate/quorate.yaml", "etc/quorate/key"]) {
       copyFileSync(join(cs1.disk, file), join(cs2.disk, file));
     }

@@ -44,7 +44,7 @@ await inLab(import.meta.url, () => {
   test("a daemon that is killed, and started again in time, costs no node its life", async () => {
     const { code, stdout, stderr } = await crashTest("lb2", "--kill-corosync");
     assert.equal(code, 0, stderr);
-    assert.match(stdout, /^lb2: a member again after [\d.]+ s, without being fenced\n$/);
+    assert.match(stdout, /^lb2: rejoined after [\d.]+ s without being fenced\n$/);
     assert.equal(cluster.node("lb2").unexpectedEnds.length, 1);
     assert.equal(fencedTimes(await cluster.waitUntilSettled(), "lb2"), 0);
   });
@@ -80,7 +80,7 @@ await inLab(import.meta.url, () => {
   test("of a cluster that is split the side without quorum is fenced, and comes back when it is over", async () => {
     const { code, stdout, stderr } = await crashTest("lb1", "--split-brain-iptables");
     assert.equal(code, 0, stderr);
-    assert.match(stdout, /^lb[23]: fenced by power after [\d.]+ s; lb1 goes on\n$/);
+    assert.match(stdout, /^lb[23]: fenced by power after [\d.]+ s; lb1 survived\n$/);
     await cluster.waitFor("both are back", (picture) => isMember(picture, "lb2") && isMember(picture, "lb3"));
   });
 

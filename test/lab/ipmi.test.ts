@@ -72,10 +72,10 @@ else
       assert.equal(code, 0, stderr);
       assert.match(
         stdout,
-        /^bmc-lb3: answers\nbmc-lb3: says after [\d.]+ s that lb3 is rebooted\nlb3: is back, as a new start: proved\n$/,
+        /^bmc-lb3: responding\nbmc-lb3: reported lb3 as rebooted after [\d.]+ s\nlb3: restarted and rejoined; test passed\n$/,
       );
       const shown = await cluster.node("lb3").command("crm", "fence", "show", "lb3");
-      assert.match(shown.stdout, /^lb3: bmc-lb3; proved .* by bmc-lb3 \(reboot, run on lb[12]\)\n$/);
+      assert.match(shown.stdout, /^lb3: bmc-lb3; tested .* by bmc-lb3 \(reboot, run on lb[12]\)\n$/);
     });
 
     test("stonith_admin lists, asks, tells and turns off and on", async () => {
@@ -108,8 +108,8 @@ else
       await bmcOf("lb3").machine.cutPower();
       const { code, stdout, stderr } = await cluster.node("lb1").command("crm", "-y", "fence", "test", "lb3");
       assert.equal(code, 1);
-      assert.match(stdout, /^bmc-lb3: does not answer: /);
-      assert.match(stderr, /a device of lb3 does not answer: nobody was shot/);
+      assert.match(stdout, /^bmc-lb3: not responding: /);
+      assert.match(stderr, /a fence device of lb3 is not responding; the node was not fenced/);
       await bmcOf("lb3").machine.powerOn();
     });
 
@@ -118,7 +118,7 @@ else
       bmcOf("lb3").delaySeconds = 3;
       const { code, stdout, stderr } = await cluster.node("lb1").command("crm", "-y", "fence", "test", "lb3");
       assert.equal(code, 0, stderr);
-      const [, seconds] = /says after ([\d.]+) s that lb3 is rebooted/.exec(stdout) ?? [];
+      const [, seconds] = /reported lb3 as rebooted after ([\d.]+) s/.exec(stdout) ?? [];
       assert.ok(Number(seconds) >= 3, stdout);
     });
 
@@ -127,7 +127,7 @@ else
       bmcOf("lb2").lies = true;
       const { code, stderr } = await cluster.node("lb1").command("crm", "-y", "fence", "test", "lb2");
       assert.equal(code, 1, stderr);
-      assert.match(stderr, /bmc-lb2 lies: lb2 is alive, though the device said that it is off/);
+      assert.match(stderr, /bmc-lb2 reported success, but lb2 is still running; check the device's parameters/);
       assert.ok(cluster.node("lb2").machine.powered);
       await eventually("its daemon has ended", () => cluster.node("lb2").unexpectedEnds.length > 0);
       assert.deepEqual(cluster.node("lb2").unexpectedEnds, [{ node: "lb2", how: "exit code 100" }]);

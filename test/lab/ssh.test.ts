@@ -40,7 +40,7 @@ await inLab(import.meta.url, () => {
   test("a host key that nobody has seen is accepted by nobody but the administrator", { skip }, async () => {
     const { code, stderr } = await crm("lb1", "run", "hostname", "lb2");
     assert.equal(code, 1);
-    assert.match(stderr, /host key, and accept it: ssh -o HostName=[\d.]+ -o HostKeyAlias=lb2 lb2\n/);
+    assert.match(stderr, /accept the host key, run: ssh -o HostName=[\d.]+ -o HostKeyAlias=lb2 lb2\n/);
     await on("lb1").runOrFail(["sh", "-c", "echo StrictHostKeyChecking accept-new >/root/.ssh/config"]);
   });
 
@@ -59,7 +59,7 @@ await inLab(import.meta.url, () => {
     await on("lb3").runOrFail(["sh", "-c", "echo two >'/root/a file'"]);
     const { code, stdout } = await crm("lb1", "diff", "/root/a file");
     assert.equal(code, 1);
-    assert.match(stdout, /^lb2: the same\n--- lb1:\/root\/a file\n\+\+\+ lb3:\/root\/a file\n@@.*@@\n-one\n\+two\n$/);
+    assert.match(stdout, /^lb2: identical\n--- lb1:\/root\/a file\n\+\+\+ lb3:\/root\/a file\n@@.*@@\n-one\n\+two\n$/);
   });
 
   test("an agent is asked on every node", { skip }, async () => {
@@ -75,7 +75,7 @@ await inLab(import.meta.url, () => {
   test("daemons of others are stopped and started", { skip }, async () => {
     const stopped = await crm("lb1", "stop", "lb3");
     assert.equal(stopped.code, 0, stopped.stderr);
-    assert.match(stopped.stderr, /lb3: INFO: quorated is stopped/);
+    assert.match(stopped.stderr, /lb3: INFO: stopped quorated/);
     assert.notEqual((await crm("lb3", "status")).code, 0);
     const started = await crm("lb1", "start", "--all");
     assert.equal(started.code, 0, started.stderr);
@@ -96,6 +96,6 @@ await inLab(import.meta.url, () => {
     await machine.runOrFail(["sh", "-c", "echo StrictHostKeyChecking accept-new >/root/.ssh/config"]);
     const { code, stderr } = await crm("lb4", "join", "-c", `root@${member.address}`);
     assert.equal(code, 0, stderr);
-    assert.match(stderr, /lb4 is a node of hacluster, with lb1 lb2 lb3/);
+    assert.match(stderr, /lb4 joined hacluster; the other nodes are lb1 lb2 lb3/);
   });
 });

@@ -49,7 +49,7 @@ await inLab(import.meta.url, () => {
     await settled();
     // What a daemon has written this process may still have to read.
     await eventually("every watchdog runs", () => NAMES.every((name) => cluster.watchdog(name).running));
-    assert.equal(await cluster.crm("fence", "show", "lb1"), "lb1: its watchdog of 5s; never proved\n");
+    assert.equal(await cluster.crm("fence", "show", "lb1"), "lb1: its 5s watchdog; never tested\n");
   });
 
   test("a node whose daemon hangs is reset, and recovered from only when that is certain", async () => {

@@ -21,7 +21,11 @@ export const CIB: Commands = {
     summary: "Create a shadow CIB from the live configuration. Syntax: NAME [empty] [withstatus] [force]",
     run: create,
   },
-  use: { arguments: "[name]", summary: "Switch the shell to a shadow CIB or, without a name, back to the live cluster.", run: use },
+  use: {
+    arguments: "[name]",
+    summary: "Switch the shell to a shadow CIB or, without a name, back to the live cluster.",
+    run: use,
+  },
   diff: { arguments: "[name]", summary: "Compare a shadow CIB with the live configuration.", run: diff },
   commit: { arguments: "[name]", summary: "Apply a shadow CIB to the cluster.", run: commit },
   reset: { arguments: "<name>", summary: "Overwrite a shadow CIB with the live configuration.", run: reset },
@@ -34,7 +38,11 @@ export const CIB: Commands = {
       return ExitCode.ok;
     },
   },
-  import: { arguments: "<file> [name]", summary: "Create a shadow CIB from a file in CIB XML, crm syntax or YAML.", run: importFile },
+  import: {
+    arguments: "<file> [name]",
+    summary: "Create a shadow CIB from a file in CIB XML, crm syntax or YAML.",
+    run: importFile,
+  },
 };
 
 async function create({ words, session }: Call): Promise<number> {
@@ -68,7 +76,8 @@ async function use({ words, session }: Call): Promise<number> {
 
 /** Refuses to switch while there are pending changes, because they belong to the current CIB. */
 function goOnWith(name: string | undefined, session: Session): void {
-  if (session.draft.isChanged) throw usageError("there are pending changes; run `commit` or `refresh` at the configure level first");
+  if (session.draft.isChanged)
+    throw usageError("there are pending changes; run `commit` or `refresh` at the configure level first");
   session.shadow = name;
 }
 

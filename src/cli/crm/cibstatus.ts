@@ -16,7 +16,11 @@ import type { Call, Commands } from "./command.js";
 import { onlyPlace } from "./placement-words.js";
 
 export const CIBSTATUS: Commands = {
-  node: { arguments: "<node> <state>", summary: "Simulate a node state: online, offline (clean shutdown) or unclean (lost).", run: node },
+  node: {
+    arguments: "<node> <state>",
+    summary: "Simulate a node state: online, offline (clean shutdown) or unclean (lost).",
+    run: node,
+  },
   op: {
     arguments: "<operation> <rsc> <result> [status] [node]",
     summary: "Simulate an operation result: an OCF exit code, or a name such as not_running or generic.",
@@ -50,7 +54,11 @@ export const CIBSTATUS: Commands = {
     run: load,
   },
   save: { arguments: "<file>", summary: "Save the status, including the simulated events, to a CIB file.", run: save },
-  run: { arguments: "", summary: "Show the actions that the cluster would take.", run: (call) => simulate(call, "--run") },
+  run: {
+    arguments: "",
+    summary: "Show the actions that the cluster would take.",
+    run: (call) => simulate(call, "--run"),
+  },
   simulate: {
     arguments: "",
     summary: "Show the actions that the cluster would take, and the resulting status.",
@@ -97,7 +105,8 @@ async function operation({ words, session }: Call): Promise<number> {
   }
   const [status = "done", where] =
     more.length === 1 && more[0] !== undefined && isNode(state, more[0]) ? ["done", more[0]] : more;
-  if (status !== "done") throw notSupported(`the operation status ${status}`, "specify only a result; use generic for a timeout");
+  if (status !== "done")
+    throw notSupported(`the operation status ${status}`, "specify only a result; use generic for a timeout");
   const at = where === undefined ? onlyPlace(resource, state, Date.now()) : knownNode(state, where);
   return given(session, `--op-inject=${resource}_${name}_${intervalOf(state, resource, name)}@${at}=${rc}`);
 }
@@ -116,7 +125,8 @@ function intervalOf({ revision }: ClusterState, id: string, operation: string): 
 const TICKET_CHANGES = ["grant", "revoke", "standby", "activate"];
 
 async function ticket({ words: [name = "", change = ""], session }: Call): Promise<number> {
-  if (!TICKET_CHANGES.includes(change)) throw usageError(`unknown action '${change}': use ${TICKET_CHANGES.join(", ")}`);
+  if (!TICKET_CHANGES.includes(change))
+    throw usageError(`unknown action '${change}': use ${TICKET_CHANGES.join(", ")}`);
   return given(session, `--ticket-${change}=${name}`);
 }
 

@@ -44,7 +44,9 @@ export const CLUSTER: Commands = {
     run: async (call) => {
       const exitCode = call.options.qdevice === true ? await removeWitness(call) : await removeNodes(call);
       if (exitCode === ExitCode.ok && quorumForSize((await call.session.state()).layout)) {
-        call.session.info("two nodes remain; to let one continue without the other, run: crm cluster quorum set two_node=true");
+        call.session.info(
+          "two nodes remain; to let one continue without the other, run: crm cluster quorum set two_node=true",
+        );
       }
       return exitCode;
     },

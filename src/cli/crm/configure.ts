@@ -30,21 +30,37 @@ const SIMULATE: Command = {
 
 export const CONFIGURE: Commands = {
   primitive: defining("primitive", `ID [CLASS:[PROVIDER:]]TYPE ${BODY}`, "Define a resource"),
-  rsc_template: defining("rsc_template", `ID [CLASS:[PROVIDER:]]TYPE ${BODY}`, "Define a template with settings that primitives can share"),
-  group: defining("group", "ID RSC... [meta NAME=VALUE...]", "Define a group of resources that run on one node and start in order"),
-  clone: defining("clone", "ID RSC [meta NAME=VALUE...]", "Define a clone, which runs instances of a resource on several nodes"),
+  rsc_template: defining(
+    "rsc_template",
+    `ID [CLASS:[PROVIDER:]]TYPE ${BODY}`,
+    "Define a template with settings that primitives can share",
+  ),
+  group: defining(
+    "group",
+    "ID RSC... [meta NAME=VALUE...]",
+    "Define a group of resources that run on one node and start in order",
+  ),
+  clone: defining(
+    "clone",
+    "ID RSC [meta NAME=VALUE...]",
+    "Define a clone, which runs instances of a resource on several nodes",
+  ),
   ms: defining("ms", "ID RSC [meta NAME=VALUE...]", "Define a promotable clone"),
   location: defining("location", "ID RSC SCORE: NODE", "Define a location constraint"),
-  colocation: defining("colocation", "ID SCORE: RSC WITH", "Define a colocation constraint, which places RSC relative to WITH"),
+  colocation: defining(
+    "colocation",
+    "ID SCORE: RSC WITH",
+    "Define a colocation constraint, which places RSC relative to WITH",
+  ),
   order: defining("order", "ID [Mandatory|Optional|Serialize:] FIRST THEN", "Define an ordering constraint"),
   tag: defining("tag", "ID: RSC...", "Define a tag, which names a set of objects"),
-  role: defining(
-    "role",
-    "ID {read|write|deny} {cib|status|meta:RSC[:NAME]|ref:ID...}...",
-    "Define an ACL role",
-  ),
+  role: defining("role", "ID {read|write|deny} {cib|status|meta:RSC[:NAME]|ref:ID...}...", "Define an ACL role"),
   acl_target: defining("acl_target", "USER ROLE...", "Assign ACL roles to a user (effective when enable-acl is true)"),
-  alert: defining("alert", "ID PATH [select nodes|fencing|resources|attributes...] [to RECIPIENT]...", "Define an alert agent and its recipients"),
+  alert: defining(
+    "alert",
+    "ID PATH [select nodes|fencing|resources|attributes...] [to RECIPIENT]...",
+    "Define an alert agent and its recipients",
+  ),
   node: {
     arguments: "<name> [words...]",
     summary: "Set node attributes. Syntax: NAME attributes NAME=VALUE...",
@@ -70,7 +86,11 @@ export const CONFIGURE: Commands = {
     run: deleteObjects,
   },
   rename: { arguments: "<old> <new>", summary: "Change the ID of an object.", run: rename },
-  set: { arguments: "<path> <value>", summary: "Set one value. The path is ID.NAME, ID.OP.NAME or ID.OP.INTERVAL.NAME.", run: set },
+  set: {
+    arguments: "<path> <value>",
+    summary: "Set one value. The path is ID.NAME, ID.OP.NAME or ID.OP.INTERVAL.NAME.",
+    run: set,
+  },
   monitor: {
     arguments: "<rsc> <interval>",
     summary: "Add a recurring monitor. Syntax: RSC[:ROLE] INTERVAL[:TIMEOUT]",
@@ -86,17 +106,31 @@ export const CONFIGURE: Commands = {
     summary: "Change the members of a group. Syntax: ID add RSC [after|before RSC], or ID remove RSC",
     run: modifyGroup,
   },
-  erase: { arguments: "[nodes]", summary: "Delete the whole configuration except node attributes; with `nodes`, delete those too.", run: erase },
+  erase: {
+    arguments: "[nodes]",
+    summary: "Delete the whole configuration except node attributes; with `nodes`, delete those too.",
+    run: erase,
+  },
   show: {
     arguments: "[what...]",
-    summary: "Show the configuration. Syntax: [yaml|xml] [ID|changed|type:T|tag:T|related:ID]... [and|or ...] [obscure:NAME]",
+    summary:
+      "Show the configuration. Syntax: [yaml|xml] [ID|changed|type:T|tag:T|related:ID]... [and|or ...] [obscure:NAME]",
     run: show,
   },
-  save: { arguments: "<what...>", summary: "Save the configuration, including passwords, to a file. Takes the filters of `show`, then FILE.", run: save },
-  edit: { arguments: "[what...]", summary: "Edit the configuration in $EDITOR. Takes the filters of `show`.", run: edit },
+  save: {
+    arguments: "<what...>",
+    summary: "Save the configuration, including passwords, to a file. Takes the filters of `show`, then FILE.",
+    run: save,
+  },
+  edit: {
+    arguments: "[what...]",
+    summary: "Edit the configuration in $EDITOR. Takes the filters of `show`.",
+    run: edit,
+  },
   load: {
     arguments: "<method...>",
-    summary: "Load YAML, crm syntax or CIB XML from FILE (- for standard input). Syntax: [xml] replace|update|push FILE",
+    summary:
+      "Load YAML, crm syntax or CIB XML from FILE (- for standard input). Syntax: [xml] replace|update|push FILE",
     run: load,
   },
   import: {
@@ -108,9 +142,17 @@ export const CONFIGURE: Commands = {
     run: async (call) => (await import("./configure/import.js")).importFiles(call),
   },
   verify: { arguments: "", summary: "Validate the configuration.", run: verify },
-  "validate-all": { arguments: "<rsc>", summary: "Ask the agent to validate a resource's parameters on this node.", run: validateAll },
+  "validate-all": {
+    arguments: "<rsc>",
+    summary: "Ask the agent to validate a resource's parameters on this node.",
+    run: validateAll,
+  },
   schema: { arguments: "[name]", summary: "Show the XML schema version.", run: schema },
-  upgrade: { arguments: "[force]", summary: "Show the XML schema version. The configuration always uses the newest schema.", run: schema },
+  upgrade: {
+    arguments: "[force]",
+    summary: "Show the XML schema version. The configuration always uses the newest schema.",
+    run: schema,
+  },
   commit: { arguments: "[how...]", summary: "Commit the pending changes.", run: commit },
   refresh: { arguments: "", summary: "Discard the pending changes and reload the configuration.", run: refresh },
   plan: {
@@ -121,9 +163,7 @@ export const CONFIGURE: Commands = {
   apply: {
     arguments: "<file>",
     summary: "Replace the configuration with FILE (idempotent).",
-    options: [
-      { flags: "--base <version>", summary: "Fail unless the current configuration has this version." },
-    ],
+    options: [{ flags: "--base <version>", summary: "Fail unless the current configuration has this version." }],
     run: async (call) => (await import("./configure/what-if.js")).apply(call),
   },
   simulate: SIMULATE,

@@ -12,8 +12,7 @@ import { matchWord } from "./abbreviations.js";
 import type { Commands } from "./command.js";
 import { membershipChangeRequest } from "./membership-requests.js";
 
-const WITNESS =
-  "use `crm corosync status qdevice` here, or `journalctl -u quorate-witness` on the witness host";
+const WITNESS = "use `crm corosync status qdevice` here, or `journalctl -u quorate-witness` on the witness host";
 
 export const COROSYNC: Commands = {
   status: {

@@ -39,7 +39,8 @@ export async function failCountCommand({ words, session }: Call): Promise<number
 function countRequest(state: ClusterState, resource: string, node: string, words: readonly string[]): Request {
   const [text, operation, interval] = words;
   const count = text === undefined ? undefined : parseScore(text);
-  if (count === undefined || count < 0) throw usageError(`invalid fail count '${text ?? ""}': use a non-negative integer or INFINITY`);
+  if (count === undefined || count < 0)
+    throw usageError(`invalid fail count '${text ?? ""}': use a non-negative integer or INFINITY`);
   const key = failedOperation(operation, interval) ?? monitorOf(state, resource);
   const { count: name } = failureAttributes(`${resource}#${key}`);
   const before = failCountAttributes(state.status.nodes[node]?.attributes ?? {}, (id) => id === resource);

@@ -70,10 +70,12 @@ async function test({ words, options, session }: Call): Promise<number> {
   const state = await session.state();
   const node = knownNode(state, words[0] ?? "");
   const limitMs = options.timeout === undefined ? DEFAULT_LIMIT_MS : parseDuration(String(options.timeout));
-  if (limitMs === undefined) throw usageError(`--timeout must be a duration such as 5min, not '${String(options.timeout)}'`);
+  if (limitMs === undefined)
+    throw usageError(`--timeout must be a duration such as 5min, not '${String(options.timeout)}'`);
   const answers = await askDevices(session, node, state);
   if (options.askOnly === true) return answers ? ExitCode.ok : ExitCode.error;
-  if (!answers) throw new CommandError(ExitCode.error, `a fence device of ${node} is not responding; the node was not fenced`);
+  if (!answers)
+    throw new CommandError(ExitCode.error, `a fence device of ${node} is not responding; the node was not fenced`);
   return prove(session, node, state, limitMs);
 }
 
@@ -108,10 +110,7 @@ async function prove(session: Session, node: NodeName, before: ClusterState, lim
   if (known?.state !== "member")
     throw new CommandError(ExitCode.unsafe, `${node} is not online, so fencing it cannot be verified`);
   if (node === before.self) {
-    throw new CommandError(
-      ExitCode.unsafe,
-      `${node} is the local node; run the test from another node`,
-    );
+    throw new CommandError(ExitCode.unsafe, `${node} is the local node; run the test from another node`);
   }
   const notice = [`${node} will be fenced, and its resources will be recovered on other nodes.`];
   if (!(await session.confirm(`Do you want to fence ${node}`, notice))) {
@@ -121,7 +120,10 @@ async function prove(session: Session, node: NodeName, before: ClusterState, lim
   const began = performance.now();
   const record = await shoot(session, { node, limitMs });
   if (record.state !== "succeeded") {
-    throw new CommandError(ExitCode.error, `${node} could not be fenced: ${record.reason}; the cluster will keep trying`);
+    throw new CommandError(
+      ExitCode.error,
+      `${node} could not be fenced: ${record.reason}; the cluster will keep trying`,
+    );
   }
   const seconds = ((performance.now() - began) / 1000).toFixed(1);
   session.print([
@@ -159,5 +161,7 @@ async function believe(
       `${record.device} reported success, but ${node} is still running; check the device's parameters`,
     );
   }
-  session.print([verdict === "back" ? `${node}: restarted and rejoined; test passed` : `${node}: stayed down; test passed`]);
+  session.print([
+    verdict === "back" ? `${node}: restarted and rejoined; test passed` : `${node}: stayed down; test passed`,
+  ]);
 }

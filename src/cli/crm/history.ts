@@ -19,14 +19,22 @@ import { latest, transition, transitionNames, transitions } from "./history/tran
 const FORM: CommandOption = { flags: "--output-as <form>", summary: "Output format: text or json." };
 const DETAIL: CommandOption = { flags: "--detail", summary: "Include the scheduler's reasons." };
 const WINDOW: readonly CommandOption[] = [
-  { flags: "--from <time>", summary: "Start time, such as 2026-11-21T09:28, 09:28, or 2h for two hours ago (default: 1h)." },
+  {
+    flags: "--from <time>",
+    summary: "Start time, such as 2026-11-21T09:28, 09:28, or 2h for two hours ago (default: 1h).",
+  },
   { flags: "--to <time>", summary: "End time (default: now)." },
   DETAIL,
   FORM,
 ];
 
 export const HISTORY: Commands = {
-  info: { arguments: "", summary: "Show the period that the journal covers and the number of entries.", options: [FORM], run: info },
+  info: {
+    arguments: "",
+    summary: "Show the period that the journal covers and the number of entries.",
+    options: [FORM],
+    run: info,
+  },
   latest: {
     arguments: "",
     summary: "Show the latest transition with its trigger, actions and results.",
@@ -35,15 +43,15 @@ export const HISTORY: Commands = {
   },
   limit: {
     arguments: "[from] [to]",
-    summary: "Set the time range for later commands and show its entries. Without arguments, reset it to the last hour.",
+    summary:
+      "Set the time range for later commands and show its entries. Without arguments, reset it to the last hour.",
     options: [DETAIL, FORM],
     run: limit,
   },
   transitions: { arguments: "", summary: "List the transitions, one per line.", options: WINDOW, run: transitions },
   transition: {
     arguments: "[words...]",
-    summary:
-      "Show a transition: N, -N (Nth most recent) or VIEW#N. Syntax: [N] [scores], or log|tags|save|showdot [N]",
+    summary: "Show a transition: N, -N (Nth most recent) or VIEW#N. Syntax: [N] [scores], or log|tags|save|showdot [N]",
     options: [FORM],
     run: transition,
   },
@@ -63,7 +71,9 @@ export const HISTORY: Commands = {
     summary: "Show the configuration at the time of a transition or, with `status`, the cluster status.",
     run: async (call) => (await import("./history/configurations.js")).showConfiguration(call),
   },
-  diff: difference("Compare the configuration at two transitions (or `live`). With `status`, also list the operations in between."),
+  diff: difference(
+    "Compare the configuration at two transitions (or `live`). With `status`, also list the operations in between.",
+  ),
   wdiff: difference("Same as `diff`."),
   log: {
     arguments: "[node...]",
@@ -84,7 +94,12 @@ export const HISTORY: Commands = {
     options: WINDOW,
     run: (call) => show(call, (entry) => call.words.some((resource) => concernsResource(entry, resource))),
   },
-  node: { arguments: "<node...>", summary: "Show the entries that concern the given nodes.", options: WINDOW, run: node },
+  node: {
+    arguments: "<node...>",
+    summary: "Show the entries that concern the given nodes.",
+    options: WINDOW,
+    run: node,
+  },
   detail: {
     arguments: "[level]",
     summary: "Set the level of detail and show all entries: 1 includes the scheduler's reasons, 0 omits them.",

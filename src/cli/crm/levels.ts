@@ -13,9 +13,18 @@ export const LEVELS_HERE: Readonly<Record<string, Level>> = {
     about: "Manage node states and attributes.",
     load: async () => (await import("./node.js")).NODE,
   },
-  resource: { about: "Start, stop, move and inspect resources.", load: async () => (await import("./resource.js")).RESOURCE },
-  configure: { about: "Show and change the configuration.", load: async () => (await import("./configure.js")).CONFIGURE },
-  cib: { about: "Test changes in shadow copies of the configuration.", load: async () => (await import("./cib.js")).CIB },
+  resource: {
+    about: "Start, stop, move and inspect resources.",
+    load: async () => (await import("./resource.js")).RESOURCE,
+  },
+  configure: {
+    about: "Show and change the configuration.",
+    load: async () => (await import("./configure.js")).CONFIGURE,
+  },
+  cib: {
+    about: "Test changes in shadow copies of the configuration.",
+    load: async () => (await import("./cib.js")).CIB,
+  },
   cibstatus: {
     about: "Simulate node and operation failures.",
     load: async () => (await import("./cibstatus.js")).CIBSTATUS,

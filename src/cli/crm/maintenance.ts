@@ -20,7 +20,8 @@ const ACTIONS = ["monitor", "start", "stop", "promote", "demote", "reload", "rel
 
 async function action({ words, session }: Call): Promise<number> {
   const [resource = "", operation = "", way] = words;
-  if (way !== undefined && way !== "ssh") throw usageError(`unexpected argument '${way}': only ssh may follow the action`);
+  if (way !== undefined && way !== "ssh")
+    throw usageError(`unexpected argument '${way}': only ssh may follow the action`);
   if (!ACTIONS.includes(operation)) {
     const nearest = nearestName(operation, ACTIONS);
     const hint = nearest === undefined ? `: ${ACTIONS.join(", ")}` : `, nearest: ${nearest}`;

@@ -20,7 +20,8 @@ const ALL = [{ flags: "--all", summary: "Apply to all nodes." }];
 export const NODE: Commands = {
   standby: {
     arguments: "[nodes...]",
-    summary: "Move all resources off the given nodes (default: this node). Add `reboot` to end standby when the node restarts.",
+    summary:
+      "Move all resources off the given nodes (default: this node). Add `reboot` to end standby when the node restarts.",
     options: ALL,
     run: async ({ words, options, session, line }) => {
       const { nodes, reboot } = readNodes(words, options.all === true, await session.state());
@@ -55,10 +56,15 @@ export const NODE: Commands = {
   },
   ready: { arguments: "[node]", summary: "Take a node (default: this node) out of maintenance mode.", run: ready },
   fence: { arguments: "<node>", summary: "Fence a node. Asks for confirmation.", run: fence },
-  clearstate: { arguments: "[node]", summary: "Declare that a lost node is powered off, so that its resources can be recovered. Asks for confirmation.", run: clearState },
+  clearstate: {
+    arguments: "[node]",
+    summary: "Declare that a lost node is powered off, so that its resources can be recovered. Asks for confirmation.",
+    run: clearState,
+  },
   delete: {
     arguments: "<node>",
-    summary: "Remove a stopped node from the cluster. Asks for confirmation. With --force, also delete references to it.",
+    summary:
+      "Remove a stopped node from the cluster. Asks for confirmation. With --force, also delete references to it.",
     run: (call) => removeNode(call, call.words[0] ?? ""),
   },
   votes: {
@@ -128,7 +134,11 @@ async function ready({ words, session, line }: Call): Promise<number> {
   const state = await session.state();
   const node = oneNode(words, state);
   for (const { id, name } of ownFlags(state)) {
-    if (!(await session.offer(`Resource ${id} has its own ${name} setting and would stay unmanaged. Do you want to remove the setting`))) {
+    if (
+      !(await session.offer(
+        `Resource ${id} has its own ${name} setting and would stay unmanaged. Do you want to remove the setting`,
+      ))
+    ) {
       session.warn(`${id} stays unmanaged because of its own ${name} setting`);
       continue;
     }

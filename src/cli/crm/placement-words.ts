@@ -38,6 +38,7 @@ export function readEnd(word: string, now: number): string {
 export function onlyPlace(resource: string, state: ClusterState, now: number): NodeName {
   const [place, ...more] = placesOf(resource, state, now);
   if (place === undefined) throw usageError(`${resource} is not running; specify a node`);
-  if (more.length > 0) throw usageError(`${resource} is running on ${[place, ...more].join(" ")}; specify one of these nodes`);
+  if (more.length > 0)
+    throw usageError(`${resource} is running on ${[place, ...more].join(" ")}; specify one of these nodes`);
   return place;
 }

@@ -14,7 +14,12 @@ import { usageError } from "../common/command-error.js";
 export const DISPLAYS = ["plain", "color", "color-always"];
 
 export const PREFERENCES = [
-  { name: "editor", value: TEXT, byDefault: "", about: "Set the editor for `configure edit` (default: $VISUAL or $EDITOR)." },
+  {
+    name: "editor",
+    value: TEXT,
+    byDefault: "",
+    about: "Set the editor for `configure edit` (default: $VISUAL or $EDITOR).",
+  },
   {
     name: "pager",
     value: TEXT,
@@ -27,7 +32,12 @@ export const PREFERENCES = [
     byDefault: "color",
     about: "Set the output style: plain, color, or color-always (also when piped).",
   },
-  { name: "wait", value: BOOLEAN, byDefault: "false", about: "Set whether every change waits for the cluster, as with --wait." },
+  {
+    name: "wait",
+    value: BOOLEAN,
+    byDefault: "false",
+    about: "Set whether every change waits for the cluster, as with --wait.",
+  },
 ] as const satisfies readonly OptionSpec[];
 
 export type PreferenceName = (typeof PREFERENCES)[number]["name"];
@@ -72,7 +82,9 @@ function readSetting(setting: string): [name: PreferenceName, value: string] {
   if (!option) {
     const names = PREFERENCES.map(({ name }) => name);
     const nearest = nearestName(typed || setting, names);
-    throw usageError(`unknown option in '${setting}', ${nearest ? `nearest: ${nearest}` : `known: ${names.join(" ")}`}`);
+    throw usageError(
+      `unknown option in '${setting}', ${nearest ? `nearest: ${nearest}` : `known: ${names.join(" ")}`}`,
+    );
   }
   const complaint = checkValue(option.value, value);
   if (complaint) throw usageError(`${typed} must be ${complaint.expected}, not '${value}'`);

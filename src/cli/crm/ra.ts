@@ -67,7 +67,9 @@ async function list({ words, session }: Call): Promise<number> {
   if (!agentClass) throw noSuchObject(`unknown class '${name}', known: ${CLASSES.join(" ")}`);
   const { installedTypes, ocfProviders } = await files();
   if (provider !== undefined && (agentClass !== "ocf" || !ocfProviders().includes(provider))) {
-    throw noSuchObject(`unknown provider '${provider}' for class ${name}; the OCF providers are ${ocfProviders().join(" ")}`);
+    throw noSuchObject(
+      `unknown provider '${provider}' for class ${name}; the OCF providers are ${ocfProviders().join(" ")}`,
+    );
   }
   session.print(inColumns(installedTypes(agentClass, provider)));
   return ExitCode.ok;
@@ -154,8 +156,7 @@ async function validate({ words, session }: Call): Promise<number> {
 
 /** Runs the agent's validate-all action on this node. Throws CommandError with the agent's exit code if it fails. */
 export async function askAgent(agent: AgentName, parameters: Values, session: Session): Promise<number> {
-  if (agent.class !== "ocf")
-    throw usageError(`${agent.class} agents cannot validate parameters; only ocf agents can`);
+  if (agent.class !== "ocf") throw usageError(`${agent.class} agents cannot validate parameters; only ocf agents can`);
   const [{ agentPath }, { agentEnvironment }, { runAgent }] = await Promise.all([
     files(),
     import("../../agents/agent-environment.js"),
@@ -169,7 +170,8 @@ export async function askAgent(agent: AgentName, parameters: Values, session: Se
   });
   if (end.kind === "failed") throw new CommandError(ExitCode.error, `${formatAgent(agent)}: ${end.reason}`);
   for (const line of `${end.output}${end.errors}`.split("\n").filter(Boolean)) session.info(line);
-  if (end.rc !== 0) throw new CommandError(end.rc, `${formatAgent(agent)} failed to validate these parameters on this node`);
+  if (end.rc !== 0)
+    throw new CommandError(end.rc, `${formatAgent(agent)} failed to validate these parameters on this node`);
   return ExitCode.ok;
 }
 

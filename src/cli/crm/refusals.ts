@@ -11,9 +11,9 @@ const INSTEAD: Readonly<Record<string, string>> = {
   site: SITES,
   script: EXAMPLES,
   template: EXAMPLES,
-  assist: "use `crm configure rsc_template` for shared settings, or `crm configure colocation ID 100: A B` for a weak bond",
-  "configure bundle":
-    "run the container with ocf:heartbeat:podman, ocf:heartbeat:docker or a systemd unit",
+  assist:
+    "use `crm configure rsc_template` for shared settings, or `crm configure colocation ID 100: A B` for a weak bond",
+  "configure bundle": "run the container with ocf:heartbeat:podman, ocf:heartbeat:docker or a systemd unit",
   "configure rsc_ticket": SITES,
   "configure user": "use `crm configure role` and `crm configure acl_target`",
   "configure filter": "run `crm configure save FILE`, edit the file, then run `crm configure load replace FILE`",

@@ -40,13 +40,15 @@ const REFUSED: Readonly<Record<string, string>> = {
 
 export async function report({ words, options, session }: Call): Promise<number> {
   for (const [option, instead] of Object.entries(REFUSED)) {
-    if (options[option] !== undefined) throw notSupported(`the option --${option.replace("lookFor", "look-for")}`, instead);
+    if (options[option] !== undefined)
+      throw notSupported(`the option --${option.replace("lookFor", "look-for")}`, instead);
   }
   const window = readWindow(options);
   const mask = secretMask(list(options.secret));
   const folder = resolve(words[0] ?? `crm_report-${hostname()}-${localTime(Date.now()).replaceAll(":", "")}`);
   const archive = `${folder}.tar.gz`;
-  for (const path of [folder, archive]) if (existsSync(path)) throw usageError(`${path} already exists; specify another destination`);
+  for (const path of [folder, archive])
+    if (existsSync(path)) throw usageError(`${path} already exists; specify another destination`);
   const files = [...list(options.log), ...list(options.extra)];
   const projection = await projectionFor(session);
   const maskLog = projection === PUBLIC ? (text: string) => text : projection.output;
@@ -183,7 +185,10 @@ function pack(folder: string, archive: string): void {
   const { status, stderr, error } = spawnSync("tar", args, { encoding: "utf8", stdio: ["ignore", file, "pipe"] });
   closeSync(file);
   if (status !== 0) {
-    throw new CommandError(ExitCode.error, `tar failed: ${error?.message ?? stderr.trim()}; the report files are in ${folder}`);
+    throw new CommandError(
+      ExitCode.error,
+      `tar failed: ${error?.message ?? stderr.trim()}; the report files are in ${folder}`,
+    );
   }
   rmSync(folder, { recursive: true });
 }

@@ -25,7 +25,11 @@ import { TRACING } from "./tracing.js";
 const PROMOTED = { flags: "--promoted", summary: "Apply only to the promoted instance of a promotable clone." };
 
 export const RESOURCE: Commands = {
-  status: { arguments: "[rsc...]", summary: "Show all resources, or where the given resources are running.", run: status },
+  status: {
+    arguments: "[rsc...]",
+    summary: "Show all resources, or where the given resources are running.",
+    run: status,
+  },
   locate: { arguments: "<rsc...>", summary: "Show where resources are running.", run: status },
   start: {
     arguments: "<rsc...>",
@@ -65,10 +69,14 @@ export const RESOURCE: Commands = {
   },
   move: {
     arguments: "<rsc> [node] [lifetime] [force]",
-    summary: "Move a resource to a node without leaving a constraint. With `force` and no node, move it off its current node.",
+    summary:
+      "Move a resource to a node without leaving a constraint. With `force` and no node, move it off its current node.",
     options: [
       { flags: "--pin", summary: "Add a location constraint that keeps it there until `crm resource clear`." },
-      { flags: "--for <lifetime>", summary: "Add a location constraint that expires after this time, such as 1h or PT10M." },
+      {
+        flags: "--for <lifetime>",
+        summary: "Add a location constraint that expires after this time, such as 1h or PT10M.",
+      },
       PROMOTED,
     ],
     run: move,
@@ -98,7 +106,8 @@ export const RESOURCE: Commands = {
   ...TRACING,
   secret: {
     arguments: "<rsc> <action> <name> [value]",
-    summary: "Store a parameter outside the configuration. Actions: set NAME VALUE (- reads standard input), or stash|unstash|delete|show|check NAME",
+    summary:
+      "Store a parameter outside the configuration. Actions: set NAME VALUE (- reads standard input), or stash|unstash|delete|show|check NAME",
     run: async (call) => (await import("./secret.js")).secretCommand(call),
   },
   failcount: {

@@ -82,11 +82,17 @@ async function status({ words, session }: Call): Promise<number> {
 }
 
 const REPORT_OPTIONS: readonly CommandOption[] = [
-  { flags: "-f, --from <time>", summary: "Start time, such as 2026-11-21T09:28, 09:28, or 2h for two hours ago (default: 12h)." },
+  {
+    flags: "-f, --from <time>",
+    summary: "Start time, such as 2026-11-21T09:28, 09:28, or 2h for two hours ago (default: 12h).",
+  },
   { flags: "-t, --to <time>", summary: "End time (default: now)." },
   { flags: "-l, --log <file...>", summary: "Include this log file." },
   { flags: "-E, --extra <file...>", summary: "Include this additional file." },
-  { flags: "-p, --secret <name...>", summary: "Also mask the values of parameters that match this pattern, such as usern*." },
+  {
+    flags: "-p, --secret <name...>",
+    summary: "Also mask the values of parameters that match this pattern, such as usern*.",
+  },
   { flags: "-s, --sanitize", summary: "Ignored: passwords are always masked." },
   { flags: "-S, --single-node", summary: "Ignored: one node's report covers the whole cluster." },
   { flags: "-Q, --quick", summary: "Ignored: no slow steps are performed." },

@@ -14,7 +14,8 @@ import { agentIssues } from "./configuration-reader.js";
 
 /** Exits with 1 if there are any errors or warnings. */
 export async function verify({ words, session }: Call): Promise<number> {
-  if (words[0] !== undefined && words[0] !== "scores") throw usageError(`unexpected argument '${words[0]}'; expected [scores]`);
+  if (words[0] !== undefined && words[0] !== "scores")
+    throw usageError(`unexpected argument '${words[0]}'; expected [scores]`);
   const state = await session.state();
   const { configuration } = state.revision;
   const issues = [

@@ -83,14 +83,14 @@ test("what is typed wrongly is refused before anything is asked", () => {
   const lines: readonly (readonly [string, RegExp])[] = [
     ["cd nod/xyz", /^64: unknown command 'xyz', known: /],
     ["ndoe standby", /^64: unknown command 'ndoe', nearest: node$/],
-    ["standby lb1", /^64: unknown command 'standby': type `crm node standby`$/],
-    ["rename web2", /^64: unknown command 'rename': type `crm configure rename` or `crm cluster rename`$/],
+    ["standby lb1", /^64: unknown command 'standby': use `crm node standby`$/],
+    ["rename web2", /^64: unknown command 'rename': use `crm configure rename` or `crm cluster rename`$/],
     ["node stnadby", /^64: unknown command 'stnadby' of `crm node`, nearest: standby$/],
     ["node xyz", /^64: unknown command 'xyz' of `crm node`, known: standby online /],
     ["resource st vip", /^64: ambiguous command 'st' of `crm resource`: it could be status, start, stop$/],
     ["--frce node", /^64: unknown option '--frce' \(Did you mean --force\?\)$/],
-    ["-D pink status", /^64: unknown display 'pink': use plain, color or color-always$/],
-    ["-D uppercase status", /^3: the display uppercase is not supported yet: use plain, color, color-always$/],
+    ["-D pink status", /^64: unknown display style 'pink': use plain, color or color-always$/],
+    ["-D uppercase status", /^3: the display style uppercase is not supported yet: use plain, color, color-always$/],
     ["node standby l\u0007b1", /^64: control character at position 2 of "l\\u0007b1"$/],
   ];
   for (const [line, refusal] of lines) assert.match(typed(line), refusal, line);
@@ -139,7 +139,7 @@ test("what is preferred is given with -o, or refused", () => {
   const { options } = parseGlobalLine(["-o", "wait=yes", "-o", "core.pager=cat", "status"]);
   assert.equal(effectiveOptions(options, false).wait, true);
   assert.equal(effectiveOptions(parseGlobalLine(["status"]).options, false).wait, false);
-  assert.throws(() => parseGlobalLine(["-o", "wiat=yes"]), /'wiat=yes' sets no option: nearest: wait/);
+  assert.throws(() => parseGlobalLine(["-o", "wiat=yes"]), /unknown option in 'wiat=yes', nearest: wait/);
   assert.throws(() => parseGlobalLine(["-o", "wait=perhaps"]), /wait must be true or false, not 'perhaps'/);
 });
 

@@ -29,8 +29,8 @@ test("settings of the cluster", () => {
     set: { "no-quorum-policy": "freeze" },
     remove: ["stonith-action"],
   });
-  assert.throws(() => readSettings(["no-quorum-policy"]), /is no setting: expected NAME=VALUE/);
-  assert.throws(() => readSettings(["=x"]), /is no setting/);
+  assert.throws(() => readSettings(["no-quorum-policy"]), /invalid setting 'no-quorum-policy': expected NAME=VALUE/);
+  assert.throws(() => readSettings(["=x"]), /invalid setting/);
   assert.throws(() => readSettings(["batch-limit=1", "batch-limit="]), /batch-limit is set twice/);
 });
 

@@ -82,7 +82,7 @@ test("attributes: set, delete, show", () => {
     remove: ["rack"],
   });
   assert.throws(() => attributeRequest("lb1", "set", "rack", undefined, "nodes", "x"), /the value of rack is missing/);
-  assert.throws(() => attributeRequest("lb1", "delete", "rack", "r1", "nodes", "x"), /too much: 'r1'/);
+  assert.throws(() => attributeRequest("lb1", "delete", "rack", "r1", "nodes", "x"), /unexpected argument 'r1'/);
   assert.throws(() => attributeRequest("lb1", "get", "rack", undefined, "nodes", "x"), /unknown action 'get'/);
   const state = clusterState({ configuration: { ...CONFIGURATION, nodes: { lb1: { attributes: { rack: "r1" } } } } });
   assert.equal(shownAttribute(state, "lb1", "rack", "nodes"), "scope=nodes  name=rack value=r1");
@@ -93,6 +93,6 @@ test("the evidence before a node is said to be off", () => {
   const lost = { ...member(running(VIP)), state: "lost" as const };
   const evidence = nodeEvidence("lb1", clusterState({ nodes: { lb1: lost } }), NOW).join("\n");
   assert.match(evidence, /Node lb1: UNCLEAN \(offline\)/);
-  assert.match(evidence, /It was running, or could be:\n {6}\* vip/);
+  assert.match(evidence, /Resources that may still be active there:\n {6}\* vip/);
   assert.doesNotMatch(evidence, /of lb2|Node lb2/);
 });

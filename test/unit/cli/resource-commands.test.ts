@@ -47,9 +47,9 @@ test("moves that cannot be meant", () => {
     ["g-web", 64, /^Move requires either a target node or 'force'$/],
     ["g-wep lb2", 105, /^Resource 'g-wep' not found, nearest: g-web$/],
     ["g-web lb9", 105, /^Node "lb9" is not a cluster node/],
-    ["g-web lb2 lb3", 64, /^too much: 'lb3'/],
-    ["g-web lb2 P0D", 64, /'P0D' is no lifetime/],
-    ["cl-api force", 64, /is running on lb1 lb2: name one of them/],
+    ["g-web lb2 lb3", 64, /^unexpected argument 'lb3'/],
+    ["g-web lb2 P0D", 64, /lifetime 'P0D' is invalid or in the past/],
+    ["cl-api force", 64, /is running on lb1 lb2; specify one of these nodes/],
   ];
   for (const [words, exitCode, message] of wrong) assert.throws(() => move(words), { exitCode, message }, words);
 });

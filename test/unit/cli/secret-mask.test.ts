@@ -22,5 +22,5 @@ test("passwords are masked wherever they are written", () => {
 test("others are named by patterns; what is none is refused", () => {
   const mask = secretMask(["usern.*", "token"]);
   assert.equal(mask("username=a token=b tokens=c"), "username=****** token=****** tokens=c");
-  assert.throws(() => secretMask(["(a+)+$"]), /names no secret/);
+  assert.throws(() => secretMask(["(a+)+$"]), /invalid name pattern/);
 });

@@ -38,7 +38,7 @@ test("words of `crm status` mean options of `crm_mon -1`", () => {
 });
 
 test("unknown words of `crm status`", () => {
-  assert.throws(() => readStatusWords(["bynod3"]), /unknown word 'bynod3', nearest: bynode/);
+  assert.throws(() => readStatusWords(["bynod3"]), /unknown argument 'bynod3', nearest: bynode/);
   assert.throws(() => readStatusWords(["tickets"]), /`crm status tickets` is not supported yet/);
 });
 

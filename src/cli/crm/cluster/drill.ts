@@ -72,7 +72,8 @@ async function untilSettled(session: Session, services: readonly string[], { wha
   for (const { service, awayMs } of absences.over) {
     session.print([`${service}: down for ${(awayMs / 1000).toFixed(2)} s`]);
   }
-  for (const service of absences.missing) session.warn(`${service} is not running; for the reason, run: crm why ${service}`);
+  for (const service of absences.missing)
+    session.warn(`${service} is not running; for the reason, run: crm why ${service}`);
   return absences.missing.length === 0;
 }
 
@@ -94,11 +95,13 @@ function busiestNode(state: ClusterState): NodeName {
 }
 
 function refuseUnready(state: ClusterState, node: NodeName, services: readonly string[]): void {
-  if (services.length === 0) throw new CommandError(ExitCode.error, `no resources are running on ${node}; specify another node`);
+  if (services.length === 0)
+    throw new CommandError(ExitCode.error, `no resources are running on ${node}; specify another node`);
   const busy = underWay(state);
   if (busy) throw new CommandError(ExitCode.temporary, `the cluster is busy (${busy}); try again when it is idle`);
   const ready = picture(state).nodes.filter(({ name, online, standby }) => name !== node && online && !standby);
-  if (ready.length === 0) throw new CommandError(ExitCode.unsafe, `no other node is available to take over the resources of ${node}`);
+  if (ready.length === 0)
+    throw new CommandError(ExitCode.unsafe, `no other node is available to take over the resources of ${node}`);
 }
 
 function picture(state: ClusterState) {

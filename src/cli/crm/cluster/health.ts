@@ -102,7 +102,9 @@ function fencingTroubles(state: ClusterState): readonly string[] {
 
 function diskTroubles({ freeBytes, config }: MachineFacts): readonly string[] {
   if (freeBytes >= LEAST_FREE_BYTES) return [];
-  return [`only ${Math.round(freeBytes / 1e6)} MB free in ${config?.stateDir}; changes cannot be saved once the disk is full`];
+  return [
+    `only ${Math.round(freeBytes / 1e6)} MB free in ${config?.stateDir}; changes cannot be saved once the disk is full`,
+  ];
 }
 
 function fileTroubles({ layout }: ClusterState, { config }: MachineFacts): readonly string[] {

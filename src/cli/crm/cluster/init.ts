@@ -58,13 +58,15 @@ const ELSEWHERE: Readonly<Record<string, readonly [flags: string, instead: strin
 
 export const INIT: Command = {
   arguments: "[stage]",
-  summary:
-    "Create a cluster on this machine and print a join token for the other nodes. If interrupted, run it again.",
+  summary: "Create a cluster on this machine and print a join token for the other nodes. If interrupted, run it again.",
   options: [
     { flags: "-n, --name <name>", summary: `Cluster name (default: ${DEFAULT_NAME}).` },
     { flags: "-i, --interface <if...>", summary: "Interface or address of a cluster link." },
     { flags: "-A, --admin-ip <address>", summary: "Create a virtual IP resource with this address." },
-    { flags: "-w, --watchdog <device>", summary: "Watchdog that reboots this node if it drops out of the cluster, such as /dev/watchdog." },
+    {
+      flags: "-w, --watchdog <device>",
+      summary: "Watchdog that reboots this node if it drops out of the cluster, such as /dev/watchdog.",
+    },
     { flags: "-u, --unicast", summary: "Ignored: unicast is always used." },
     { flags: "-q, --quiet", summary: "Print only the join command." },
     { flags: "--dry-run", summary: "Show the steps without performing them." },
@@ -83,7 +85,8 @@ async function init(call: Call): Promise<number> {
   const [stage] = words;
   if (stage === "qdevice") return addWitness(call);
   if (stage !== undefined) throw notSupported(`the stage ${stage}`, ALL_STAGES);
-  if (options.qnetdHostname !== undefined) throw usageError(`add the witness after all nodes have joined: ${WITNESS_LATER}`);
+  if (options.qnetdHostname !== undefined)
+    throw usageError(`add the witness after all nodes have joined: ${WITNESS_LATER}`);
   const found = readNodeConfig();
   refuseOtherCluster(found, options.name === undefined ? undefined : String(options.name));
   refuseOtherWatchdog(found, options.watchdog);
@@ -148,7 +151,10 @@ function configurationStep(session: Session, name: string, admin: string | undef
       if (!(await answers()) || (await untilMember(session)).revision.time === 0) return false;
       const how = `crm configure primitive admin-ip ocf:quorate:vip params ip=${admin}`;
       if (admin !== undefined)
-        throw new CommandError(ExitCode.alreadySo, `the cluster is already configured; to add the address, run: ${how}`);
+        throw new CommandError(
+          ExitCode.alreadySo,
+          `the cluster is already configured; to add the address, run: ${how}`,
+        );
       return true;
     },
     run: async () => {

@@ -53,7 +53,10 @@ export const JOIN: Command = {
       flags: "-i, --interface <if...>",
       summary: "Interface or address of a cluster link (default: the one that routes to the cluster).",
     },
-    { flags: "-w, --watchdog <device>", summary: "Watchdog that reboots this node if it drops out of the cluster, such as /dev/watchdog." },
+    {
+      flags: "-w, --watchdog <device>",
+      summary: "Watchdog that reboots this node if it drops out of the cluster, such as /dev/watchdog.",
+    },
     { flags: "-q, --quiet", summary: "Print only errors." },
     { flags: "--token-file <file>", summary: "Read the token from this file." },
     { flags: "--dry-run", summary: "Show the steps without performing them." },
@@ -99,7 +102,9 @@ async function join(call: Call): Promise<number> {
   const set = quorumForSize(layout);
   if (set) await session.request(membershipChangeRequest({ kind: "quorum", set, remove: [] }, COMMENT, false));
   if (set) say("enabled two_node: either node can continue alone after fencing the other");
-  say(`${guest.node} joined ${token.cluster}; the other nodes are ${names.filter((name) => name !== guest.node).join(" ")}`);
+  say(
+    `${guest.node} joined ${token.cluster}; the other nodes are ${names.filter((name) => name !== guest.node).join(" ")}`,
+  );
   return ExitCode.ok;
 }
 
@@ -109,7 +114,10 @@ async function tokenOf(host: string): Promise<string> {
   const { code, stdout, stderr } = await overSsh([host], "crm cluster token");
   const token = code === 0 ? stdout.toString().trim().split(" ").at(-1) : undefined;
   if (token) return token;
-  throw new CommandError(ExitCode.error, `cannot get a join token from ${host}: ${stderr.trim() || `exit code ${code}`}`);
+  throw new CommandError(
+    ExitCode.error,
+    `cannot get a join token from ${host}: ${stderr.trim() || `exit code ${code}`}`,
+  );
 }
 
 async function tokenText({ words: [word], options: { clusterNode, tokenFile }, session }: Call): Promise<string> {

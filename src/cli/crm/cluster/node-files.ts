@@ -32,10 +32,7 @@ export function readNodeConfig(): QuorateConfig | undefined {
 export function refuseOtherCluster(found: QuorateConfig | undefined, wanted: string | undefined): void {
   if (found && wanted !== undefined && found.cluster !== wanted) {
     const way = `to leave it, run \`crm cluster stop\`, then move /etc/quorate and ${found.stateDir} elsewhere`;
-    throw new CommandError(
-      ExitCode.alreadySo,
-      `this machine already belongs to the cluster ${found.cluster}; ${way}`,
-    );
+    throw new CommandError(ExitCode.alreadySo, `this machine already belongs to the cluster ${found.cluster}; ${way}`);
   }
   if (found || !existsSync(stateDir) || readdirSync(stateDir).length === 0) return;
   const why = `${stateDir} contains state from an earlier cluster`;
@@ -46,7 +43,10 @@ export function refuseOtherCluster(found: QuorateConfig | undefined, wanted: str
 export function refuseWithoutKey({ keyFile: path, cluster }: QuorateConfig): void {
   if (existsSync(path)) return;
   const how = `copy it from another node of ${cluster}`;
-  throw new CommandError(ExitCode.noInput, `this machine is already a cluster node, but its key ${path} is missing; ${how}`);
+  throw new CommandError(
+    ExitCode.noInput,
+    `this machine is already a cluster node, but its key ${path} is missing; ${how}`,
+  );
 }
 
 /** Throws if `device` differs from the watchdog in the existing quorate.yaml, which is never rewritten. */

@@ -14,7 +14,10 @@ export const ROTATE_KEY: Command = {
   arguments: "",
   summary: "Replace the cluster key on all nodes and the witness without downtime, and revoke all join tokens.",
   options: [
-    { flags: "--exclude-offline", summary: "Skip offline nodes and an offline witness. Copy the new key to them manually." },
+    {
+      flags: "--exclude-offline",
+      summary: "Skip offline nodes and an offline witness. Copy the new key to them manually.",
+    },
   ],
   run: rotateKey,
 };

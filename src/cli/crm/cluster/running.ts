@@ -17,7 +17,11 @@ import { machineName } from "./this-machine.js";
 const START_MS: Millis = 30_000;
 
 export const RUNNING: Commands = {
-  start: onThisNode("start", "Start quorated on the given nodes (default: this node) and wait until it responds.", start),
+  start: onThisNode(
+    "start",
+    "Start quorated on the given nodes (default: this node) and wait until it responds.",
+    start,
+  ),
   stop: onThisNode("stop", "Move all resources off the given nodes (default: this node) and stop quorated.", stop),
   restart: onThisNode("restart", "Stop and start quorated on the given nodes (default: this node).", async (call) => {
     await stop(call);

@@ -47,8 +47,7 @@ export async function addWitness({ options, session, line }: Call): Promise<numb
 export async function removeWitness({ session, line }: Call): Promise<number> {
   const change = { kind: "quorum", set: {}, remove: ["witness"] } as const;
   session.info(
-    (await session.request(membershipChangeRequest(change, line, session.options.force))) ||
-      "removed the witness",
+    (await session.request(membershipChangeRequest(change, line, session.options.force))) || "removed the witness",
   );
   return ExitCode.ok;
 }

@@ -37,7 +37,10 @@ export async function edit(call: Call): Promise<number> {
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
       if (!(await wantsToMend(session, error)))
-        throw new CommandError(error.exitCode, `${error.message}\nnothing was changed; your edits are saved in ${file}`);
+        throw new CommandError(
+          error.exitCode,
+          `${error.message}\nnothing was changed; your edits are saved in ${file}`,
+        );
     }
   }
 }

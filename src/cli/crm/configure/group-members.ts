@@ -49,7 +49,8 @@ function placeIn(group: Group, members: readonly Primitive[], neighbour: string)
 /** The removed member becomes a top-level resource. */
 function withoutMember(configuration: Configuration, group: Group, id: string): Configuration {
   const at = placeIn(group, group.members, id);
-  if (group.members.length === 1) throw usageError(`${id} is the only member of ${group.id}; run \`crm configure delete ${group.id}\` instead`);
+  if (group.members.length === 1)
+    throw usageError(`${id} is the only member of ${group.id}; run \`crm configure delete ${group.id}\` instead`);
   const left = withMembers(
     configuration,
     group.id,

@@ -20,7 +20,11 @@ import { takeChecked } from "./change.js";
 
 /** Defines the command for the statement that starts with `keyword`. `expected` is its syntax, for the help text. */
 export function defining(keyword: string, expected: string, summary: string): Command {
-  return { arguments: "<id> [words...]", summary: `${summary}. Syntax: ${expected}`, run: (call) => define(keyword, call) };
+  return {
+    arguments: "<id> [words...]",
+    summary: `${summary}. Syntax: ${expected}`,
+    run: (call) => define(keyword, call),
+  };
 }
 
 async function define(keyword: string, call: Call): Promise<number> {

@@ -35,7 +35,8 @@ export async function defaultTimeouts(call: Call): Promise<number> {
   for (const id of call.words) {
     const { agent } = knownPrimitive(state, id);
     const knowledge = await readAgentMetadata(agent);
-    if (knowledge.kind !== "metadata") throw noSuchObject(`cannot read the recommended timeouts from the agent of ${id}`);
+    if (knowledge.kind !== "metadata")
+      throw noSuchObject(`cannot read the recommended timeouts from the agent of ${id}`);
     const advised = knowledge.metadata.actions;
     configuration = withPrimitive(configuration, id, (primitive) => withAdvice(primitive, advised));
   }

@@ -42,7 +42,8 @@ export function removal(ids: readonly string[], state: ClusterState, force: bool
     notes: [
       ...emptied.map((id) => `also deleted ${id}, which became empty`),
       ...referring.map(
-        (what) => `also ${left.includes(what.split(" ").at(-1) ?? "") ? "changed" : "deleted"} ${what}, which referred to it`,
+        (what) =>
+          `also ${left.includes(what.split(" ").at(-1) ?? "") ? "changed" : "deleted"} ${what}, which referred to it`,
       ),
     ],
     stopped: primitives.flatMap(({ id }) => (left.includes(id) ? [] : [id])),

@@ -14,7 +14,8 @@ export async function diff({ words, session }: Call): Promise<number> {
   const [from, to] = words.map((word) => named(word, revisions));
   const before = from ?? (last?.parent && findRevision(revisions, last.parent));
   const after = to ?? last;
-  if (!before || !after) throw noSuchObject("there is no earlier revision to compare with; see `crm configure history`");
+  if (!before || !after)
+    throw noSuchObject("there is no earlier revision to compare with; see `crm configure history`");
   const lines = changeLines(before.configuration, after.configuration);
   if (lines.length === 0)
     session.info(`${formatVersion(before.version)} and ${formatVersion(after.version)} are identical`);

@@ -105,7 +105,8 @@ function theOperation({ id, operations }: Primitive, name: string, interval: str
   const known = operations.map((each) => each.name);
   const every = named.map((each) => formatDuration(each.interval)).join(", ");
   if (only) throw usageError(`${id} has several ${name} operations; specify one of the intervals ${every}`);
-  if (named.length > 0) throw noSuchObject(`${id} has no ${name} with interval ${interval}; configured intervals: ${every}`);
+  if (named.length > 0)
+    throw noSuchObject(`${id} has no ${name} with interval ${interval}; configured intervals: ${every}`);
   const nearest = nearestName(name, known);
   throw noSuchObject(`${id} has no operation ${name}${nearest === undefined ? "" : `, nearest: ${nearest}`}`);
 }

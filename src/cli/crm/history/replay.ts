@@ -40,7 +40,8 @@ export async function showStatus(which: string, call: Call): Promise<number> {
 
 /** The input of a transition is the one saved between the previous transition and this one. */
 async function inputOf(which: string, { session }: Call): Promise<ScheduleInput> {
-  if (session.report !== undefined) throw noSuchObject("reports do not include scheduler inputs; run this command on the live cluster");
+  if (session.report !== undefined)
+    throw noSuchObject("reports do not include scheduler inputs; run this command on the live cluster");
   const all = await readJournal(session);
   const decision = findTransition(which, all);
   const before = all.slice(0, all.indexOf(decision)).findLast(isDecision);

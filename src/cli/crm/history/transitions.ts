@@ -88,7 +88,8 @@ export async function transition(call: Call): Promise<number> {
   const [part] = words;
   const run = part !== undefined && Object.hasOwn(PARTS, part) ? PARTS[part] : undefined;
   const [which = "-1", ...surplus] = run ? words.slice(1) : words;
-  if (surplus[0] !== undefined && part !== "save") throw usageError(`unexpected argument '${surplus[0]}' after ${which}`);
+  if (surplus[0] !== undefined && part !== "save")
+    throw usageError(`unexpected argument '${surplus[0]}' after ${which}`);
   if (run) return run(which, { ...call, words: surplus });
   await showTransition(which, call);
   return call.words.includes("scores") ? (await import("./replay.js")).showScores(which, call) : ExitCode.ok;
@@ -157,7 +158,8 @@ export function findTransition(which: string, all: readonly JournalEntry[]): Dec
   if (begun.length === 0) throw noSuchObject("the journal contains no transitions");
   const fromEnd = /^-(\d+)$/.exec(which);
   const [, view, number = ""] = /^(?:(.+)#)?(\d+)$/.exec(which) ?? [];
-  if (!fromEnd && number === "") throw usageError(`invalid transition '${which}': use N, -N or VIEW#N, such as 7@lb1#3`);
+  if (!fromEnd && number === "")
+    throw usageError(`invalid transition '${which}': use N, -N or VIEW#N, such as 7@lb1#3`);
   const found = fromEnd
     ? begun.at(-Math.max(1, Number(fromEnd[1])))
     : begun.findLast(

@@ -25,13 +25,13 @@ test("clocks, versions, links, key, disk and nodes are named with what to do", (
   const links = [{ peer: "lb2", link: 1, address: "198.18.1.2", up: false, since: 0 }];
   const found = troubles({ machines, links }, { keyTrouble: "open", freeBytes: 5e6, clockIsKept: false });
   for (const expected of [
-    "links: link 1 to lb2 (198.18.1.2) is down: look at cable, switch and firewall",
-    "clocks: lb3 is 90 s behind lb1: run a time service on both",
-    "clocks: no time service keeps the clock of lb1: install chrony",
-    "versions: lb2 has 0.2.0, lb1 has 0.1.0: upgrade one node after the other",
+    "links: link 1 to lb2 (198.18.1.2) is down; check the cable, switch and firewall",
+    "clocks: lb3 is 90 s behind lb1; run a time service such as chrony on both",
+    "clocks: the clock of lb1 is not synchronized; install chrony",
+    "versions: lb2 runs 0.2.0 but lb1 runs 0.1.0; upgrade the nodes one at a time",
     "key: open",
   ]) {
     assert.ok(found.includes(expected), found.join("\n"));
   }
-  assert.ok(found.some((line) => line.startsWith("disk: only 5 MB are free")));
+  assert.ok(found.some((line) => line.startsWith("disk: only 5 MB free")));
 });
