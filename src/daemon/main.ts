@@ -3,7 +3,9 @@
  * says why (program.ts). After a fault of its own it stops at once, because the node's state can no longer be trusted,
  * and the cluster treats it as any lost node.
  */
+
 import { setTimeout as delay } from "node:timers/promises";
+import { Command } from "commander";
 import { formatProblem } from "../formats/common/problem.js";
 import { type QuorateConfig, STANDARD_PLACES } from "../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../formats/node-config/quorate-yaml.js";
@@ -18,32 +20,32 @@ import { setRealtimePriority } from "./system/priority.js";
 import { witnessKey } from "./witness/tls.js";
 
 const DEFAULT_CONFIG = STANDARD_PLACES.configFile;
-const USAGE = `usage: quorated [--config FILE] [--check | --witness-key | --stop | --crash]
-  --config FILE  the node's configuration (default ${DEFAULT_CONFIG})
-  --check        read the configuration and the key, say what is wrong with them, and end
-  --witness-key  print the key that this cluster's quorate-witness needs, and end
-  --stop         stop the daemon that runs with this configuration, and wait until it has moved everything away
-  --crash        kill it at once, for a test: the others take this node for lost unless it is started again in time
-  --version, --help`;
+interface Options {
+  readonly config: string;
+  readonly check?: boolean;
+  readonly witnessKey?: boolean;
+  readonly stop?: boolean;
+  readonly crash?: boolean;
+}
 
 const STOP_POLL_MS = 50;
 
-const PROGRAM = { name: "quorated", usage: USAGE };
+const PROGRAM = "quorated";
 
 export async function quorated(argv: readonly string[]): Promise<number> {
-  const options = {
-    config: { type: "string", default: DEFAULT_CONFIG },
-    check: { type: "boolean", default: false },
-    "witness-key": { type: "boolean", default: false },
-    stop: { type: "boolean", default: false },
-    crash: { type: "boolean", default: false },
-  } as const;
-  return runProgram(PROGRAM, argv, options, async (asked) => {
-    const settings = await readSettings(asked.config);
-    if (asked.check) process.stdout.write(`${asked.config}: valid; this machine is ${settings.self}\n`);
-    else if (asked["witness-key"]) process.stdout.write(`${witnessKeyOf(settings)}\n`);
-    else if (asked.stop) await endRunning(settings.config, "SIGTERM");
-    else if (asked.crash) await endRunning(settings.config, "SIGKILL");
+  const command = new Command(PROGRAM)
+    .description("Run the Quorate cluster daemon on this node.")
+    .option("--config <file>", "The node's configuration file.", DEFAULT_CONFIG)
+    .option("--check", "Validate the configuration and the cluster key, then exit.")
+    .option("--witness-key", "Print the key that quorate-witness needs for this cluster, then exit.")
+    .option("--stop", "Stop the running daemon and wait until it has moved its resources away.")
+    .option("--crash", "Kill the running daemon, for testing. The node counts as lost unless it is restarted in time.");
+  return runProgram<Options>(command, argv, async (options) => {
+    const settings = await readSettings(options.config);
+    if (options.check) process.stdout.write(`${options.config}: valid; this machine is ${settings.self}\n`);
+    else if (options.witnessKey) process.stdout.write(`${witnessKeyOf(settings)}\n`);
+    else if (options.stop) await endRunning(settings.config, "SIGTERM");
+    else if (options.crash) await endRunning(settings.config, "SIGKILL");
     else await run(settings);
   });
 }

@@ -7,7 +7,7 @@
  * 100 another daemon of this node is running, or the node was fenced (a service manager must not try again).
  */
 import { readFile } from "node:fs/promises";
-import { type ParseArgsConfig, parseArgs } from "node:util";
+import { type Command, CommanderError, type OptionValues } from "commander";
 import { type Logger, RateLimitedLog } from "./log.js";
 
 export const ExitCode = {
@@ -31,45 +31,38 @@ export class Refusal extends Error {
   }
 }
 
-export interface Program {
-  readonly name: string;
-  readonly usage: string;
-}
-
-/** The exit code, for when nothing is left to do. `--help` and `--version` are answered here; a refusal is printed. */
-export async function runProgram<Options extends NonNullable<ParseArgsConfig["options"]>>(
-  program: Program,
+/**
+ * Parses `argv` with `command` and calls `run` with the options. Handles `--help` and `--version`, and prints usage and
+ * start-up errors. Returns the exit code.
+ */
+export async function runProgram<Options extends OptionValues>(
+  command: Command,
   argv: readonly string[],
-  options: Options,
-  run: (values: ReturnType<typeof parseArgs<{ options: Options }>>["values"]) => Promise<void>,
+  run: (options: Options) => Promise<void>,
 ): Promise<number> {
-  // Agents inherit it. The modes of files must not depend on the shell that started the daemon.
+  // Agents inherit the umask. File modes must not depend on the shell that started the daemon.
   process.umask(0o022);
+  command
+    .version(`${command.name()} ${await programVersion()}`, "--version", "Show the version.")
+    .helpOption("-h, --help", "Show this help.")
+    .configureHelp({ helpWidth: 120 })
+    .configureOutput({ outputError: (text, write) => write(text.replace(/^error/, command.name())) })
+    .showHelpAfterError()
+    .exitOverride();
   try {
-    const asked = { ...options, version: { type: "boolean" }, help: { type: "boolean", short: "h" } } as const;
-    const values = parse(program, argv, asked);
-    if (values.help) process.stdout.write(`${program.usage}\n`);
-    else if (values.version) process.stdout.write(`${program.name} ${await programVersion()}\n`);
-    else await run(values as ReturnType<typeof parseArgs<{ options: Options }>>["values"]);
+    await run(command.parse(argv, { from: "user" }).opts<Options>());
     return ExitCode.ok;
   } catch (error) {
+    if (error instanceof CommanderError) return error.exitCode === 0 ? ExitCode.ok : ExitCode.usage;
     if (!(error instanceof Refusal)) throw error;
     process.stderr.write(`${error.message}\n`);
     return error.exitCode;
   }
 }
 
-function parse(program: Program, argv: readonly string[], options: NonNullable<ParseArgsConfig["options"]>) {
-  try {
-    return parseArgs({ args: [...argv], options }).values;
-  } catch (error) {
-    throw new Refusal(ExitCode.usage, `${program.name}: ${(error as Error).message}\n${program.usage}`);
-  }
-}
-
-export async function readConfigFile({ name }: Program, file: string): Promise<string> {
+export async function readConfigFile(program: string, file: string): Promise<string> {
   return readFile(file, "utf8").catch((error: Error) => {
-    throw new Refusal(ExitCode.noInput, `${name}: cannot read ${file}: ${error.message}`);
+    throw new Refusal(ExitCode.noInput, `${program}: cannot read ${file}: ${error.message}`);
   });
 }
 

@@ -11,11 +11,9 @@ export interface PageOptions {
   readonly title: string;
   /** Linked after our own, so that it wins. */
   readonly stylesheet?: string;
-  /** With the header that a web server wants of a CGI program. */
-  readonly cgi: boolean;
 }
 
-export const PLAIN_PAGE: PageOptions = { title: "Cluster Status", cgi: false };
+export const PLAIN_PAGE: PageOptions = { title: "Cluster Status" };
 
 const STYLE = `
 :root { color-scheme: light dark; font: 15px/1.5 system-ui, sans-serif; }
@@ -31,9 +29,8 @@ ul { margin: 0; padding-left: 1.4em; }
 const VERDICTS = { 0: "ok", 1: "warn", 2: "crit" } as const;
 
 export function statusHtml(lines: readonly Line[], verdict: Verdict, page: PageOptions, refreshMs: number): string {
-  const { title, stylesheet, cgi } = page;
+  const { title, stylesheet } = page;
   return [
-    ...(cgi ? ["Content-Type: text/html; charset=utf-8", ""] : []),
     "<!DOCTYPE html>",
     '<html lang="en">',
     "<head>",

@@ -109,9 +109,12 @@ test("an agent tells a cluster that is not there from a value that is not", asyn
 });
 
 test("what is typed wrongly asks nothing of the cluster", async () => {
-  assert.match(await seen("crm_attribute -G -D -n a"), /^crm_attribute: one of --query, --delete at a time\nexit 64$/);
+  assert.match(
+    await seen("crm_attribute -G -D -n a"),
+    /^crm_attribute: --query and --delete cannot be combined\nexit 64$/,
+  );
   assert.match(await seen("crm_attribute -G"), /name of the attribute is missing.*\nexit 64$/);
   assert.match(await seen("attrd_updater -n a"), /what to do with it\?.*\nexit 64$/);
-  assert.match(await seen("crm_node --lsit"), /^crm_node: Unknown option '--lsit'.*\nexit 64$/);
+  assert.match(await seen("crm_node --lsit"), /^crm_node: unknown option '--lsit'.*\nexit 64$/);
   assert.match(await seen("crm_attribute -n a -t tickets -G"), /--type tickets is not supported yet: .*\nexit 3$/);
 });

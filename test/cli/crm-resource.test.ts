@@ -173,16 +173,16 @@ $ crm_resource -W
 ! crm_resource: which resource? add --resource ID
 exit 64
 $ crm_resource --locaet -r vip
-! crm_resource: Unknown option '--locaet', nearest: --locate
+! crm_resource: unknown option '--locaet' (Did you mean --locate?)
 exit 64
 $ crm_resource -L -l
-! crm_resource: one of --list, --list-raw at a time
+! crm_resource: --list and --list-raw cannot be combined
 exit 64
 $ crm_resource stray
-! crm_resource: Unexpected argument 'stray'
+! crm_resource: unexpected argument 'stray'
 exit 64
 $ crm_resource --digests -r vip
-! crm_resource: --digests is not supported yet: \`crm explain RSC\` says why it is restarted
+! crm_resource: --digests is not supported yet: use \`crm explain RSC\` to see why a resource is restarted
 exit 3
 $ crm_resource --output-as=yaml -L
 ! crm_resource: there is no output as 'yaml': text and xml are known
@@ -194,7 +194,7 @@ $ crm_resource --list-agents heartbeat
 ! crm_resource: 'heartbeat' is no standard: ocf, lsb, service, systemd, stonith
 exit 64
 $ crm_resource -r
-! crm_resource: Option '-r' needs a value
+! crm_resource: option '-r, --resource <rsc>' argument missing
 exit 64
 `,
   );

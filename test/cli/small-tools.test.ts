@@ -161,10 +161,10 @@ $ cibadmin -E
 ! cibadmin: this removes every resource, constraint and option; add --force to mean it
 exit 107
 $ cibadmin -R -x f.xml
-! cibadmin: --replace is not supported yet: \`crm configure load replace FILE\`, which takes YAML (\`crm configure show yaml\`), crm lines or a CIB
+! cibadmin: --replace is not supported yet: use \`crm configure load replace FILE\`, which accepts YAML, crm syntax and CIB XML
 exit 3
 $ cibadmin -Q -A //nvpair
-! cibadmin: --xpath is not supported yet: \`cibadmin -Q | xmllint --xpath EXPRESSION -\`
+! cibadmin: --xpath is not supported yet: use \`cibadmin -Q | xmllint --xpath EXPRESSION -\`
 exit 3
 `,
   );
@@ -226,7 +226,7 @@ Membership information
          1          1 lb1 (local)
          2          1 lb2
 $ corosync-quorumtool -e 5
-! corosync-quorumtool: --expected is not supported yet: \`crm cluster quorum set expected_votes N\`
+! corosync-quorumtool: --expected is not supported yet: use \`crm cluster quorum set expected_votes N\`
 exit 3
 `,
   );
@@ -252,7 +252,7 @@ nodeid: 2 reachable
 $ corosync-cfgtool -R
 ! INFO: nothing to reload: changes apply to all nodes immediately
 $ corosync-cfgtool -H
-! corosync-cfgtool: --shutdown is not supported yet: \`systemctl stop quorated\`
+! corosync-cfgtool: --shutdown is not supported yet: use \`systemctl stop quorated\`
 exit 3
 `,
   );

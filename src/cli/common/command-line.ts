@@ -1,121 +1,114 @@
 /**
- * The options of the field's small tools, as getopt(3) reads them: what follows an option that takes a value is its value, also when it begins
- * with a dash, for scores do (`crm_master -v -INFINITY`). Node's own reader refuses that.
+ * Command-line parsing and help for all programs, built on commander.
+ *
+ * Pacemaker's tools need two things that commander's `opts()` does not offer: several spellings of one option, and the
+ * order in which options were given. `parseOptions` therefore records each occurrence under the option's long name.
  */
-import { nearestName } from "../../core/model/nearest-name.js";
-import { usageError } from "./command-error.js";
+import { Command, CommanderError, Option } from "commander";
+import { notSupported, usageError } from "./command-error.js";
 
-export interface ToolOption {
-  readonly type: "boolean" | "string";
-  readonly short?: string;
-  /** Its value may be left out; then it is empty. */
-  readonly optional?: true;
-  /** May be given several times: all its values count. */
-  readonly repeated?: true;
-  /** Letters and words by which older agents know it. */
-  readonly aliases?: readonly string[];
+/** `flags` uses commander's syntax, as in `-N, --node <node>`. `aliases` are older spellings, as in `-U`. */
+export type OptionSpec = readonly [flags: string, description: string, aliases?: readonly string[]];
+
+export interface ProgramSpec {
+  readonly name: string;
+  /** The synopsis, without the program's name. */
+  readonly usage: string;
+  readonly description: string;
+  /** The options, by their heading in the help text. */
+  readonly options: Readonly<Record<string, readonly OptionSpec[]>>;
+  /** Options of the original tool that `refuseUnsupportedOptions` rejects. The description names the alternative. */
+  readonly unsupported?: readonly OptionSpec[];
+  /** Whether arguments other than options are allowed. */
+  readonly hasOperands?: boolean;
 }
 
-export type ToolOptions = Readonly<Record<string, ToolOption>>;
+export const HELP_OPTION: OptionSpec = ["-?, --help", "Show this help.", ["--help-all"]];
+export const VERSION_OPTION: OptionSpec = ["-$, --version", "Show the version."];
 
-/** What was given, by long names and in that order: of several of one name the last. */
-export type Given = ReadonlyMap<string, string>;
-
-export interface ToolLine {
-  readonly given: Given;
-  /** What belongs to no option. */
-  readonly words: readonly string[];
-  /** The values of what may be given several times. */
-  readonly repeated: readonly string[];
-}
-
-/** Throws CommandError. */
-export function readLine(options: ToolOptions, argv: readonly string[]): ToolLine {
-  const reader = new Reader(options, argv);
-  while (reader.readNext());
-  return reader;
-}
-
-class Reader implements ToolLine {
-  readonly given = new Map<string, string>();
-  readonly words: string[] = [];
-  readonly repeated: string[] = [];
-  private readonly rest: string[];
-  private readonly names: ReadonlyMap<string, string>;
-
+/** A parsed command line. Options are looked up by long name without dashes. An option without a value yields "". */
+export class ParsedOptions {
   constructor(
-    private readonly options: ToolOptions,
-    argv: readonly string[],
-  ) {
-    this.rest = [...argv];
-    this.names = spellings(options);
+    /** Every occurrence of an option, from left to right. */
+    readonly entries: readonly (readonly [name: string, value: string])[],
+    readonly operands: readonly string[] = [],
+  ) {}
+
+  has(name: string): boolean {
+    return this.get(name) !== undefined;
   }
 
-  readNext(): boolean {
-    const word = this.rest.shift();
-    if (word === undefined) return false;
-    if (word === "--") this.words.push(...this.rest.splice(0));
-    else if (word.startsWith("--")) this.readLong(word);
-    else if (word.startsWith("-") && word !== "-") this.readLetters(word);
-    else this.words.push(word);
-    return true;
+  /** The value of the last occurrence. */
+  get(name: string): string | undefined {
+    return this.all(name).at(-1);
   }
 
-  private readLong(word: string): void {
-    const [spelling = ""] = word.split("=", 1);
-    const name = this.find(spelling);
-    const attached = spelling === word ? undefined : word.slice(spelling.length + 1);
-    if (this.options[name]?.type === "string") this.take(name, attached ?? this.valueBehind(name, spelling));
-    else if (attached === undefined) this.take(name, "true");
-    else throw usageError(`Option '${spelling}' takes no value`);
+  all(name: string): readonly string[] {
+    return this.entries.filter(([option]) => option === name).map(([, value]) => value);
   }
+}
 
-  /** `-GQ`, `-v10`, `-Qv 10`. */
-  private readLetters(word: string): void {
-    for (let at = 1; at < word.length; at += 1) {
-      const spelling = `-${word[at]}`;
-      const name = this.find(spelling);
-      if (this.options[name]?.type === "string") {
-        this.take(name, word.slice(at + 1) || this.valueBehind(name, spelling));
-        return;
-      }
-      this.take(name, "true");
+/** Throws a usage error for an unknown option, a missing value or an unexpected operand. */
+export function parseOptions(program: ProgramSpec, argv: readonly string[]): ParsedOptions {
+  const parser = createParser(program.name).allowExcessArguments();
+  const entries: [string, string][] = [];
+  for (const spec of [...Object.values(program.options).flat(), ...(program.unsupported ?? [])]) {
+    const [flags, , aliases = []] = spec;
+    const name = optionName(spec);
+    const placeholder = / [<[].*/.exec(flags)?.[0] ?? "";
+    for (const spelling of [flags, ...aliases.map((alias) => alias + placeholder)]) {
+      const option = new Option(spelling);
+      parser.addOption(option).on(`option:${option.name()}`, (value?: string) => entries.push([name, value ?? ""]));
     }
   }
-
-  private valueBehind(name: string, spelling: string): string {
-    const [next] = this.rest;
-    if (this.options[name]?.optional && (next === undefined || next.startsWith("-"))) return "";
-    if (next === undefined) throw usageError(`Option '${spelling}' needs a value`);
-    this.rest.shift();
-    return next;
-  }
-
-  private take(name: string, value: string): void {
-    // Those given last are the last.
-    this.given.delete(name);
-    this.given.set(name, value);
-    if (this.options[name]?.repeated) this.repeated.push(value);
-  }
-
-  private find(spelling: string): string {
-    const name = this.names.get(spelling);
-    if (name !== undefined) return name;
-    const nearest = spelling.startsWith("--") ? nearestName(spelling, this.names.keys()) : undefined;
-    throw usageError(
-      `Unknown option '${spelling}'${nearest === undefined ? "; --help lists them" : `, nearest: ${nearest}`}`,
-    );
-  }
+  runParser(parser, argv);
+  if (!program.hasOperands && parser.args.length > 0) throw usageError(`unexpected argument '${parser.args[0]}'`);
+  return new ParsedOptions(entries, parser.args);
 }
 
-/** `--name`, `-n`: all spellings of each. */
-function spellings(options: ToolOptions): ReadonlyMap<string, string> {
-  return new Map(
-    Object.entries(options).flatMap(([name, { short, aliases = [] }]) =>
-      [name, ...(short === undefined ? [] : [short]), ...aliases].map((word) => [
-        word.length === 1 ? `-${word}` : `--${word}`,
-        name,
-      ]),
-    ),
-  );
+/** Throws a CommandError (exit code 3) if one of the program's unsupported options was given. */
+export function refuseUnsupportedOptions({ unsupported = [] }: ProgramSpec, options: ParsedOptions): void {
+  const found = unsupported.find((spec) => options.has(optionName(spec)));
+  if (found) throw notSupported(`--${optionName(found)}`, found[1]);
+}
+
+/** Returns the one option of `names` that was given, if any. Throws a usage error if there are several. */
+export function selectCommand<Name extends string>(options: ParsedOptions, names: readonly Name[]): Name | undefined {
+  const found = names.filter((name) => options.has(name));
+  if (found.length > 1) throw usageError(`${found.map((name) => `--${name}`).join(" and ")} cannot be combined`);
+  return found[0];
+}
+
+export function formatHelp({ name, usage, description, options, unsupported = [] }: ProgramSpec): string {
+  const parser = createParser(name).usage(usage).description(description).configureHelp({ helpWidth: 120 });
+  for (const [heading, specs] of Object.entries({ ...options, "Not supported": unsupported })) {
+    for (const [flags, text, aliases] of specs) {
+      const option = new Option(flags, aliases ? `${text} (Also: ${aliases.join(", ")})` : text);
+      parser.addOption(option.helpGroup(`${heading}:`));
+    }
+  }
+  return parser.helpInformation().trimEnd();
+}
+
+/** The long name without dashes, or the letter if there is no long name. */
+export function optionName([flags]: OptionSpec): string {
+  return new Option(flags).name();
+}
+
+/** A commander parser that neither prints nor exits. Run it with `runParser`. */
+export function createParser(name: string): Command {
+  return new Command(name)
+    .helpOption(false)
+    .exitOverride()
+    .configureOutput({ writeOut: () => undefined, writeErr: () => undefined });
+}
+
+/** Parses `argv` and converts commander's errors to one-line usage errors. */
+export function runParser(parser: Command, argv: readonly string[]): void {
+  try {
+    parser.parse(argv, { from: "user" });
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error;
+    throw usageError(error.message.replace(/^error: /, "").replace(/\s*\n\s*/g, " "));
+  }
 }

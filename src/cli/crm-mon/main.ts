@@ -6,11 +6,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { refuseUnsupportedEnvironment, withoutAgentPipe } from "../common/cib-environment.js";
 import { asCommandError, CommandError, errorLines } from "../common/command-error.js";
+import { formatHelp } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { CRM_MON, packageVersion } from "../common/installation.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";
 import { Session } from "../operations/session.js";
-import { type MonOptions, readMonOptions } from "./options.js";
+import { CRM_MON_PROGRAM, type MonOptions, readMonOptions } from "./options.js";
 
 /** The process's exit code. */
 export async function crmMon(argv: readonly string[]): Promise<number> {
@@ -51,7 +52,7 @@ async function run(options: MonOptions, terminal: Terminal): Promise<number> {
       terminal.print(`crm_mon ${await packageVersion()}`);
       return ExitCode.ok;
     case "help":
-      terminal.print(options.helpText.trimEnd());
+      terminal.print(formatHelp(CRM_MON_PROGRAM));
       return ExitCode.ok;
     case "live": {
       const [{ liveScreen }, { crmAnswer }] = await Promise.all([

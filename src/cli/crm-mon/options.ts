@@ -2,7 +2,7 @@
  * The options of `crm_mon`. Those that this release cannot serve are known, and refused by their name: a monitor that quietly
  * left something out would be worse than none.
  */
-import { type Option, Command as Parser } from "commander";
+
 import { parseDuration } from "../../core/model/duration.js";
 import {
   DEFAULT_DISPLAY,
@@ -16,7 +16,15 @@ import {
 } from "../../status/display-options.js";
 import type { PageOptions } from "../../status/html.js";
 import type { StatusForm } from "../../status/render.js";
-import { notSupported, SITES, usageError } from "../common/command-error.js";
+import { SITES, usageError } from "../common/command-error.js";
+import {
+  HELP_OPTION,
+  type ParsedOptions,
+  type ProgramSpec,
+  parseOptions,
+  refuseUnsupportedOptions,
+  VERSION_OPTION,
+} from "../common/command-line.js";
 import type { AgentOptions } from "./external-agent.js";
 import { exclude, include } from "./sections.js";
 
@@ -33,214 +41,176 @@ export interface MonOptions {
   /** It shall go on in the background. */
   readonly daemonize: boolean;
   readonly pidFile?: string;
-  readonly helpText: string;
 }
 
-const SHOWN: readonly (readonly [flags: string, summary: string])[] = [
-  ["-1, --one-shot", "print the status once and end"],
-  ["-i, --interval <time>", "draw again after this long even without a change (default 5s)"],
-  ["-n, --group-by-node", "resources below their nodes"],
-  ["-r, --inactive", "also what is stopped"],
-  ["-f, --failcounts", "fail counts"],
-  ["-o, --operations", "the history of operations"],
-  ["-t, --timing-details", "operations with their times"],
-  ["-A, --show-node-attributes", "node attributes"],
-  ["-L", "constraints that keep resources off nodes"],
-  ["--neg-locations [prefix]", "the same, only those whose id begins so"],
-  ["-D, --hide-headers", "without the summary"],
-  ["-R, --show-detail", "node ids, single clone instances, full failures"],
-  ["-b, --brief", "counts per agent"],
-  ["-m", "fencing history, the last of each kind"],
-  ["--fence-history [level]", "0 none, 1 failed and pending, 2 the last of each kind, 3 all"],
-  ["-s, --simple-status", "one line and an exit code, for monitoring systems"],
-  ["--node <node>", "this node only"],
-  ["--resource <rsc>", "this resource only"],
-  ["-I, --include <sections>", "also these sections (a list with commas; =list names them)"],
-  ["-U, --exclude <sections>", "without these sections"],
-  ["--output-as <form>", "console, text, html, json, xml or none"],
-  ["--output-to <file>", "a file that always has the newest status (- is standard output)"],
-  ["--html-cgi", "html with the header that a web server wants of a program"],
-  ["--html-stylesheet <uri>", "html with this stylesheet, too"],
-  ["--html-title <title>", "html with this title"],
-  ["-d, --daemonize", "go on in the background, with a file or an agent"],
-  ["-p, --pid-file <file>", "where the process in the background writes its number"],
-  ["-E, --external-agent <file>", "a program that is told of each operation that ends (alerts do that on every node)"],
-  ["-e, --external-recipient <recipient>", "what that program is told as its recipient"],
-  ["-W, --watch-fencing", "tell it of fencing, too"],
-  ["-V, --verbose", "as -R"],
-  ["-Q, --quiet", "as -D"],
-  ["-$, --version", "the version"],
-  ["-?, --help", "this help"],
-  ["--help-all", "older options, too"],
-];
+const NO_CGI = "serve the file written by `crm_mon --daemonize --output-as=html --output-to=FILE` instead of using CGI";
 
-/** Older names of others. */
-const OLDER: readonly (readonly [flags: string, summary: string])[] = [
-  ["-h, --as-html <file>", "--output-as=html --output-to=<file>"],
-  ["-X, --as-xml", "--output-as=xml"],
-  ["-N, --disable-ncurses", "--output-as=text"],
-  ["-w, --web-cgi", "--output-as=html --html-cgi"],
-];
-
-const INSTEAD: Readonly<Record<string, string>> = {
-  "-c, --tickets": SITES,
+export const CRM_MON_PROGRAM: ProgramSpec = {
+  name: "crm_mon",
+  usage: "[options]",
+  description: "Show the cluster status: once, after every change, or as a live screen.",
+  options: {
+    Mode: [
+      ["-1, --one-shot", "Print the status once and exit."],
+      ["-s, --simple-status", "Print one line and exit with a Nagios plugin code."],
+      ["-i, --interval <duration>", "Redraw at least this often (default: 5s)."],
+      ["-d, --daemonize", "Run in the background. Requires --output-to or --external-agent."],
+      ["-p, --pid-file <file>", "With --daemonize: write the process ID to this file."],
+    ],
+    Display: [
+      ["-n, --group-by-node", "Group resources by node."],
+      ["-r, --inactive", "Show inactive resources."],
+      ["-f, --failcounts", "Show fail counts."],
+      ["-o, --operations", "Show the operation history."],
+      ["-t, --timing-details", "Show the operation history with timing."],
+      ["-A, --show-node-attributes", "Show node attributes."],
+      ["-L", "Show negative location constraints."],
+      ["--neg-locations [prefix]", "Same as -L, optionally only for IDs with this prefix."],
+      ["-m", "Same as --fence-history=2."],
+      ["--fence-history [level]", "Fencing history: 0 none, 1 failed and pending, 2 also the latest successes, 3 all."],
+      ["-D, --hide-headers", "Hide the cluster summary.", ["-Q", "--quiet"]],
+      ["-R, --show-detail", "Show node IDs, individual clone instances and failure details.", ["-V", "--verbose"]],
+      ["-b, --brief", "Show only resource counts per agent."],
+      ["--node <node>", "Show only this node."],
+      ["--resource <rsc>", "Show only this resource."],
+      ["-I, --include <sections>", "Show these comma-separated sections. --include=list prints their names."],
+      ["-U, --exclude <sections>", "Hide these comma-separated sections."],
+    ],
+    Output: [
+      ["--output-as <format>", "console, text, html, json, xml or none."],
+      ["--output-to <file>", "Keep the latest status in this file (- is standard output)."],
+      ["--html-stylesheet <uri>", "Link an additional stylesheet."],
+      ["--html-title <title>", "Set the page title."],
+      ["-h, --as-html <file>", "Same as --output-as=html --output-to=FILE."],
+      ["-X, --as-xml", "Same as --output-as=xml."],
+      ["-N, --disable-ncurses", "Same as --output-as=text."],
+    ],
+    "Notifications (configured alerts do this on every node)": [
+      ["-E, --external-agent <file>", "Run this program when a resource operation completes."],
+      ["-e, --external-recipient <recipient>", "Pass this recipient to the program."],
+      ["-W, --watch-fencing", "Also run the program for fencing events."],
+    ],
+    "Common options": [VERSION_OPTION, HELP_OPTION],
+  },
+  unsupported: [
+    ["-c, --tickets", SITES],
+    ["--html-cgi", NO_CGI],
+    ["-w, --web-cgi", NO_CGI],
+  ],
 };
 
-/** Throws CommandError. `screen`: there is a terminal for the live screen. */
-export function readMonOptions(argv: readonly string[], screen: boolean): MonOptions {
-  const sections: SectionChange[] = [];
-  const parser = monParser(sections);
-  parse(parser, argv);
-  const given = parser.opts();
-  for (const [flags, advice] of Object.entries(INSTEAD)) refuseIfGiven(parser, flags, advice);
-  const form = readForm(given);
-  const outputTo = readFile(given);
-  const agent = readAgent(given);
-  const daemonize = given.daemonize === true;
+/** Throws CommandError. `hasScreen` says whether the terminal can show the live screen. */
+export function readMonOptions(argv: readonly string[], hasScreen: boolean): MonOptions {
+  // Commander would read `-m3` as `-m -3`. Pacemaker's crm_mon also accepts the level only with the long name.
+  const joined = argv.find((argument) => /^-[1a-zA-Z]*m\d/.test(argument));
+  if (joined) throw usageError(`'${joined}': give the level as --fence-history=${joined.at(-1)}`);
+  const options = parseOptions(CRM_MON_PROGRAM, argv);
+  refuseUnsupportedOptions(CRM_MON_PROGRAM, options);
+  const format = readFormat(options);
+  const outputTo = readOutputFile(options);
+  const agent = readAgent(options);
+  const daemonize = options.has("daemonize");
+  const pidFile = options.get("pid-file");
   if (daemonize && outputTo === undefined && !agent)
     throw usageError("nobody sees what it does in the background: add --output-to FILE or --external-agent FILE");
   return {
     daemonize,
-    action: readAction(given, form, screen && outputTo === undefined && !agent),
-    form: form === "console" ? "text" : form,
-    display: sections.reduce((options, change) => change(options), readDisplay(given, form)),
-    intervalMs: readInterval(given.interval),
-    page: readPage(given, form),
+    action: readAction(options, format, hasScreen && outputTo === undefined && !agent),
+    form: format === "console" ? "text" : format,
+    display: applySections(options, readDisplay(options, format)),
+    intervalMs: readInterval(options.get("interval") ?? "5s"),
+    page: readPage(options, format),
     ...(outputTo === undefined ? {} : { outputTo }),
     ...(agent ? { agent } : {}),
-    ...(typeof given.pidFile === "string" ? { pidFile: given.pidFile } : {}),
-    helpText: helpText(given.helpAll === true ? [...SHOWN, ...OLDER] : SHOWN),
+    ...(pidFile === undefined ? {} : { pidFile }),
   };
 }
 
-type SectionChange = (options: DisplayOptions) => DisplayOptions;
+type Format = StatusForm | "console";
 
-function monParser(sections: SectionChange[]): Parser {
-  const parser = new Parser("crm_mon")
-    .helpOption(false)
-    .allowExcessArguments(false)
-    .exitOverride()
-    .configureOutput({ writeOut: () => undefined, writeErr: () => undefined });
-  for (const [flags, summary] of [...SHOWN, ...OLDER]) parser.option(flags, summary);
-  for (const flags of Object.keys(INSTEAD)) parser.option(flags);
-  // Sections count from left to right, so they are noted as they come.
-  parser.on("option:include", (list: string) => sections.push((options) => include(options, list)));
-  parser.on("option:exclude", (list: string) => sections.push((options) => exclude(options, list)));
-  return parser;
+const FORMATS: readonly Format[] = ["console", "text", "html", "json", "xml", "none"];
+
+function readFormat(options: ParsedOptions): Format {
+  if (options.has("simple-status")) return "simple";
+  if (options.has("as-xml")) return "xml";
+  if (options.has("as-html")) return "html";
+  if (options.has("disable-ncurses")) return "text";
+  const name = options.get("output-as") ?? "console";
+  const format = FORMATS.find((known) => known === name);
+  if (format === undefined) throw usageError(`unknown output form '${name}': use ${FORMATS.join(", ")}`);
+  return format;
 }
 
-function parse(parser: Parser, argv: readonly string[]): void {
-  // Commander would take `-m3` for `-m -3`; the field's tool wants the value with the long name.
-  const joined = argv.find((word) => /^-[1a-zA-Z]*m\d/.test(word));
-  if (joined) throw usageError(`'${joined}': give the level as --fence-history=${joined.at(-1)}`);
-  try {
-    parser.parse(argv, { from: "user" });
-  } catch (error) {
-    const text = error instanceof Error ? error.message : String(error);
-    throw usageError(text.replace(/^error: /, "").replace(/\s*\n\s*/g, " "));
-  }
+function readOutputFile(options: ParsedOptions): string | undefined {
+  const file = options.get("as-html") ?? options.get("output-to");
+  return file === "-" ? undefined : file;
 }
 
-function refuseIfGiven(parser: Parser, flags: string, advice: string): void {
-  const option = parser.options.find((candidate: Option) => candidate.flags === flags);
-  if (option && parser.getOptionValue(option.attributeName()) !== undefined) {
-    throw notSupported(`the option ${option.short} (${option.long})`, advice);
-  }
-}
-
-type Given = Readonly<Record<string, unknown>>;
-
-type Form = StatusForm | "console";
-
-const FORMS: readonly Form[] = ["console", "text", "html", "json", "xml", "none"];
-
-function readForm(given: Given): Form {
-  if (given.simpleStatus === true) return "simple";
-  if (given.asXml === true) return "xml";
-  if (given.asHtml !== undefined || given.webCgi === true) return "html";
-  if (given.disableNcurses === true) return "text";
-  const form = FORMS.find((known) => known === (given.outputAs ?? "console"));
-  if (form === undefined) throw usageError(`unknown output form '${String(given.outputAs)}': use ${FORMS.join(", ")}`);
-  return form;
-}
-
-function readFile(given: Given): string | undefined {
-  const file = given.asHtml ?? given.outputTo;
-  return file === undefined || file === "-" ? undefined : String(file);
-}
-
-function readAgent(given: Given): AgentOptions | undefined {
-  const { externalAgent: path, externalRecipient: recipient } = given;
-  const fencing = given.watchFencing === true;
-  if (typeof path === "string") return { path, fencing, ...(typeof recipient === "string" ? { recipient } : {}) };
+function readAgent(options: ParsedOptions): AgentOptions | undefined {
+  const path = options.get("external-agent");
+  const recipient = options.get("external-recipient");
+  const fencing = options.has("watch-fencing");
+  if (path !== undefined) return { path, fencing, ...(recipient === undefined ? {} : { recipient }) };
   if (recipient === undefined && !fencing) return undefined;
   throw usageError("--external-recipient and --watch-fencing are for --external-agent FILE");
 }
 
-function readPage(given: Given, form: Form): PageOptions {
-  const wanted = ["htmlCgi", "htmlStylesheet", "htmlTitle"].some((name) => given[name] !== undefined);
-  if (wanted && form !== "html")
-    throw usageError("--html-cgi, --html-stylesheet and --html-title are for --output-as=html");
-  return {
-    title: String(given.htmlTitle ?? "Cluster Status"),
-    cgi: given.htmlCgi === true || given.webCgi === true,
-    ...(given.htmlStylesheet === undefined ? {} : { stylesheet: String(given.htmlStylesheet) }),
+function readPage(options: ParsedOptions, format: Format): PageOptions {
+  const title = options.get("html-title");
+  const stylesheet = options.get("html-stylesheet");
+  if ((title ?? stylesheet) !== undefined && format !== "html")
+    throw usageError("--html-stylesheet and --html-title are for --output-as=html");
+  return { title: title ?? "Cluster Status", ...(stylesheet === undefined ? {} : { stylesheet }) };
+}
+
+/** Machine-readable formats are printed once, unless they go to a file, which is kept up to date. */
+function readAction(options: ParsedOptions, format: Format, hasScreen: boolean): MonOptions["action"] {
+  if (options.has("version")) return "version";
+  if (options.has("help")) return "help";
+  if (options.has("one-shot") || format === "simple" || format === "none") return "once";
+  if (format !== "console" && format !== "text" && readOutputFile(options) === undefined) return "once";
+  return format === "console" && hasScreen ? "live" : "follow";
+}
+
+function readDisplay(options: ParsedOptions, format: Format): DisplayOptions {
+  let display: DisplayOptions = {
+    ...(format === "xml" ? FULL_DISPLAY : DEFAULT_DISPLAY),
+    groupByNode: options.has("group-by-node"),
+    inactive: options.has("inactive"),
+    timing: options.has("timing-details"),
+    detail: options.has("show-detail"),
+    brief: options.has("brief"),
+    ...(options.has("node") ? { onlyNode: options.get("node") } : {}),
+    ...(options.has("resource") ? { onlyResource: options.get("resource") } : {}),
   };
+  if (options.has("failcounts")) display = withSections(display, ["failcounts"]);
+  if (options.has("operations") || options.has("timing-details")) display = withSections(display, ["operations"]);
+  if (options.has("show-node-attributes")) display = withSections(display, ["attributes"]);
+  if (options.has("hide-headers")) display = withoutSections(display, SUMMARY);
+  if (options.has("L") || options.has("neg-locations"))
+    display = { ...withSections(display, ["bans"]), banPrefix: options.get("neg-locations") ?? "" };
+  const level = options.has("m") ? "2" : options.get("fence-history");
+  return level === undefined ? display : withFencingLevel(display, parseFencingLevel(level || "2"));
 }
 
-/** Programs read one document; people, and whoever reads a file, the newest one. */
-function readAction(given: Given, form: Form, screen: boolean): MonOptions["action"] {
-  if (given.version === true) return "version";
-  if (given.help === true || given.helpAll === true) return "help";
-  if (given.oneShot === true || form === "simple" || form === "none") return "once";
-  if (form !== "console" && form !== "text" && readFile(given) === undefined) return "once";
-  return form === "console" && screen ? "live" : "follow";
+/** Applies `--include` and `--exclude` from left to right. */
+function applySections(options: ParsedOptions, initial: DisplayOptions): DisplayOptions {
+  let display = initial;
+  for (const [name, sections] of options.entries) {
+    if (name === "include") display = include(display, sections);
+    if (name === "exclude") display = exclude(display, sections);
+  }
+  return display;
 }
 
-function readDisplay(given: Given, form: Form): DisplayOptions {
-  const on = (name: string) => given[name] === true;
-  let options: DisplayOptions = {
-    ...(form === "xml" ? FULL_DISPLAY : DEFAULT_DISPLAY),
-    groupByNode: on("groupByNode"),
-    inactive: on("inactive"),
-    timing: on("timingDetails"),
-    detail: on("showDetail") || on("verbose"),
-    brief: on("brief"),
-    ...(typeof given.node === "string" ? { onlyNode: given.node } : {}),
-    ...(typeof given.resource === "string" ? { onlyResource: given.resource } : {}),
-  };
-  if (on("failcounts")) options = withSections(options, ["failcounts"]);
-  if (on("operations") || on("timingDetails")) options = withSections(options, ["operations"]);
-  if (on("showNodeAttributes")) options = withSections(options, ["attributes"]);
-  if (on("hideHeaders") || on("quiet")) options = withoutSections(options, SUMMARY);
-  if (on("L") || given.negLocations !== undefined) options = withBans(options, given.negLocations);
-  const level = on("m") ? 2 : readLevel(given.fenceHistory);
-  return level === undefined ? options : withFencingLevel(options, level);
+function parseFencingLevel(text: string): FencingLevel {
+  const level = ([0, 1, 2, 3] as const).find((candidate) => text === String(candidate));
+  if (level === undefined) throw usageError(`unknown fencing level '${text}': use 0, 1, 2 or 3`);
+  return level;
 }
 
-function withBans(options: DisplayOptions, prefix: unknown): DisplayOptions {
-  return { ...withSections(options, ["bans"]), banPrefix: typeof prefix === "string" ? prefix : "" };
-}
-
-/** The bare option means 2. */
-function readLevel(value: unknown): FencingLevel | undefined {
-  if (value === undefined) return undefined;
-  const level = ([0, 1, 2, 3] as const).find((candidate) => value === String(candidate));
-  if (level === undefined && value !== true)
-    throw usageError(`unknown fencing level '${String(value)}': use 0, 1, 2 or 3`);
-  return level ?? 2;
-}
-
-function readInterval(value: unknown): number {
-  if (value === undefined) return 5000;
-  const interval = parseDuration(String(value));
-  if (interval === undefined || interval === 0)
-    throw usageError(`'${String(value)}' is no interval: use 5, 5s or 500ms`);
+function readInterval(text: string): number {
+  const interval = parseDuration(text);
+  if (!interval) throw usageError(`'${text}' is no interval: use 5, 5s or 500ms`);
   return interval;
-}
-
-function helpText(shown: typeof SHOWN): string {
-  const parser = new Parser("crm_mon").helpOption(false).description("show the status of the cluster");
-  for (const [flags, summary] of shown) parser.option(flags, summary);
-  return parser.helpInformation();
 }

@@ -13,8 +13,8 @@ const KINDS: Readonly<Record<string, Resource["kind"]>> = {
   master: "clone",
 };
 
-export async function deleteResource({ session, given, resource, line }: Asked): Promise<number> {
-  const type = given.get("resource-type");
+export async function deleteResource({ session, options, resource, line }: Asked): Promise<number> {
+  const type = options.get("resource-type");
   if (type === undefined) throw usageError("of which type is it? add --resource-type primitive, group or clone");
   const kind = Object.hasOwn(KINDS, type) ? KINDS[type] : undefined;
   if (kind === undefined) throw usageError(`'${type}' is no type: ${Object.keys(KINDS).join(", ")}`);

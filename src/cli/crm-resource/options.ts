@@ -1,5 +1,5 @@
 /** The options of `crm_resource`, each with its letters, and what is said of them by `--help`. */
-import type { ToolOptions } from "../common/command-line.js";
+import type { ProgramSpec } from "../common/command-line.js";
 
 /** What it can be asked to do, one at a time. */
 export const TASK_NAMES = [
@@ -40,63 +40,81 @@ export const TASK_NAMES = [
 
 export type TaskName = (typeof TASK_NAMES)[number];
 
-export const OPTIONS: ToolOptions = {
-  list: { type: "boolean", short: "L" },
-  "list-raw": { type: "boolean", short: "l" },
-  "list-operations": { type: "boolean", short: "O" },
-  "list-all-operations": { type: "boolean", short: "o" },
-  "list-standards": { type: "boolean" },
-  "list-ocf-providers": { type: "boolean" },
-  "list-agents": { type: "string" },
-  "list-ocf-alternatives": { type: "string" },
-  "show-metadata": { type: "string" },
-  "query-xml": { type: "boolean", short: "q" },
-  "query-xml-raw": { type: "boolean", short: "w" },
-  "get-parameter": { type: "string", short: "g" },
-  locate: { type: "boolean", short: "W" },
-  constraints: { type: "boolean", short: "a" },
-  stack: { type: "boolean", short: "A" },
-  why: { type: "boolean", short: "Y" },
-  cleanup: { type: "boolean", short: "C" },
-  refresh: { type: "boolean", short: "R", aliases: ["reprobe", "P"] },
-  "set-parameter": { type: "string", short: "p" },
-  "delete-parameter": { type: "string", short: "d" },
-  move: { type: "boolean", short: "M", aliases: ["migrate"] },
-  ban: { type: "boolean", short: "B" },
-  clear: { type: "boolean", short: "U", aliases: ["un-move", "un-migrate"] },
-  restart: { type: "boolean" },
-  wait: { type: "boolean" },
-  fail: { type: "boolean", short: "F" },
-  delete: { type: "boolean", short: "D" },
-  validate: { type: "string", optional: true },
-  "force-check": { type: "string", optional: true },
-  "force-start": { type: "boolean" },
-  "force-stop": { type: "boolean" },
-  "force-promote": { type: "boolean" },
-  "force-demote": { type: "boolean" },
-
-  resource: { type: "string", short: "r" },
-  node: { type: "string", short: "N", aliases: ["H", "host-uname"] },
-  "parameter-value": { type: "string", short: "v", aliases: ["property-value"] },
-  meta: { type: "boolean", short: "m" },
-  utilization: { type: "boolean", short: "z" },
-  operation: { type: "string", short: "n" },
-  interval: { type: "string", short: "I" },
-  lifetime: { type: "string", short: "u" },
-  expired: { type: "boolean", short: "e" },
-  promoted: { type: "boolean", aliases: ["master"] },
-  recursive: { type: "boolean" },
-  "resource-type": { type: "string", short: "t" },
-  timeout: { type: "string", short: "T" },
-  class: { type: "string" },
-  provider: { type: "string" },
-  agent: { type: "string" },
-  option: { type: "string", repeated: true },
-  digests: { type: "boolean" },
-  "set-name": { type: "string", short: "s" },
-  nvpair: { type: "string", short: "i" },
-  force: { type: "boolean", short: "f" },
-  quiet: { type: "boolean", short: "Q" },
+export const CRM_RESOURCE: ProgramSpec = {
+  name: "crm_resource",
+  usage: "[COMMAND] [-r RSC] [-N NODE] [options]",
+  description: "Query and manage cluster resources.",
+  options: {
+    Queries: [
+      ["-L, --list", "List all resources (default)."],
+      ["-l, --list-raw", "List the IDs of all primitive instances."],
+      ["-W, --locate", "Show the nodes on which the resource is running."],
+      ["-O, --list-operations", "List the last start and the monitors of active resources."],
+      ["-o, --list-all-operations", "List all recorded operations."],
+      ["-a, --constraints", "Show the resource's location and colocation constraints."],
+      ["-A, --stack", "Same as --constraints --recursive."],
+      ["-Y, --why", "Explain the resource's placement, or why it is stopped."],
+      ["-q, --query-xml", "Print the resource's configuration as XML."],
+      ["-w, --query-xml-raw", "Same as --query-xml, without expanding a template."],
+    ],
+    Parameters: [
+      ["-g, --get-parameter <name>", "Print a parameter."],
+      ["-p, --set-parameter <name>", "Set a parameter to --parameter-value."],
+      ["-d, --delete-parameter <name>", "Delete a parameter."],
+    ],
+    Actions: [
+      ["-M, --move", "Add a constraint that keeps the resource on --node, or off its current node.", ["--migrate"]],
+      ["-B, --ban", "Add a constraint that keeps the resource off --node (default: its current node)."],
+      ["-U, --clear", "Remove the constraints added by --move and --ban.", ["--un-move", "--un-migrate"]],
+      ["-C, --cleanup", "Clear failures and probe again."],
+      ["-R, --refresh", "Clear the whole operation history and probe again.", ["-P", "--reprobe"]],
+      ["--restart", "Restart the resource and wait for the result."],
+      ["--wait", "Wait until the cluster is idle."],
+      ["-F, --fail", "Mark the resource as failed on --node, so that the cluster recovers it."],
+      ["-D, --delete", "Delete the resource from the configuration. Requires --resource-type."],
+    ],
+    "Run an agent on the local node, bypassing the scheduler": [
+      ["--validate [level]", "Validate the parameters of --resource, or of --agent with --option."],
+      ["--force-check [level]", "Run the monitor operation."],
+      ["--force-start", "Run the start operation."],
+      ["--force-stop", "Run the stop operation."],
+      ["--force-promote", "Run the promote operation."],
+      ["--force-demote", "Run the demote operation."],
+    ],
+    Agents: [
+      ["--list-standards", "List the supported agent standards."],
+      ["--list-ocf-providers", "List the installed OCF providers."],
+      ["--list-agents <standard[:provider]>", "List the installed agents."],
+      ["--list-ocf-alternatives <agent>", "List the OCF providers of an agent."],
+      ["--show-metadata <agent>", "Print an agent's metadata."],
+    ],
+    Options: [
+      ["-r, --resource <rsc>", "The resource."],
+      ["-N, --node <node>", "The node.", ["-H", "--host-uname"]],
+      ["-v, --parameter-value <value>", "With --set-parameter: the new value.", ["--property-value"]],
+      ["-m, --meta", "Use a meta-attribute instead of a parameter."],
+      ["-z, --utilization", "Use a utilization attribute instead of a parameter."],
+      ["-n, --operation <name>", "With --cleanup: only failures of this operation."],
+      ["-I, --interval <duration>", "With --operation: the interval of a recurring operation."],
+      ["-u, --lifetime <duration>", "With --move and --ban: how long the constraint lasts, such as PT1H."],
+      ["--promoted", "With --move and --ban: only the promoted role.", ["--master"]],
+      ["-e, --expired", "With --clear: only expired constraints."],
+      ["--recursive", "With --constraints: also show those of colocated resources."],
+      ["-t, --resource-type <type>", "With --delete: primitive, group or clone."],
+      ["-T, --timeout <duration>", "With --force-*: the operation's timeout."],
+      ["--class <standard>", "With --validate: the agent's standard (default: ocf)."],
+      ["--provider <provider>", "With --validate: the agent's provider (default: heartbeat)."],
+      ["--agent <type>", "With --validate: the agent's type."],
+      ["--option <name=value>", "With --validate: a parameter. Can be repeated."],
+      ["-f, --force", "Skip safety checks."],
+      ["-Q, --quiet", "Print only the value."],
+    ],
+  },
+  unsupported: [
+    ["--digests", "use `crm explain RSC` to see why a resource is restarted"],
+    ["-s, --set-name <set>", "omit it to change the set that contains the parameter"],
+    ["-i, --nvpair <id>", "omit it to change the set that contains the parameter"],
+  ],
 };
 
 const VALUES: readonly TaskName[] = ["get-parameter", "set-parameter", "delete-parameter"];
@@ -121,40 +139,3 @@ export const ONLY_WITH: Readonly<Record<string, readonly TaskName[]>> = {
   agent: ["validate"],
   option: ["validate"],
 };
-
-/** Known, and done otherwise here. */
-export const INSTEAD: Readonly<Record<string, string>> = {
-  digests: "`crm explain RSC` says why it is restarted",
-  "set-name": "the set that has the parameter is changed",
-  nvpair: "the set that has the parameter is changed",
-};
-
-export const USAGE = `usage: crm_resource WHAT [-r RSC] [-N NODE] [OPTIONS]
-what runs
-  -L, --list                     all resources (the default); -l, --list-raw: their ids alone
-  -W, --locate                   where it runs; with -Q only the nodes
-  -O, --list-operations          starts and monitors in force; -o, --list-all-operations: also what is over
-  -a, --constraints              where it is said to run, and beside what; -A, --stack: and those in turn
-  -Y, --why                      why it is where it is, or not running
-  -q, --query-xml                its configuration as in a CIB
-what it is told
-  -g, --get-parameter NAME       a parameter; with -m a meta-attribute, with -z a capacity that it needs
-  -p, --set-parameter NAME       set it: -v, --parameter-value VALUE
-  -d, --delete-parameter NAME    take it away
-what is done
-  -M, --move                     to -N NODE, and keep it there; without a node: away from where it is
-  -B, --ban                      keep it off -N NODE; -u, --lifetime PT1H: that long only
-  -U, --clear                    forget moves and bans
-  -C, --cleanup                  forget failures; -n, --operation NAME and -I, --interval TIME: those of one operation
-  -R, --refresh                  forget all history, and look again
-  --restart                      stop, start, and wait until it is done
-  --wait                         return when the cluster has settled
-  -F, --fail                     it counts as failed on -N NODE, and is recovered
-  -D, --delete                   take it out of the configuration; -t, --resource-type primitive, group or clone
-past the cluster, on this node, and only told: -T, --timeout TIME
-  --force-check [LEVEL], --force-start, --force-stop, --force-promote, --force-demote
-  --validate [LEVEL]             ask the agent whether it could run so; or of --agent SPEC with --option NAME=VALUE...
-agents
-  --list-standards, --list-ocf-providers, --list-agents STANDARD[:PROVIDER], --list-ocf-alternatives AGENT, --show-metadata SPEC
-and
-  -Q, --quiet; -f, --force; --output-as text|xml; --output-to FILE`;

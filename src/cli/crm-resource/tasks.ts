@@ -1,7 +1,7 @@
 /** What `crm_resource` does for each thing that it can be asked. */
 
 import { usageError } from "../common/command-error.js";
-import type { Given } from "../common/command-line.js";
+import type { ParsedOptions } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { failedOperation, forgetting } from "../operations/fail-counts.js";
@@ -14,20 +14,18 @@ import * as queries from "./queries.js";
 /** What was typed, and the cluster that it is about. */
 export class Asked {
   constructor(
-    readonly given: Given,
+    readonly options: ParsedOptions,
     readonly session: Session,
     /** For the history of the configuration. */
     readonly line: string,
-    /** What `--option` was given, each time. */
-    readonly words: readonly string[],
   ) {}
 
   text(name: string): string | undefined {
-    return this.given.get(name);
+    return this.options.get(name);
   }
 
   get resource(): string {
-    const id = this.given.get("resource");
+    const id = this.options.get("resource");
     if (id) return id;
     throw usageError("which resource? add --resource ID");
   }
@@ -65,8 +63,9 @@ export const TASKS: Readonly<Record<TaskName, Task>> = {
     const { valueAnswer } = await import("../operations/resource-values.js");
     return valueAnswer(await asked.session.state(), kindOf(asked), asked.resource, asked.text("get-parameter") ?? "");
   },
-  locate: async (asked) => queries.placesAnswer(await asked.session.state(), asked.resource, asked.given.has("quiet")),
-  constraints: (asked) => constraints(asked, asked.given.has("recursive")),
+  locate: async (asked) =>
+    queries.placesAnswer(await asked.session.state(), asked.resource, asked.options.has("quiet")),
+  constraints: (asked) => constraints(asked, asked.options.has("recursive")),
   stack: (asked) => constraints(asked, true),
   why: async (asked) => {
     const { whyAnswer } = await import("../operations/explanation.js");
@@ -84,14 +83,14 @@ export const TASKS: Readonly<Record<TaskName, Task>> = {
   move: (asked) => asked.command("move", placement(asked, true), { ...limits(asked), pin: true }),
   ban: (asked) => asked.command("ban", placement(asked, false), limits(asked)),
   clear: (asked) =>
-    asked.command("clear", [asked.resource, asked.text("node")], { expired: asked.given.has("expired") }),
+    asked.command("clear", [asked.resource, asked.text("node")], { expired: asked.options.has("expired") }),
   restart: (asked) => asked.command("restart", [asked.resource]),
   wait: async ({ session }) => {
     await (await import("../operations/wait-idle.js")).waitUntilSettled(session);
     return ExitCode.ok;
   },
-  fail: async ({ session, given, resource }) => {
-    const node = given.get("node");
+  fail: async ({ session, options, resource }) => {
+    const node = options.get("node");
     if (!node) throw usageError("on which node? add --node NAME");
     const state = await session.state();
     knownResource(state, resource);
@@ -127,9 +126,9 @@ async function constraints(asked: Asked, recursive: boolean): Promise<Answer> {
   return constraintsAnswer(await asked.session.state(), asked.resource, recursive);
 }
 
-async function forget({ given, session }: Asked, kind: "cleanup" | "refresh"): Promise<number> {
-  const operation = failedOperation(given.get("operation"), given.get("interval"));
-  const what = { resource: given.get("resource"), node: given.get("node"), operation };
+async function forget({ options, session }: Asked, kind: "cleanup" | "refresh"): Promise<number> {
+  const operation = failedOperation(options.get("operation"), options.get("interval"));
+  const what = { resource: options.get("resource"), node: options.get("node"), operation };
   session.info(await session.request(forgetting(kind, what, await session.state())));
   return ExitCode.ok;
 }
@@ -138,20 +137,20 @@ async function change(asked: Asked, name: string, value?: string): Promise<Answe
   const { changeValue } = await import("../operations/resource-values.js");
   const wanted = { kind: kindOf(asked), id: asked.resource, name, ...(value === undefined ? {} : { value }) };
   const lines = await changeValue(asked.session, wanted, asked.line);
-  return { lines: asked.given.has("quiet") ? [] : lines, xml: [] };
+  return { lines: asked.options.has("quiet") ? [] : lines, xml: [] };
 }
 
-function kindOf({ given }: Asked): ValueKind {
-  if (given.has("meta") && given.has("utilization")) throw usageError("--meta or --utilization, not both");
-  return given.has("meta") ? "meta" : given.has("utilization") ? "utilization" : "param";
+function kindOf({ options }: Asked): ValueKind {
+  if (options.has("meta") && options.has("utilization")) throw usageError("--meta or --utilization, not both");
+  return options.has("meta") ? "meta" : options.has("utilization") ? "utilization" : "param";
 }
 
 /** Without a node a move leaves the one where it is: the tool needs no word to do that. */
-function placement({ resource, given }: Asked, isMove: boolean): readonly (string | undefined)[] {
-  const node = given.get("node");
+function placement({ resource, options }: Asked, isMove: boolean): readonly (string | undefined)[] {
+  const node = options.get("node");
   return [resource, node, isMove && node === undefined ? "force" : undefined];
 }
 
-function limits({ given }: Asked): Readonly<Record<string, unknown>> {
-  return { promoted: given.has("promoted"), for: given.get("lifetime") };
+function limits({ options }: Asked): Readonly<Record<string, unknown>> {
+  return { promoted: options.has("promoted"), for: options.get("lifetime") };
 }

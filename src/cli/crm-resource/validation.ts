@@ -7,11 +7,12 @@ import { primitiveOf } from "../operations/forced-operations.js";
 import type { Asked } from "./tasks.js";
 
 export async function validate(asked: Asked): Promise<number> {
-  const { session, given, line, words } = asked;
-  if (given.get("validate")) throw notSupported("--validate LEVEL", "the agent looks at everything");
+  const { session, options, line } = asked;
+  if (options.get("validate")) throw notSupported("--validate LEVEL", "the agent looks at everything");
   const { runCrmCommand } = await import("../crm/main.js");
-  const { agent, pairs } = given.has("resource") ? configured(await session.state(), asked.resource) : typed(asked);
-  if (!given.has("resource") && words.length === 0) session.info("without parameters: --option NAME=VALUE adds one");
+  const { agent, pairs } = options.has("resource") ? configured(await session.state(), asked.resource) : typed(asked);
+  if (!options.has("resource") && !options.has("option"))
+    session.info("without parameters: --option NAME=VALUE adds one");
   return runCrmCommand("ra", "validate", { words: [formatAgent(agent), ...pairs], options: {}, line, session });
 }
 
@@ -24,10 +25,13 @@ function configured(
   return { agent: primitive.agent, pairs: Object.entries(params).map(([key, value]) => `${key}=${value}`) };
 }
 
-function typed({ given, words }: Asked): { readonly agent: AgentName; readonly pairs: readonly string[] } {
-  const type = given.get("agent");
+function typed({ options }: Asked): { readonly agent: AgentName; readonly pairs: readonly string[] } {
+  const type = options.get("agent");
   if (!type) throw usageError("of what? add --resource ID, or --agent TYPE with --option NAME=VALUE");
-  const standard = given.get("class") ?? "ocf";
+  const standard = options.get("class") ?? "ocf";
   if (standard !== "ocf") throw usageError(`agents of class ${standard} cannot judge parameters: only those of ocf`);
-  return { agent: { class: "ocf", provider: given.get("provider") ?? "heartbeat", type }, pairs: words };
+  return {
+    agent: { class: "ocf", provider: options.get("provider") ?? "heartbeat", type },
+    pairs: options.all("option"),
+  };
 }

@@ -2,10 +2,12 @@
  * `crm_simulate` shows what the cluster would do. It runs the daemon's scheduler, and with -S executes the transition
  * against a simulated status. The real cluster is never changed.
  */
+
 import { writeSync } from "node:fs";
 import { asCommandError, errorLines } from "../common/command-error.js";
+import { formatHelp } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { helpText, readSimulateOptions, type SimulateOptions } from "../operations/simulation/options.js";
+import { CRM_SIMULATE, readSimulateOptions, type SimulateOptions } from "../operations/simulation/options.js";
 
 /** The process's exit code. */
 export async function crmSimulate(argv: readonly string[]): Promise<number> {
@@ -20,7 +22,7 @@ export async function crmSimulate(argv: readonly string[]): Promise<number> {
 
 async function run(options: SimulateOptions): Promise<number> {
   if (options.show === "help") {
-    write(1, `${helpText()}\n`);
+    write(1, `${formatHelp(CRM_SIMULATE)}\n`);
     return ExitCode.ok;
   }
   if (options.show === "version") {

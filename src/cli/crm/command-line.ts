@@ -5,10 +5,11 @@
  * (abbreviations.ts). Parsing never contacts the cluster.
  */
 
-import { Command as Parser } from "commander";
+import type { Command as Parser } from "commander";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { refuseUnsupportedEnvironment } from "../common/cib-environment.js";
 import { notSupported, usageError } from "../common/command-error.js";
+import { createParser, runParser } from "../common/command-line.js";
 import type { CommonOptions } from "../operations/session.js";
 import { matchWord } from "./abbreviations.js";
 import type { Command, CommandOption } from "./command.js";
@@ -74,10 +75,10 @@ const INSTEAD: Readonly<Record<string, string>> = {
 
 export function parseGlobalLine(argv: readonly string[]): GlobalLine {
   for (const word of argv) refuseControlCharacters(word);
-  const parser = newParser("crm").argument("[words...]").passThroughOptions();
+  const parser = createParser("crm").argument("[words...]").passThroughOptions();
   addOptions(parser, [...COMMON, ...BEFORE]);
   for (const flags of Object.keys(INSTEAD)) parser.option(flags);
-  parse(parser, argv);
+  runParser(parser, argv);
   const given = parser.opts();
   for (const option of parser.options) {
     const advice = INSTEAD[option.flags];
@@ -200,7 +201,7 @@ export function parseCommandLine(name: string, command: Command, rest: readonly 
   if (rest.some((word) => word === "-h" || word === "--help")) {
     return { words: [], own: {}, common: givenOptions({}), help: true };
   }
-  parse(parser, rest.map(guarded));
+  runParser(parser, rest.map(guarded));
   const given = parser.opts();
   return { words: parser.args.map(unguarded), own: given, common: givenOptions(given), help: false };
 }
@@ -222,7 +223,7 @@ export function commandHelp(name: string, command: Command): string {
 
 /** The usage line and the options that may precede the level. */
 export function globalHelp(): string {
-  const parser = newParser("crm").usage("[OPTIONS] [LEVEL] COMMAND [ARGUMENTS]");
+  const parser = createParser("crm").usage("[OPTIONS] [LEVEL] COMMAND [ARGUMENTS]");
   addOptions(parser, [...COMMON, ...BEFORE]);
   return parser.helpInformation().trimEnd();
 }
@@ -234,7 +235,7 @@ export function optionNames(command: Command): readonly string[] {
 }
 
 function commandParser(name: string, command: Command): Parser {
-  const parser = newParser(name).description(command.summary).allowExcessArguments(false);
+  const parser = createParser(name).description(command.summary).allowExcessArguments(false);
   if (command.arguments) parser.arguments(command.arguments);
   const own = command.options ?? [];
   addOptions(parser, [...own, ...commonBeside(own)]);
@@ -260,22 +261,6 @@ function commonBeside(own: readonly CommandOption[]): readonly CommandOption[] {
     const taken = letters.find((letter) => letter !== undefined && flags.startsWith(letter));
     return { flags: taken === undefined ? flags : flags.slice(taken.length), summary };
   });
-}
-
-function newParser(name: string): Parser {
-  return new Parser(name)
-    .helpOption(false)
-    .exitOverride()
-    .configureOutput({ writeOut: () => undefined, writeErr: () => undefined });
-}
-
-function parse(parser: Parser, argv: readonly string[]): void {
-  try {
-    parser.parse(argv, { from: "user" });
-  } catch (error) {
-    const text = error instanceof Error ? error.message : String(error);
-    throw usageError(text.replace(/^error: /, "").replace(/\s*\n\s*/g, " "));
-  }
 }
 
 function givenOptions(given: Readonly<Record<string, unknown>>): GivenOptions {

@@ -4,15 +4,29 @@
  * A program of its own, as any user, for all may look: whoever scrapes it cannot reach the daemon itself. It asks when it is asked, so an answer
  * is never older than its question.
  */
+
 import { createServer, type Server, type ServerResponse } from "node:http";
-import { Command as Parser } from "commander";
 import type { StatusModel } from "../../status/model.js";
 import { asCommandError, CommandError, usageError } from "../common/command-error.js";
+import { formatHelp, HELP_OPTION, type ProgramSpec, parseOptions, VERSION_OPTION } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
 import { processTerminal } from "../common/terminal.js";
 
 const DEFAULT_LISTEN = "127.0.0.1:9665";
+
+const QUORATE_METRICS: ProgramSpec = {
+  name: "quorate-metrics",
+  usage: "[options]",
+  description: "Serve the cluster status as Prometheus metrics at /metrics.",
+  options: {
+    Options: [
+      ["--listen <[address:]port>", `The address to listen on (default: ${DEFAULT_LISTEN}).`],
+      VERSION_OPTION,
+      HELP_OPTION,
+    ],
+  },
+};
 
 interface Place {
   readonly host: string;
@@ -23,11 +37,12 @@ interface Place {
 export async function quorateMetrics(argv: readonly string[]): Promise<number> {
   const terminal = processTerminal();
   try {
-    const place = readOptions(argv, await packageVersion());
-    if (typeof place === "string") {
-      terminal.print(place);
+    const options = parseOptions(QUORATE_METRICS, argv);
+    if (options.has("help") || options.has("version")) {
+      terminal.print(options.has("help") ? formatHelp(QUORATE_METRICS) : `quorate-metrics ${await packageVersion()}`);
       return ExitCode.ok;
     }
+    const place = readPlace(options.get("listen") ?? DEFAULT_LISTEN);
     const look = lookout((why) => terminal.complain(`quorate-metrics: ${why}`));
     const server = createServer((request, response) => void answer(request.url ?? "", response, look));
     await listen(server, place);
@@ -43,27 +58,6 @@ export async function quorateMetrics(argv: readonly string[]): Promise<number> {
     terminal.complain(`quorate-metrics: ${message}`);
     return exitCode;
   }
-}
-
-/** A text: to be printed instead. */
-function readOptions(argv: readonly string[], version: string): Place | string {
-  const parser = new Parser("quorate-metrics")
-    .description("serve the status of the cluster as metrics for Prometheus, at /metrics")
-    .option("--listen <place>", "[ADDRESS:]PORT", DEFAULT_LISTEN)
-    .option("--version", "show the version")
-    .option("--help", "show help")
-    .helpOption(false)
-    .allowExcessArguments(false)
-    .exitOverride()
-    .configureOutput({ writeErr: () => undefined });
-  try {
-    parser.parse(argv, { from: "user" });
-  } catch (error) {
-    throw usageError((error as Error).message.replace(/^error: /, ""));
-  }
-  const { listen: place, version: wantsVersion, help } = parser.opts();
-  if (help) return parser.helpInformation().trimEnd();
-  return wantsVersion ? `quorate-metrics ${version}` : readPlace(String(place));
 }
 
 function readPlace(text: string): Place {

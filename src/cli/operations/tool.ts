@@ -1,69 +1,84 @@
 /**
- * What the field's small tools have in common (crm_attribute, crm_resource, crm_node...): their common options, in which form they answer,
- * and how what went wrong is said.
+ * The common frame of the Pacemaker-compatible tools (crm_attribute, crm_resource, crm_node and others): shared options,
+ * text or XML output, and error reporting.
  *
- * Agents start them many times a minute, so they load as little as they can.
+ * Agents run these tools many times a minute, so rarely used modules are imported on demand.
  */
-
 import { asCommandError, type CommandError, errorLines, usageError } from "../common/command-error.js";
-import { type Given, readLine, type ToolLine, type ToolOptions } from "../common/command-line.js";
+import {
+  formatHelp,
+  HELP_OPTION,
+  type OptionSpec,
+  optionName,
+  type ParsedOptions,
+  type ProgramSpec,
+  parseOptions,
+  refuseUnsupportedOptions,
+  VERSION_OPTION,
+} from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";
 import { type Environment, Session } from "./session.js";
 
-export interface Tool {
-  readonly name: string;
-  readonly usage: string;
-  readonly options: ToolOptions;
-  /** What the words that belong to no option are; absent: there are none. */
-  readonly words?: string;
-  /**
-   * `words`: what belongs to no option; where there are no such words, the values of the option that may be given several times.
-   * Answers with what is to be shown, or with the exit code when it has shown everything itself.
-   */
-  readonly run: (given: Given, session: Session, words: readonly string[]) => Promise<Answer | number>;
+export interface Tool extends ProgramSpec {
+  /** Returns the output to print, or an exit code if the tool has printed everything itself. */
+  readonly run: (options: ParsedOptions, session: Session) => Promise<Answer | number>;
 }
 
-/** Who uses a tool: a process of its own, or an agent whose call another process answers (tool-server.ts). */
+/** The streams and environment of an invocation: this process's, or those of an agent that calls the tool server. */
 export interface Caller {
   readonly terminal: Terminal;
   readonly environment: Environment;
 }
 
-const COMMON: ToolOptions = {
-  help: { type: "boolean", short: "?", aliases: ["help-all"] },
-  version: { type: "boolean", short: "$" },
-  verbose: { type: "boolean", short: "V" },
-  "output-as": { type: "string" },
-  "output-to": { type: "string" },
-};
+/** A tool can replace one of these by defining an option with the same long name. */
+const COMMON_OPTIONS: readonly OptionSpec[] = [
+  ["--output-as <format>", "Output format: text (default) or xml."],
+  ["--output-to <file>", "Write the output to a file."],
+  ["-V, --verbose", "Ignored."],
+  VERSION_OPTION,
+  HELP_OPTION,
+];
 
-export function thisProcess(): Caller {
-  return { terminal: processTerminal(), environment: process.env };
-}
-
-/** The exit code. */
-export async function runTool(tool: Tool, argv: readonly string[], caller = thisProcess()): Promise<number> {
+/** Runs a tool and reports its errors. Returns the exit code. */
+export async function runTool(
+  tool: Tool,
+  argv: readonly string[],
+  caller: Caller = { terminal: processTerminal(), environment: process.env },
+): Promise<number> {
   const { terminal } = caller;
   try {
-    const line = readLine({ ...COMMON, ...tool.options }, argv);
-    if (line.given.has("help")) terminal.print(tool.usage);
-    else if (line.given.has("version")) terminal.print(`${tool.name} ${await packageVersion()}`);
-    else return await answer(tool, line, argv, { ...caller, terminal: await outputOf(line.given, terminal) });
+    const program = withCommonOptions(tool);
+    const options = parseOptions(program, argv);
+    if (options.has("help")) terminal.print(formatHelp(program));
+    else if (options.has("version")) terminal.print(`${tool.name} ${await packageVersion()}`);
+    else return await runAndPrint(tool, options, argv, { ...caller, terminal: await openOutput(options, terminal) });
     return ExitCode.ok;
   } catch (error) {
-    return complain(tool, asCommandError(error), terminal);
+    return reportError(tool, asCommandError(error), terminal);
   }
 }
 
-async function answer(tool: Tool, line: ToolLine, argv: readonly string[], caller: Caller): Promise<number> {
+function withCommonOptions(tool: Tool): ProgramSpec {
+  const defined = Object.values(tool.options).flat().map(optionName);
+  const common = COMMON_OPTIONS.filter((spec) => !defined.includes(optionName(spec)));
+  return { ...tool, options: { ...tool.options, "Common options": common } };
+}
+
+async function runAndPrint(
+  tool: Tool,
+  options: ParsedOptions,
+  argv: readonly string[],
+  caller: Caller,
+): Promise<number> {
   const { terminal } = caller;
-  const asXml = wantsXml(line.given);
+  const asXml = wantsXml(options);
   const request = [tool.name, ...argv].join(" ");
   try {
-    const result = await run(tool, line, caller);
+    refuseUnsupportedOptions(tool, options);
+    const result = await runInSession(tool, options, caller);
     if (typeof result === "number") return result;
     if (asXml) terminal.print((await import("../../status/xml/envelope.js")).resultXml(request, result));
     else for (const text of result.lines) terminal.print(text);
@@ -76,14 +91,12 @@ async function answer(tool: Tool, line: ToolLine, argv: readonly string[], calle
   }
 }
 
-async function run(tool: Tool, { given, words, repeated }: ToolLine, caller: Caller): Promise<Answer | number> {
-  if (tool.words === undefined && words[0] !== undefined) throw usageError(`Unexpected argument '${words[0]}'`);
-  const { terminal, environment } = caller;
-  const options = { force: given.has("force"), yes: true, no: false, wait: false, colour: false };
-  const session = new Session(terminal, options, environment);
+async function runInSession(tool: Tool, options: ParsedOptions, caller: Caller): Promise<Answer | number> {
+  const common = { force: options.has("force"), yes: true, no: false, wait: false, colour: false };
+  const session = new Session(caller.terminal, common, caller.environment);
   try {
     return await session.runCommand(async () => {
-      const result = await tool.run(given, session, tool.words === undefined ? repeated : words);
+      const result = await tool.run(options, session);
       await session.draft.commit();
       return result;
     });
@@ -92,35 +105,28 @@ async function run(tool: Tool, { given, words, repeated }: ToolLine, caller: Cal
   }
 }
 
-function complain({ name }: Tool, error: CommandError, terminal: Terminal): number {
+function reportError({ name }: Tool, error: CommandError, terminal: Terminal): number {
   for (const line of errorLines(error)) terminal.complain(`${name}: ${line}`);
-  // By these words Debian's VirtualDomain knows a cluster that is not there from a value that is not.
+  // Debian's VirtualDomain agent looks for this text to tell an unreachable cluster from a missing value.
   if (error.exitCode === ExitCode.disconnected) terminal.complain(`${name}: not connected`);
   return error.exitCode;
 }
 
-function wantsXml(given: Given): boolean {
-  const form = given.get("output-as") ?? "text";
-  if (form === "xml" || form === "text") return form === "xml";
-  throw usageError(`there is no output as '${form}': text and xml are known`);
+function wantsXml(options: ParsedOptions): boolean {
+  const format = options.get("output-as") ?? "text";
+  if (format === "xml" || format === "text") return format === "xml";
+  throw usageError(`there is no output as '${format}': text and xml are known`);
 }
 
-/** `-` is standard output. */
-async function outputOf(given: Given, terminal: Terminal): Promise<Terminal> {
-  const file = given.get("output-to") ?? "-";
+/** Applies `--output-to`, where `-` means standard output. */
+async function openOutput(options: ParsedOptions, terminal: Terminal): Promise<Terminal> {
+  const file = options.get("output-to") ?? "-";
   if (file === "-") return terminal;
   const { fileTerminal } = await import("../common/file-terminal.js");
   return fileTerminal(file, terminal);
 }
 
-/** Exactly one of these commands; undefined when none was given. */
-export function onlyCommand<Name extends string>(given: Given, names: readonly Name[]): Name | undefined {
-  const found = names.filter((name) => given.has(name));
-  if (found.length > 1) throw usageError(`one of ${found.map((name) => `--${name}`).join(", ")} at a time`);
-  return found[0];
-}
-
-/** Where an agent is asked by the cluster it is told the node's name; anybody else's is that of the daemon's. */
-export async function nodeName(given: Given, session: Session): Promise<string> {
-  return given.get("node") ?? session.environment.OCF_RESKEY_CRM_meta_on_node ?? (await session.state()).self;
+/** The node to act on: `--node`, else the node that the calling agent runs on, else the local node. */
+export async function targetNode(options: ParsedOptions, session: Session): Promise<string> {
+  return options.get("node") ?? session.environment.OCF_RESKEY_CRM_meta_on_node ?? (await session.state()).self;
 }

@@ -3,43 +3,44 @@ import { parseDuration } from "../../core/model/duration.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { element } from "../../formats/xml/element.js";
 import { noSuchObject, usageError } from "../common/command-error.js";
-import type { Given } from "../common/command-line.js";
+import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
-import { type Caller, nodeName, onlyCommand, runTool, type Tool } from "../operations/tool.js";
+import { type Caller, runTool, type Tool, targetNode } from "../operations/tool.js";
 import { attributeOf, changeAttribute } from "./node-attribute.js";
 
 const COMMANDS = ["update", "update-both", "update-delay", "query", "delete", "refresh"] as const;
 
 const ATTRD_UPDATER: Tool = {
   name: "attrd_updater",
-  usage: `usage: attrd_updater -n NAME {-U VALUE | -B VALUE | -Q [-A] | -D} [-N NODE]
-  -n, --name NAME          the attribute
-  -U, --update VALUE       set it; -B and -v, by which agents know it, do the same
-  -Q, --query              print it; with -A for all nodes
-  -D, --delete             take it away
-  -N, --node NODE          of that node; by default this one
-  -d, --delay SECONDS      hold the change back so long, for those of other nodes: then all count at once
-  -p, --private            accepted: no such attribute is ever written to a disk
-  -R, --refresh            accepted: all nodes have all values already
-  -s, -S, -l               accepted, as from older agents: it makes no difference`,
+  usage: "-n NAME {-U VALUE | -Q [-A] | -D} [options]",
+  description: "Query and change transient node attributes, which last until the node restarts.",
   options: {
-    name: { type: "string", short: "n" },
-    update: { type: "string", short: "U", aliases: ["v"] },
-    "update-both": { type: "string", short: "B" },
-    "update-delay": { type: "boolean", short: "Y" },
-    query: { type: "boolean", short: "Q" },
-    delete: { type: "boolean", short: "D" },
-    refresh: { type: "boolean", short: "R" },
-    delay: { type: "string", short: "d" },
-    set: { type: "string", short: "s" },
-    section: { type: "string", short: "S" },
-    node: { type: "string", short: "N" },
-    all: { type: "boolean", short: "A" },
-    lifetime: { type: "string", short: "l" },
-    private: { type: "boolean", short: "p" },
-    quiet: { type: "boolean", short: "q" },
+    Commands: [
+      ["-U, --update <value>", "Set the attribute.", ["-v"]],
+      ["-B, --update-both <value>", "Same as --update."],
+      ["-Q, --query", "Print the attribute."],
+      ["-D, --delete", "Delete the attribute."],
+    ],
+    Options: [
+      ["-n, --name <name>", "The name of the attribute."],
+      ["-N, --node <node>", "The node (default: the local node)."],
+      ["-A, --all", "With --query: print the value on every node."],
+      [
+        "-d, --delay <duration>",
+        "Dampen the change: wait this long, so that changes on other nodes take effect together with it.",
+      ],
+    ],
+    "Accepted for compatibility and ignored": [
+      ["-Y, --update-delay", "Dampening is set with each update."],
+      ["-R, --refresh", "Every node always has all values."],
+      ["-p, --private", "Transient attributes are never written to disk."],
+      ["-s, --set <set>", "Transient attributes have no sets."],
+      ["-S, --section <section>", "The section is always status."],
+      ["-l, --lifetime <lifetime>", "The lifetime is always reboot."],
+      ["-q, --quiet", "Updates print nothing."],
+    ],
   },
   run,
 };
@@ -48,29 +49,29 @@ export function attrdUpdater(argv: readonly string[], caller?: Caller): Promise<
   return runTool(ATTRD_UPDATER, argv, caller);
 }
 
-async function run(given: Given, session: Session): Promise<Answer | number> {
-  const command = onlyCommand(given, COMMANDS);
+async function run(options: ParsedOptions, session: Session): Promise<Answer | number> {
+  const command = selectCommand(options, COMMANDS);
   if (command === undefined) throw usageError("what to do with it? --update VALUE, --query or --delete");
   if (command === "refresh" || command === "update-delay") return ExitCode.ok;
-  const name = given.get("name");
+  const name = options.get("name");
   if (!name) throw usageError("the name of the attribute is missing: --name NAME");
-  if (command === "query") return query(given, name, session);
-  const value = command === "delete" ? undefined : given.get(command);
-  await changeAttribute(session, await nodeName(given, session), name, "reboot", value, delay(given));
+  if (command === "query") return query(options, name, session);
+  const value = command === "delete" ? undefined : options.get(command);
+  await changeAttribute(session, await targetNode(options, session), name, "reboot", value, delay(options));
   return ExitCode.ok;
 }
 
-function delay(given: Given): number {
-  const text = given.get("delay");
+function delay(options: ParsedOptions): number {
+  const text = options.get("delay");
   if (text === undefined) return 0;
   const ms = parseDuration(text);
   if (ms === undefined) throw usageError(`--delay: '${text}' is no time: 5, 5s or 500ms is`);
   return ms;
 }
 
-async function query(given: Given, name: string, session: Session): Promise<Answer> {
+async function query(options: ParsedOptions, name: string, session: Session): Promise<Answer> {
   const state = await session.state();
-  const nodes = given.has("all") ? sortedKeys(state.layout.nodes) : [given.get("node") ?? state.self];
+  const nodes = options.has("all") ? sortedKeys(state.layout.nodes) : [options.get("node") ?? state.self];
   const found = nodes.flatMap((host) => {
     const value = attributeOf(state, host, name, "reboot");
     return value === undefined ? [] : [{ name, host, value }];

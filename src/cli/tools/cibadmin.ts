@@ -13,29 +13,12 @@ import { questionElement } from "../../formats/cib-xml/print-status.js";
 import { childOf, type XmlElement } from "../../formats/xml/element.js";
 import { printXml } from "../../formats/xml/printer.js";
 import { formatDate } from "../../status/text/date.js";
-import { CommandError, notSupported, usageError } from "../common/command-error.js";
-import type { Given } from "../common/command-line.js";
+import { CommandError, usageError } from "../common/command-error.js";
+import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
-import { onlyCommand, runTool, type Tool } from "../operations/tool.js";
-
-const LOAD = "which takes YAML (`crm configure show yaml`), crm lines or a CIB";
-
-const INSTEAD: Readonly<Record<string, string>> = {
-  create: `\`crm configure load update FILE\`, ${LOAD}`,
-  modify: `\`crm configure load update FILE\`, ${LOAD}`,
-  replace: `\`crm configure load replace FILE\`, ${LOAD}`,
-  patch: `\`crm configure load update FILE\`, ${LOAD}`,
-  delete: "`crm configure delete ID`",
-  "delete-all": "`crm configure delete ID...`",
-  upgrade: "an older CIB is upgraded when it is taken over: `crm configure import FILE`",
-  bump: "each change has a number of its own: `crm configure history`",
-  "md5-sum": "`crm configure history` numbers what was in force",
-  "md5-sum-versioned": "`crm configure history` numbers what was in force",
-  xpath: "`cibadmin -Q | xmllint --xpath EXPRESSION -`",
-  user: "run it as that user",
-};
+import { runTool, type Tool } from "../operations/tool.js";
 
 const SECTIONS = [
   "configuration",
@@ -52,43 +35,53 @@ const SECTIONS = [
 
 const CIBADMIN: Tool = {
   name: "cibadmin",
-  usage: `usage: cibadmin {-Q [-o SECTION] [-n] | -E -f | -a}
-  -Q, --query              configuration and status as a CIB, passwords included
-  -o, --scope SECTION      only ${SECTIONS.join(", ")}
-  -n, --no-children        only the element itself
-  -E, --erase              remove the whole configuration; needs -f, --force
-  -a, --empty              an empty CIB
-  -l, -s, -t               accepted: it makes no difference
-What else is known of it is refused, with the command that does it here.`,
+  usage: "{-Q [-o SECTION] [-n] | -E -f | -a}",
+  description: "Print the configuration and status as CIB XML. To change the configuration, use crm configure.",
   options: {
-    query: { type: "boolean", short: "Q", aliases: ["cib-query"] },
-    erase: { type: "boolean", short: "E", aliases: ["cib-erase"] },
-    empty: { type: "boolean", short: "a" },
-    create: { type: "boolean", short: "C", aliases: ["cib-create"] },
-    modify: { type: "boolean", short: "M" },
-    replace: { type: "boolean", short: "R", aliases: ["cib-replace"] },
-    patch: { type: "boolean", short: "P" },
-    delete: { type: "boolean", short: "D", aliases: ["cib-delete"] },
-    "delete-all": { type: "boolean", short: "d" },
-    upgrade: { type: "boolean", short: "u" },
-    bump: { type: "boolean", short: "B" },
-    "md5-sum": { type: "boolean", short: "5" },
-    "md5-sum-versioned": { type: "boolean", short: "6" },
-    scope: { type: "string", short: "o", aliases: ["obj-type"] },
-    xpath: { type: "string", short: "A" },
-    "node-path": { type: "boolean", short: "e" },
-    "no-children": { type: "boolean", short: "n" },
-    "allow-create": { type: "boolean", short: "c" },
-    "xml-text": { type: "string", short: "X" },
-    "xml-file": { type: "string", short: "x" },
-    "xml-pipe": { type: "boolean", short: "p" },
-    user: { type: "string", short: "U" },
-    force: { type: "boolean", short: "f" },
-    local: { type: "boolean", short: "l" },
-    "sync-call": { type: "boolean", short: "s" },
-    timeout: { type: "string", short: "t" },
-    node: { type: "string", short: "N" },
+    Commands: [
+      ["-Q, --query", "Print the CIB, including passwords.", ["--cib-query"]],
+      ["-E, --erase", "Erase the whole configuration. Requires --force.", ["--cib-erase"]],
+      ["-a, --empty", "Print an empty CIB."],
+    ],
+    Options: [
+      ["-o, --scope <section>", `Print only one section: ${SECTIONS.join(", ")}.`, ["--obj-type"]],
+      ["-n, --no-children", "Print only the top-level element."],
+      ["-f, --force", "Confirm --erase."],
+    ],
+    "Accepted for compatibility and ignored": [
+      ["-l, --local", "Queries are always answered by the local node."],
+      ["-N, --node <node>", "Queries are always answered by the local node."],
+      ["-s, --sync-call", "Calls are always synchronous."],
+      ["-t, --timeout <seconds>", "The timeout is fixed."],
+      ["-e, --node-path", "Applies only to unsupported commands."],
+      ["-c, --allow-create", "Applies only to unsupported commands."],
+      ["-X, --xml-text <xml>", "Applies only to unsupported commands."],
+      ["-x, --xml-file <file>", "Applies only to unsupported commands."],
+      ["-p, --xml-pipe", "Applies only to unsupported commands."],
+    ],
   },
+  unsupported: [
+    [
+      "-C, --create",
+      "use `crm configure load update FILE`, which accepts YAML, crm syntax and CIB XML",
+      ["--cib-create"],
+    ],
+    ["-M, --modify", "use `crm configure load update FILE`, which accepts YAML, crm syntax and CIB XML"],
+    [
+      "-R, --replace",
+      "use `crm configure load replace FILE`, which accepts YAML, crm syntax and CIB XML",
+      ["--cib-replace"],
+    ],
+    ["-P, --patch", "use `crm configure load update FILE`, which accepts YAML, crm syntax and CIB XML"],
+    ["-D, --delete", "use `crm configure delete ID`", ["--cib-delete"]],
+    ["-d, --delete-all", "use `crm configure delete ID...`"],
+    ["-u, --upgrade", "use `crm configure import FILE`, which upgrades older CIBs"],
+    ["-B, --bump", "every change gets a new version; see `crm configure history`"],
+    ["-5, --md5-sum", "identify a configuration by its version; see `crm configure history`"],
+    ["-6, --md5-sum-versioned", "identify a configuration by its version; see `crm configure history`"],
+    ["-A, --xpath <expression>", "use `cibadmin -Q | xmllint --xpath EXPRESSION -`"],
+    ["-U, --user <user>", "run the command as that user"],
+  ],
   run,
 };
 
@@ -96,23 +89,22 @@ export function cibadmin(argv: readonly string[]): Promise<number> {
   return runTool(CIBADMIN, argv);
 }
 
-async function run(given: Given, session: Session): Promise<Answer | number> {
-  for (const [name, advice] of Object.entries(INSTEAD)) if (given.has(name)) throw notSupported(`--${name}`, advice);
-  switch (onlyCommand(given, ["query", "erase", "empty"])) {
+async function run(options: ParsedOptions, session: Session): Promise<Answer | number> {
+  switch (selectCommand(options, ["query", "erase", "empty"])) {
     case "query":
-      return query(given, await session.state());
+      return query(options, await session.state());
     case "empty":
       return textAnswer(printCib(EMPTY_CONFIGURATION));
     case "erase":
-      return erase(given, session);
+      return erase(options, session);
     case undefined:
       throw usageError("what to do with it? --query prints it");
   }
 }
 
-function query(given: Given, state: ClusterState): Answer {
+function query(options: ParsedOptions, state: ClusterState): Answer {
   const { version, time, author, configuration } = state.revision;
-  // The scheduler is given secrets with their values.
+  // The scheduler is options secrets with their values.
   const cib = questionElement(
     { ...schedulerInput(state, Date.now()), configuration },
     {
@@ -123,8 +115,8 @@ function query(given: Given, state: ClusterState): Answer {
       "update-user": author,
     },
   );
-  const found = sectionOf(cib, given.get("scope"));
-  const shown = given.has("no-children") ? { ...found, children: [] } : found;
+  const found = sectionOf(cib, options.get("scope"));
+  const shown = options.has("no-children") ? { ...found, children: [] } : found;
   return { ...textAnswer(printXml(shown)), xml: [shown] };
 }
 
@@ -143,8 +135,8 @@ function textAnswer(text: string): Answer {
   return { lines: text.trimEnd().split("\n"), xml: [] };
 }
 
-async function erase(given: Given, session: Session): Promise<number> {
-  if (!given.has("force"))
+async function erase(options: ParsedOptions, session: Session): Promise<number> {
+  if (!options.has("force"))
     throw new CommandError(
       ExitCode.unsafe,
       "this removes every resource, constraint and option; add --force to mean it",

@@ -3,54 +3,48 @@ import { nodesById } from "../../core/cib/membership-config.js";
 import { memberNames } from "../../core/membership/view.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { memberLines, quorumToolLines } from "../../status/text/quorum-lines.js";
-import { notSupported } from "../common/command-error.js";
-import type { Given } from "../common/command-line.js";
+import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
-import { onlyCommand, runTool, type Tool } from "../operations/tool.js";
+import { runTool, type Tool } from "../operations/tool.js";
 
 const NOT_QUORATE = 2;
 
 const QUORUMTOOL: Tool = {
   name: "corosync-quorumtool",
-  usage: `usage: corosync-quorumtool [-s | -l | -m] [-p]
-  -s    how the votes are counted (the default); exit code 2: this part is not quorate
-  -l    the members
-  -m    the first again and again, whenever it changes
-  -p    with a column about the witness, as programs expect it`,
+  usage: "[-s | -l | -m] [-p]",
+  description: "Show the quorum status and the members of the cluster.",
   options: {
-    status: { type: "boolean", short: "s" },
-    list: { type: "boolean", short: "l" },
-    monitor: { type: "boolean", short: "m" },
-    parsable: { type: "boolean", short: "p" },
-    votes: { type: "string", short: "v" },
-    expected: { type: "string", short: "e" },
-    "node-id": { type: "string", short: "n" },
-    unregister: { type: "boolean", short: "f" },
-    help: { type: "boolean", short: "h" },
-    version: { type: "boolean", short: "V" },
-    verbose: { type: "boolean" },
+    Commands: [
+      ["-s, --status", "Show the quorum status (default). Exits with 2 if this partition has no quorum."],
+      ["-l, --list", "List the members."],
+      ["-m, --monitor", "Show the quorum status whenever it changes."],
+      ["-V, --version", "Show the version."],
+      ["-h, --help", "Show this help."],
+    ],
+    Options: [
+      ["-p, --parsable", "Always include the Qdevice column, which describes the witness."],
+      ["--verbose", "Ignored."],
+    ],
   },
+  unsupported: [
+    ["-v, --votes <votes>", "use `crm node votes NODE VOTES`"],
+    ["-n, --node-id <id>", "use `crm node votes NODE VOTES`"],
+    ["-e, --expected <votes>", "use `crm cluster quorum set expected_votes N`"],
+    ["-f, --unregister", "remove the witness from the configuration"],
+  ],
   run,
-};
-
-const INSTEAD: Readonly<Record<string, string>> = {
-  votes: "`crm node votes NODE VOTES`",
-  "node-id": "`crm node votes NODE VOTES`",
-  expected: "`crm cluster quorum set expected_votes N`",
-  unregister: "remove the witness from the configuration",
 };
 
 export function corosyncQuorumtool(argv: readonly string[]): Promise<number> {
   return runTool(QUORUMTOOL, argv);
 }
 
-async function run(given: Given, session: Session): Promise<number> {
-  for (const [name, advice] of Object.entries(INSTEAD)) if (given.has(name)) throw notSupported(`--${name}`, advice);
-  const command = onlyCommand(given, ["status", "list", "monitor"]);
+async function run(options: ParsedOptions, session: Session): Promise<number> {
+  const command = selectCommand(options, ["status", "list", "monitor"]);
   if (command === "monitor") return monitor(session);
   const state = await session.state();
-  const forPrograms = given.has("parsable");
+  const forPrograms = options.has("parsable");
   session.print(command === "list" ? memberLines(state, forPrograms) : quorumToolLines(state, Date.now(), forPrograms));
   return command === "list" || state.quorate ? ExitCode.ok : NOT_QUORATE;
 }

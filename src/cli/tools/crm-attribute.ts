@@ -11,63 +11,60 @@ import { compilePattern, type Pattern } from "../../core/model/pattern.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
 import { noSuchObject, notSupported, usageError } from "../common/command-error.js";
-import type { Given } from "../common/command-line.js";
+import { ParsedOptions, selectCommand } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Environment, Session } from "../operations/session.js";
-import { type Caller, nodeName, onlyCommand, runTool, type Tool } from "../operations/tool.js";
+import { type Caller, runTool, type Tool, targetNode } from "../operations/tool.js";
 import { attributeOf, changeAttribute, type Lifetime, own, readLifetime } from "./node-attribute.js";
 
 const COMMANDS = ["query", "update", "delete"] as const;
 
 const CRM_ATTRIBUTE: Tool = {
   name: "crm_attribute",
-  usage: `usage: crm_attribute {-n NAME | -p [RSC]} {-G | -v VALUE | -D} [-N NODE] [-l reboot|forever] [-t SECTION] [-d DEFAULT] [-q]
-  -n, --name NAME        the attribute of a node (with -N or -l), or else the cluster option
-  -p, --promotion [RSC]  the promotion score of a resource, by default that of the agent that asks; until the node restarts
-  -G, --query            print it (the default)
-  -v, --update VALUE     set it
-  -D, --delete           take it away
-  -N, --node NODE        of that node; by default this one
-  -l, --lifetime TIME    reboot: until the node restarts; forever: for good
-  -P, --pattern REGEX    all attributes of a node whose names match
-  -z, --utilization      what a node has to give: a capacity
-  -t, --type SECTION     crm_config: a cluster option; rsc_defaults, op_defaults: of all resources or operations
-  -s, --set-name SET     what an agent keeps for itself beside the cluster options, in a set of that name; else accepted
-  -d, --default VALUE    printed when there is none
-  -q, --quiet            print the value alone`,
+  usage: "{-n NAME | -p [RSC]} [-G | -v VALUE | -D] [options]",
+  description: "Query and change node attributes and cluster properties.",
   options: {
-    name: { type: "string", short: "n", aliases: ["attr-name"] },
-    promotion: { type: "string", short: "p", optional: true },
-    query: { type: "boolean", short: "G", aliases: ["get-value"] },
-    update: { type: "string", short: "v", aliases: ["attr-value"] },
-    delete: { type: "boolean", short: "D" },
-    node: { type: "string", short: "N", aliases: ["U", "node-uname"] },
-    lifetime: { type: "string", short: "l" },
-    type: { type: "string", short: "t" },
-    "set-name": { type: "string", short: "s" },
-    default: { type: "string", short: "d" },
-    quiet: { type: "boolean", short: "q", aliases: ["Q"] },
-    pattern: { type: "string", short: "P" },
-    utilization: { type: "boolean", short: "z" },
+    Commands: [
+      ["-G, --query", "Print the value (default).", ["--get-value"]],
+      ["-v, --update <value>", "Set the value.", ["--attr-value"]],
+      ["-D, --delete", "Delete the value."],
+    ],
+    Options: [
+      ["-n, --name <name>", "A node attribute if -N or -l is given, otherwise a cluster property.", ["--attr-name"]],
+      ["-p, --promotion [rsc]", "The promotion score of a resource (default: the calling agent's resource)."],
+      ["-P, --pattern <regex>", "All node attributes whose names match."],
+      ["-N, --node <node>", "The node (default: the local node).", ["-U", "--node-uname"]],
+      ["-l, --lifetime <lifetime>", "reboot (until the node restarts) or forever."],
+      ["-z, --utilization", "A utilization attribute (capacity) of the node."],
+      ["-t, --type <section>", "crm_config, rsc_defaults, op_defaults, nodes or status."],
+      ["-s, --set-name <set>", "The property set in which an agent stores its own values."],
+      ["-d, --default <value>", "With --query: the value to print if none is set."],
+      ["-q, --quiet", "Print only the value.", ["-Q"]],
+    ],
   },
   run,
 };
 
 const CRM_MASTER: Tool = {
   name: "crm_master",
-  usage: `usage: crm_master {-G | -v VALUE | -D} [-r RSC] [-N NODE] [-l reboot|forever] [-q]
-The promotion score of a resource, by default that of the agent that asks; crm_attribute --promotion does the same.`,
+  usage: "[-G | -v VALUE | -D] [options]",
+  description: "Query and change promotion scores. Same as crm_attribute --promotion.",
   options: {
-    resource: { type: "string", short: "r" },
-    query: { type: "boolean", short: "G" },
-    update: { type: "string", short: "v" },
-    delete: { type: "boolean", short: "D" },
-    node: { type: "string", short: "N" },
-    lifetime: { type: "string", short: "l" },
-    quiet: { type: "boolean", short: "q", aliases: ["Q"] },
+    Commands: [
+      ["-G, --query", "Print the score (default)."],
+      ["-v, --update <value>", "Set the score."],
+      ["-D, --delete", "Delete the score."],
+    ],
+    Options: [
+      ["-r, --resource <rsc>", "The resource (default: the calling agent's resource)."],
+      ["-N, --node <node>", "The node (default: the local node)."],
+      ["-l, --lifetime <lifetime>", "reboot (until the node restarts; default) or forever."],
+      ["-q, --quiet", "Print only the value.", ["-Q"]],
+    ],
   },
-  run: (given, session) => run(new Map([...given, ["promotion", given.get("resource") ?? ""]]), session),
+  run: (options, session) =>
+    run(new ParsedOptions([...options.entries, ["promotion", options.get("resource") ?? ""]]), session),
 };
 
 export function crmAttribute(argv: readonly string[], caller?: Caller): Promise<number> {
@@ -87,33 +84,33 @@ type Subject =
   | { readonly kind: "option"; readonly name: string; readonly set?: string }
   | { readonly kind: "default"; readonly name: string; readonly section: "rsc_defaults" | "op_defaults" };
 
-async function run(given: Given, session: Session): Promise<Answer | number> {
-  const subject = readSubject(given, session.environment);
-  const command = onlyCommand(given, COMMANDS) ?? "query";
-  if (command === "query") return query(given, subject, session);
-  await change(given, subject, command === "update" ? given.get("update") : undefined, session);
+async function run(options: ParsedOptions, session: Session): Promise<Answer | number> {
+  const subject = readSubject(options, session.environment);
+  const command = selectCommand(options, COMMANDS) ?? "query";
+  if (command === "query") return query(options, subject, session);
+  await change(options, subject, command === "update" ? options.get("update") : undefined, session);
   return ExitCode.ok;
 }
 
-function readSubject(given: Given, environment: Environment): Subject {
-  const lifetime = given.get("lifetime");
-  const resource = given.get("promotion");
+function readSubject(options: ParsedOptions, environment: Environment): Subject {
+  const lifetime = options.get("lifetime");
+  const resource = options.get("promotion");
   if (resource !== undefined) {
     return { kind: "node", name: scoreName(resource, environment), lifetime: readLifetime(lifetime ?? "reboot") };
   }
-  const name = given.get("name") || given.get("pattern");
+  const name = options.get("name") || options.get("pattern");
   if (!name) throw usageError("the name of the attribute is missing: --name NAME, or --promotion");
-  if (given.has("utilization")) return { kind: "capacity", name };
-  const isOfNode = lifetime !== undefined || given.has("node") || given.has("pattern");
-  const type = given.get("type") ?? (isOfNode ? "nodes" : "crm_config");
-  const set = given.get("set-name");
+  if (options.has("utilization")) return { kind: "capacity", name };
+  const isOfNode = lifetime !== undefined || options.has("node") || options.has("pattern");
+  const type = options.get("type") ?? (isOfNode ? "nodes" : "crm_config");
+  const set = options.get("set-name");
   if (type === "crm_config") return { kind: "option", name, ...(set && { set }) };
   if (type === "rsc_defaults" || type === "op_defaults") return { kind: "default", name, section: type };
   if (type !== "nodes" && type !== "status") {
     throw notSupported(`--type ${type}`, "crm_config, rsc_defaults, op_defaults, nodes and status are");
   }
   const counts = readLifetime(lifetime ?? (type === "status" ? "reboot" : "forever"));
-  if (given.has("name")) return { kind: "node", name, lifetime: counts };
+  if (options.has("name")) return { kind: "node", name, lifetime: counts };
   const pattern = compilePattern(name);
   if (!pattern) throw usageError(`--pattern: '${name}' is no regular expression`);
   return { kind: "pattern", name, pattern, lifetime: counts };
@@ -127,18 +124,20 @@ function scoreName(resource: string, environment: Environment): string {
 
 // ---- queries ----
 
-async function query(given: Given, subject: Subject, session: Session): Promise<Answer> {
+async function query(options: ParsedOptions, subject: Subject, session: Session): Promise<Answer> {
   const state = await session.state();
-  const node = given.get("node") ?? session.environment.OCF_RESKEY_CRM_meta_on_node ?? state.self;
+  const node = options.get("node") ?? session.environment.OCF_RESKEY_CRM_meta_on_node ?? state.self;
   const names = subject.kind === "pattern" ? namesMatching(state, node, subject) : [subject.name];
   const found = names.flatMap((name) => {
-    const value = currentValue(state, node, subject, name) || given.get("default");
+    const value = currentValue(state, node, subject, name) || options.get("default");
     return value === undefined ? [] : [{ name, value }];
   });
   if (found.length === 0) throw noSuchObject(`there is no attribute ${subject.name}`);
   const scope = scopeOf(subject);
   return {
-    lines: found.map(({ name, value }) => (given.has("quiet") ? value : `scope=${scope}  name=${name} value=${value}`)),
+    lines: found.map(({ name, value }) =>
+      options.has("quiet") ? value : `scope=${scope}  name=${name} value=${value}`,
+    ),
     xml: found.map((attribute) => element("attribute", { ...attribute, scope })),
   };
 }
@@ -195,7 +194,12 @@ function namesMatching(
 // ---- changes ----
 
 /** `value` undefined: to be removed. */
-async function change(given: Given, subject: Subject, value: string | undefined, session: Session): Promise<void> {
+async function change(
+  options: ParsedOptions,
+  subject: Subject,
+  value: string | undefined,
+  session: Session,
+): Promise<void> {
   const { name } = subject;
   const edited = value === undefined ? { set: {}, remove: [name] } : { set: { [name]: value }, remove: [] };
   const comment = `crm_attribute ${name}`;
@@ -207,7 +211,7 @@ async function change(given: Given, subject: Subject, value: string | undefined,
       return;
     }
     case "capacity": {
-      const node = await nodeName(given, session);
+      const node = await targetNode(options, session);
       await session.request({ kind: "edit", edit: { kind: "node-utilization", node, ...edited }, comment });
       return;
     }
@@ -222,7 +226,7 @@ async function change(given: Given, subject: Subject, value: string | undefined,
       return;
     }
     case "pattern": {
-      const node = await nodeName(given, session);
+      const node = await targetNode(options, session);
       const state = await session.state();
       const names = namesMatching(state, node, subject);
       if (names.length === 0 && subject.lifetime === "forever") session.draft.keep(state);
@@ -230,6 +234,6 @@ async function change(given: Given, subject: Subject, value: string | undefined,
       return;
     }
     case "node":
-      return changeAttribute(session, await nodeName(given, session), name, subject.lifetime, value);
+      return changeAttribute(session, await targetNode(options, session), name, subject.lifetime, value);
   }
 }

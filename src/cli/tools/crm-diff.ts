@@ -3,8 +3,8 @@ import type { Configuration } from "../../core/cib/configuration.js";
 import { diffConfigurations } from "../../core/cib/difference.js";
 import { readCib } from "../../formats/cib-xml/cib-reader.js";
 import { formatProblem } from "../../formats/common/problem.js";
-import { CommandError, notSupported, usageError } from "../common/command-error.js";
-import type { Given } from "../common/command-line.js";
+import { CommandError, usageError } from "../common/command-error.js";
+import type { ParsedOptions } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { readText } from "../operations/configuration-text.js";
@@ -12,18 +12,21 @@ import { runTool, type Tool } from "../operations/tool.js";
 
 const CRM_DIFF: Tool = {
   name: "crm_diff",
-  usage: `usage: crm_diff {-o FILE | -O TEXT} {-n FILE | -N TEXT}
-What the second CIB says otherwise than the first: + for what is new, - for what is gone, ~ for what has changed.`,
+  usage: "{-o FILE | -O XML} {-n FILE | -N XML}",
+  description:
+    "Compare two CIBs. Lines begin with + (added), - (removed) or ~ (changed). Exits with 1 if the CIBs differ.",
   options: {
-    original: { type: "string", short: "o" },
-    "original-string": { type: "string", short: "O" },
-    new: { type: "string", short: "n" },
-    "new-string": { type: "string", short: "N" },
-    patch: { type: "string", short: "p" },
-    cib: { type: "boolean", short: "c" },
-    stdin: { type: "boolean", short: "s" },
-    "no-version": { type: "boolean", short: "u" },
+    Options: [
+      ["-o, --original <file>", "The original CIB."],
+      ["-O, --original-string <xml>", "The original CIB, as a string."],
+      ["-n, --new <file>", "The new CIB."],
+      ["-N, --new-string <xml>", "The new CIB, as a string."],
+      ["-c, --cib", "Ignored: the inputs are always CIBs."],
+      ["-s, --stdin", "Ignored: use - as a file name to read standard input."],
+      ["-u, --no-version", "Ignored: versions are never compared."],
+    ],
   },
+  unsupported: [["-p, --patch <file>", "use `crm configure load update FILE`"]],
   run,
 };
 
@@ -31,16 +34,15 @@ export function crmDiff(argv: readonly string[]): Promise<number> {
   return runTool(CRM_DIFF, argv);
 }
 
-async function run(given: Given): Promise<Answer> {
-  if (given.has("patch")) throw notSupported("--patch", "`crm configure load update FILE` takes changes over");
-  const before = await read(given, "original");
-  const lines = diffConfigurations(before, await read(given, "new"));
+async function run(options: ParsedOptions): Promise<Answer> {
+  const before = await read(options, "original");
+  const lines = diffConfigurations(before, await read(options, "new"));
   return { lines, xml: [], exitCode: lines.length === 0 ? ExitCode.ok : ExitCode.error };
 }
 
-async function read(given: Given, which: "original" | "new"): Promise<Configuration> {
-  const file = given.get(which);
-  const text = given.get(`${which}-string`) ?? (file === undefined ? undefined : await readText(file));
+async function read(options: ParsedOptions, which: "original" | "new"): Promise<Configuration> {
+  const file = options.get(which);
+  const text = options.get(`${which}-string`) ?? (file === undefined ? undefined : await readText(file));
   if (text === undefined) throw usageError(`compare what? add --${which} FILE`);
   const { configuration, problems } = readCib(text, file ?? `--${which}-string`);
   if (problems.length === 0) return configuration;

@@ -2,7 +2,7 @@
 import { getSystemErrorMap } from "node:util";
 import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
-import type { Given } from "../common/command-line.js";
+import type { ParsedOptions } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { exitCodeName, exitCodeText, KNOWN_EXIT_CODES } from "../common/exit-codes.js";
 import { runTool, type Tool } from "../operations/tool.js";
@@ -10,19 +10,18 @@ import { RETURN_CODES } from "./crm-error-codes.js";
 
 const CRM_ERROR: Tool = {
   name: "crm_error",
-  usage: `usage: crm_error [-n] [-X | -r] [-l] [-- CODE...]
-  -X, --exit     the codes are exit codes of tools; else they are error numbers of the system
-  -r, --rc       they are what functions of Pacemaker's return, as in its logs
-  -n, --name     print their names, too
-  -l, --list     all that there are (the default)`,
-  words: "codes",
+  usage: "[options] [-- CODE...]",
+  description: "Describe system error numbers, exit codes or Pacemaker return codes.",
   options: {
-    exit: { type: "boolean", short: "X" },
-    rc: { type: "boolean", short: "r" },
-    name: { type: "boolean", short: "n" },
-    list: { type: "boolean", short: "l" },
+    Options: [
+      ["-X, --exit", "Treat the codes as exit codes."],
+      ["-r, --rc", "Treat the codes as return codes of Pacemaker's library."],
+      ["-n, --name", "Also print the symbolic names."],
+      ["-l, --list", "List all known codes (default if no code is given)."],
+    ],
   },
-  run: async (given, _session, words) => answer(given, words),
+  hasOperands: true,
+  run: async (options) => answer(options, options.operands),
 };
 
 export function crmError(argv: readonly string[]): Promise<number> {
@@ -35,14 +34,14 @@ interface Meaning {
   readonly text: string;
 }
 
-function answer(given: Given, words: readonly string[]): Answer {
-  const { known, meaningOf } = kindOf(given);
-  const all = given.has("list") || words.length === 0;
+function answer(options: ParsedOptions, words: readonly string[]): Answer {
+  const { known, meaningOf } = kindOf(options);
+  const all = options.has("list") || words.length === 0;
   const meanings = (all ? known : words.map(readCode)).map(meaningOf);
   const xml = meanings.map(({ code, name, text }) =>
-    element("result-code", { code: String(code), ...(given.has("name") ? { name } : {}), description: text }),
+    element("result-code", { code: String(code), ...(options.has("name") ? { name } : {}), description: text }),
   );
-  return { lines: meanings.map((meaning) => lineOf(meaning, given.has("name"), all)), xml };
+  return { lines: meanings.map((meaning) => lineOf(meaning, options.has("name"), all)), xml };
 }
 
 interface Kind {
@@ -50,10 +49,10 @@ interface Kind {
   readonly meaningOf: (code: number) => Meaning;
 }
 
-function kindOf(given: Given): Kind {
-  if (given.has("exit") && given.has("rc")) throw usageError("a code is of one kind: --exit or --rc");
-  if (given.has("exit")) return { known: KNOWN_EXIT_CODES, meaningOf: exitCode };
-  if (!given.has("rc")) return { known: systemErrors(), meaningOf: systemError };
+function kindOf(options: ParsedOptions): Kind {
+  if (options.has("exit") && options.has("rc")) throw usageError("a code is of one kind: --exit or --rc");
+  if (options.has("exit")) return { known: KNOWN_EXIT_CODES, meaningOf: exitCode };
+  if (!options.has("rc")) return { known: systemErrors(), meaningOf: systemError };
   const ofPacemaker = Object.keys(RETURN_CODES).map(Number);
   return { known: [...ofPacemaker, ...systemErrors()].sort((a, b) => a - b), meaningOf: returnCode };
 }

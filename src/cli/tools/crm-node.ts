@@ -3,7 +3,7 @@ import { memberNames } from "../../core/membership/view.js";
 import { sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../common/command-error.js";
-import type { Given } from "../common/command-line.js";
+import type { ParsedOptions } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
 import { type Caller, runTool, type Tool } from "../operations/tool.js";
@@ -13,25 +13,22 @@ type Command = (typeof COMMANDS)[number];
 
 const CRM_NODE: Tool = {
   name: "crm_node",
-  usage: `usage: crm_node {-n | -i | -l | -p | -q | -N ID}
-  -n, --name               this node's name
-  -i, --cluster-id         its number
-  -l, --list               all nodes: number, name, whether it is a member
-  -p, --partition          the members of this partition
-  -q, --quorum             1 if it is quorate, else 0
-  -N, --name-for-id ID     the name of the node of that number
-  -R, --remove NAME        take a stopped node out of the cluster; with -f also what names it in the configuration
-Of several the last one counts.`,
+  usage: "{-n | -i | -l | -p | -q | -N ID | -R NODE} [options]",
+  description: "Show node and membership information. If several commands are given, the last one is used.",
   options: {
-    name: { type: "boolean", short: "n" },
-    "cluster-id": { type: "boolean", short: "i" },
-    list: { type: "boolean", short: "l" },
-    partition: { type: "boolean", short: "p" },
-    quorum: { type: "boolean", short: "q" },
-    "name-for-id": { type: "string", short: "N" },
-    remove: { type: "string", short: "R" },
-    quiet: { type: "boolean", short: "Q" },
-    force: { type: "boolean", short: "f" },
+    Commands: [
+      ["-n, --name", "Print the local node's name."],
+      ["-i, --cluster-id", "Print the local node's ID."],
+      ["-l, --list", "List all nodes with ID, name and membership state."],
+      ["-p, --partition", "List the members of this partition."],
+      ["-q, --quorum", "Print 1 if this partition has quorum, otherwise 0."],
+      ["-N, --name-for-id <id>", "Print the name of the node with this ID."],
+      ["-R, --remove <node>", "Remove a stopped node from the cluster."],
+    ],
+    Options: [
+      ["-f, --force", "With --remove: also delete configuration that refers to the node."],
+      ["-Q, --quiet", "Ignored."],
+    ],
   },
   run,
 };
@@ -40,22 +37,24 @@ export function crmNode(argv: readonly string[], caller?: Caller): Promise<numbe
   return runTool(CRM_NODE, argv, caller);
 }
 
-async function run(given: Given, session: Session): Promise<number> {
+async function run(options: ParsedOptions, session: Session): Promise<number> {
   // Debian's rabbitmq-server-ha asks for --list and --partition at once, and means the latter.
-  const command = [...given.keys()].findLast((name): name is Command => (COMMANDS as readonly string[]).includes(name));
+  const command = options.entries
+    .map(([name]) => name)
+    .findLast((name): name is Command => (COMMANDS as readonly string[]).includes(name));
   if (command === undefined) throw usageError("what to show? --name, --list, --partition, --quorum...");
   if (command === "remove") {
     const { runCrmCommand } = await import("../crm/main.js");
-    const name = given.get("remove") ?? "";
+    const name = options.get("remove") ?? "";
     return runCrmCommand("node", "delete", { words: [name], options: {}, session, line: `crm_node --remove ${name}` });
   }
-  session.print(lines(command, given, await session.state()));
+  session.print(lines(command, options, await session.state()));
   return ExitCode.ok;
 }
 
 function lines(
   command: Exclude<Command, "remove">,
-  given: Given,
+  options: ParsedOptions,
   { self, layout, view, quorate }: ClusterState,
 ): string[] {
   const members = memberNames(view);
@@ -73,7 +72,7 @@ function lines(
     case "quorum":
       return [quorate ? "1" : "0"];
     case "name-for-id": {
-      const id = given.get("name-for-id");
+      const id = options.get("name-for-id");
       const name = sortedKeys(layout.nodes).find((node) => String(layout.nodes[node]?.id) === id);
       if (name === undefined) throw noSuchObject(`no node has the number ${id}`);
       return [name];

@@ -6,44 +6,36 @@
  */
 import { spawnSync } from "node:child_process";
 import { CommandError, usageError } from "../common/command-error.js";
-import type { Given } from "../common/command-line.js";
+import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { runCrmLine } from "../crm/main.js";
 import type { Session } from "../operations/session.js";
 import { Shadow } from "../operations/shadow-cib.js";
-import { onlyCommand, runTool, type Tool } from "../operations/tool.js";
+import { runTool, type Tool } from "../operations/tool.js";
 
 const CRM_SHADOW: Tool = {
   name: "crm_shadow",
-  usage: `usage: crm_shadow COMMAND [-b] [-f]
-  -w, --which              the name of the active shadow
-  -p, --display            what is in it
-  -d, --diff               what it would change
-  -F, --file               where it is
-  -c, --create NAME        copy the cluster's configuration into a new shadow
-  -e, --create-empty NAME  a new shadow without resources
-  -C, --commit NAME        bring it into force
-  -D, --delete NAME        remove it
-  -r, --reset NAME         copy the cluster's configuration into it again
-  -s, --switch NAME        go on with it
-  -E, --edit               edit the active one in $EDITOR
-  -b, --batch              begin no shell
-  -f, --force              overwrite, or commit although the configuration has changed since`,
+  usage: "COMMAND [options]",
+  description: "Manage shadow CIBs: copies of the configuration that can be changed without affecting the cluster.",
   options: {
-    which: { type: "boolean", short: "w" },
-    display: { type: "boolean", short: "p" },
-    diff: { type: "boolean", short: "d" },
-    file: { type: "boolean", short: "F" },
-    create: { type: "string", short: "c" },
-    "create-empty": { type: "string", short: "e" },
-    commit: { type: "string", short: "C" },
-    delete: { type: "string", short: "D" },
-    reset: { type: "string", short: "r" },
-    switch: { type: "string", short: "s" },
-    edit: { type: "boolean", short: "E" },
-    batch: { type: "boolean", short: "b" },
-    force: { type: "boolean", short: "f" },
+    Commands: [
+      ["-w, --which", "Print the name of the active shadow CIB."],
+      ["-p, --display", "Print the active shadow CIB."],
+      ["-d, --diff", "Show how the active shadow CIB differs from the live configuration."],
+      ["-F, --file", "Print the path of the active shadow CIB."],
+      ["-E, --edit", "Edit the active shadow CIB in $EDITOR."],
+      ["-c, --create <name>", "Create a shadow CIB from the live configuration."],
+      ["-e, --create-empty <name>", "Create an empty shadow CIB."],
+      ["-C, --commit <name>", "Apply a shadow CIB to the cluster."],
+      ["-D, --delete <name>", "Delete a shadow CIB."],
+      ["-r, --reset <name>", "Overwrite a shadow CIB with the live configuration."],
+      ["-s, --switch <name>", "Make a shadow CIB the active one."],
+    ],
+    Options: [
+      ["-b, --batch", "Do not start a shell."],
+      ["-f, --force", "Overwrite an existing shadow CIB, or commit even though the live configuration has changed."],
+    ],
   },
   run,
 };
@@ -55,10 +47,10 @@ export function crmShadow(argv: readonly string[]): Promise<number> {
 const ACTIVE = ["which", "display", "diff", "file", "edit"] as const;
 const NAMED = ["create", "create-empty", "commit", "delete", "reset", "switch"] as const;
 
-async function run(given: Given, session: Session): Promise<Answer | number> {
-  const command = onlyCommand(given, [...ACTIVE, ...NAMED]);
+async function run(options: ParsedOptions, session: Session): Promise<Answer | number> {
+  const command = selectCommand(options, [...ACTIVE, ...NAMED]);
   if (command === undefined) throw usageError("what shall be done? --help lists it");
-  const name = given.get(command) ?? "";
+  const name = options.get(command) ?? "";
   switch (command) {
     case "which":
       return text([active(session).name]);
@@ -75,11 +67,11 @@ async function run(given: Given, session: Session): Promise<Answer | number> {
     case "create-empty": {
       const how = command === "create-empty" ? ["empty"] : [];
       const code = await crm(session, "cib", "new", name, ...how);
-      return code === ExitCode.ok ? goOnWith(name, given, session) : code;
+      return code === ExitCode.ok ? goOnWith(name, options, session) : code;
     }
     case "switch":
       await new Shadow(name).text();
-      return goOnWith(name, given, session);
+      return goOnWith(name, options, session);
     default:
       return crm(session, "cib", command, name);
   }
@@ -98,8 +90,8 @@ async function crm(session: Session, ...words: readonly string[]): Promise<numbe
   return runCrmLine(words, session);
 }
 
-function goOnWith(name: string, given: Given, { terminal }: Session): number {
-  if (given.has("batch") || !terminal.isTty) {
+function goOnWith(name: string, options: ParsedOptions, { terminal }: Session): number {
+  if (options.has("batch") || !terminal.isTty) {
     terminal.print(`To work on the shadow ${name}, type:  export CIB_shadow=${name}`);
     return ExitCode.ok;
   }

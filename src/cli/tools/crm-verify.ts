@@ -6,28 +6,30 @@ import { writeFileSync } from "node:fs";
 import type { ConfigurationResult } from "../../formats/common/configuration-result.js";
 import { formatProblem, sortedProblems } from "../../formats/common/problem.js";
 import { CommandError, usageError } from "../common/command-error.js";
-import type { Given } from "../common/command-line.js";
+import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import type { Answer } from "../common/command-result.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { issuesIn, issueText } from "../operations/configuration-issues.js";
 import { readText } from "../operations/configuration-text.js";
 import type { Session } from "../operations/session.js";
-import { onlyCommand, runTool, type Tool } from "../operations/tool.js";
+import { runTool, type Tool } from "../operations/tool.js";
 
 const CRM_VERIFY: Tool = {
   name: "crm_verify",
-  usage: `usage: crm_verify {-L | -x FILE | -X TEXT | -p} [-V] [-S FILE]
-  -L, --live-check       the configuration in force
-  -x, --xml-file FILE    that of a CIB; -p, --xml-pipe: from standard input; -X, --xml-text TEXT
-  -V, --verbose          warnings, too
-  -S, --save-xml FILE    write it there as a CIB
-Exit codes: 0 valid, 78 invalid, 65 no CIB at all.`,
+  usage: "{-L | -x FILE | -X XML | -p} [options]",
+  description:
+    "Validate a configuration. Exits with 0 if it is valid, 78 if it is invalid, and 65 if the input is not a CIB.",
   options: {
-    "live-check": { type: "boolean", short: "L" },
-    "xml-file": { type: "string", short: "x" },
-    "xml-text": { type: "string", short: "X" },
-    "xml-pipe": { type: "boolean", short: "p" },
-    "save-xml": { type: "string", short: "S" },
+    Input: [
+      ["-L, --live-check", "The configuration of the running cluster."],
+      ["-x, --xml-file <file>", "A CIB in a file."],
+      ["-X, --xml-text <xml>", "A CIB in a string."],
+      ["-p, --xml-pipe", "A CIB on standard input."],
+    ],
+    Options: [
+      ["-S, --save-xml <file>", "Save the configuration as a CIB."],
+      ["-V, --verbose", "Also print warnings."],
+    ],
   },
   run,
 };
@@ -45,29 +47,29 @@ interface Checked {
   readonly text: () => Promise<string>;
 }
 
-async function run(given: Given, session: Session): Promise<Answer> {
-  const checked = await check(given, session);
-  const file = given.get("save-xml");
+async function run(options: ParsedOptions, session: Session): Promise<Answer> {
+  const checked = await check(options, session);
+  const file = options.get("save-xml");
   if (file !== undefined) save(file, await checked.text());
   if (checked.errors.length > 0)
     throw new CommandError(
       checked.isForeign ? ExitCode.data : ExitCode.invalidConfiguration,
       checked.errors.join("\n"),
     );
-  if (given.has("verbose")) for (const warning of checked.warnings) session.warn(warning);
+  if (options.has("verbose")) for (const warning of checked.warnings) session.warn(warning);
   return { lines: [], xml: [] };
 }
 
-async function check(given: Given, session: Session): Promise<Checked> {
-  switch (onlyCommand(given, ["live-check", "xml-file", "xml-text", "xml-pipe"])) {
+async function check(options: ParsedOptions, session: Session): Promise<Checked> {
+  switch (selectCommand(options, ["live-check", "xml-file", "xml-text", "xml-pipe"])) {
     case "live-check":
       return checkLive(session);
     case "xml-file":
-      return checkText(await readText(given.get("xml-file") ?? ""), given.get("xml-file") ?? "");
+      return checkText(await readText(options.get("xml-file") ?? ""), options.get("xml-file") ?? "");
     case "xml-pipe":
       return checkText(await readText("-"), "stdin");
     case "xml-text":
-      return checkText(given.get("xml-text") ?? "", "--xml-text");
+      return checkText(options.get("xml-text") ?? "", "--xml-text");
     case undefined:
       throw usageError("which configuration? --live-check, --xml-file FILE, --xml-text TEXT or --xml-pipe");
   }

@@ -6,7 +6,8 @@ import { runTool, type Tool } from "../operations/tool.js";
 function refused(name: string, advice: string): (argv: readonly string[]) => Promise<number> {
   const tool: Tool = {
     name,
-    usage: `${name} is not supported: ${advice}`,
+    usage: "[--help | --version]",
+    description: `${name} is not supported: ${advice}`,
     options: {},
     run: () => Promise.reject(notSupported(name, advice)),
   };

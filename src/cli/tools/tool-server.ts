@@ -56,7 +56,7 @@ async function answer(question: string, connection: Socket): Promise<void> {
     if (connection.writable) connection.write(Buffer.concat([head, body]));
   };
   const [name = "", count, ...words] = question.split("\0");
-  const given = words.slice(Number(count)).map((entry) => entry.split(/=(.*)/s, 2) as [string, string]);
+  const options = words.slice(Number(count)).map((entry) => entry.split(/=(.*)/s, 2) as [string, string]);
   const terminal: Terminal = {
     isTty: false,
     print: (line) => say("1", `${line}\n`),
@@ -64,7 +64,7 @@ async function answer(question: string, connection: Socket): Promise<void> {
     ask: async () => undefined,
   };
   const run = TOOLS.get(name);
-  const caller = { terminal, environment: Object.fromEntries(given) };
+  const caller = { terminal, environment: Object.fromEntries(options) };
   const exitCode = run ? await run(words.slice(0, Number(count)), caller) : ExitCode.unimplemented;
   say("x", String(exitCode));
   connection.end();

@@ -1,4 +1,5 @@
 /** `quorate-witness --config FILE [--check]`: one more vote for clusters with an even number of nodes. */
+import { Command } from "commander";
 import { formatProblem } from "../../formats/common/problem.js";
 import { parseWitnessYaml, type WitnessConfig } from "../../formats/node-config/witness-yaml.js";
 import { readClusterKey } from "../config/cluster-key.js";
@@ -9,22 +10,22 @@ import { OldestFileRefused } from "./oldest-file.js";
 import { WitnessServer, type WitnessSettings } from "./server.js";
 
 const DEFAULT_CONFIG = "/etc/quorate/witness.yaml";
-const USAGE = `usage: quorate-witness [--config FILE] [--check]
-  --config FILE  where it listens and for which clusters (default ${DEFAULT_CONFIG})
-  --check        read the configuration and the keys, say what is wrong with them, and end
-  --version, --help`;
+interface Options {
+  readonly config: string;
+  readonly check?: boolean;
+}
 
-const PROGRAM = { name: "quorate-witness", usage: USAGE };
+const PROGRAM = "quorate-witness";
 
 export async function quorateWitness(argv: readonly string[]): Promise<number> {
-  const options = {
-    config: { type: "string", default: DEFAULT_CONFIG },
-    check: { type: "boolean", default: false },
-  } as const;
-  return runProgram(PROGRAM, argv, options, async (asked) => {
-    const config = await readConfig(asked.config);
-    const keys = await readKeys(config, asked.config);
-    if (asked.check) process.stdout.write(`${asked.config}: valid; a witness for ${[...keys.keys()].join(", ")}\n`);
+  const command = new Command(PROGRAM)
+    .description("Provide a tie-breaking vote to one or more Quorate clusters.")
+    .option("--config <file>", "The configuration file, with the listen address and the clusters.", DEFAULT_CONFIG)
+    .option("--check", "Validate the configuration and the keys, then exit.");
+  return runProgram<Options>(command, argv, async (options) => {
+    const config = await readConfig(options.config);
+    const keys = await readKeys(config, options.config);
+    if (options.check) process.stdout.write(`${options.config}: valid; a witness for ${[...keys.keys()].join(", ")}\n`);
     else await run(config, keys);
   });
 }

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { formatHelp } from "../../../src/cli/common/command-line.js";
 import { readStatusWords } from "../../../src/cli/crm/status.js";
-import { readMonOptions } from "../../../src/cli/crm-mon/options.js";
+import { CRM_MON_PROGRAM, readMonOptions } from "../../../src/cli/crm-mon/options.js";
 import type { DisplayOptions } from "../../../src/status/display-options.js";
 
 /** Comparable, in a readable order. */
@@ -63,11 +64,9 @@ test("older options mean newer ones", () => {
     ["-h status.html", "--output-as=html --output-to=status.html"],
     ["-X", "--output-as=xml"],
     ["-N", "--output-as=text"],
-    ["-w", "--output-as=html --html-cgi"],
   ];
   for (const [older, newer] of pairs) assert.deepEqual(mon(older), mon(newer), older);
-  assert.doesNotMatch(mon("-?").helpText, /--as-xml/);
-  assert.match(mon("--help-all").helpText, /--as-xml/);
+  assert.match(formatHelp(CRM_MON_PROGRAM), /--as-xml/);
 });
 
 test("fencing levels and bans", () => {
@@ -92,7 +91,9 @@ test("what crm_mon refuses", () => {
     ["-m3", /give the level as --fence-history=3/],
     ["-1m3", /give the level as --fence-history=3/],
     ["--fence-history=4", /unknown fencing level '4'/],
-    ["-c", /the option -c \(--tickets\) is not supported yet/],
+    ["-c", /--tickets is not supported/],
+    ["-w", /--web-cgi is not supported.*--output-to=FILE/],
+    ["--output-as=html --html-cgi", /--html-cgi is not supported.*--output-to=FILE/],
     ["-d", /add --output-to FILE or --external-agent FILE/],
     ["-e bob", /are for --external-agent FILE/],
     ["--html-title Web", /are for --output-as=html/],
@@ -102,7 +103,7 @@ test("what crm_mon refuses", () => {
     ["-I nods", /unknown section 'nods', nearest: nodes/],
     ["-I list", /the sections are: all, attributes, backends, bans/],
     ["-U tickets", /the section tickets is not supported yet/],
-    ["surplus", /too many arguments/],
+    ["surplus", /unexpected argument 'surplus'/],
     ["--inactiv", /unknown option '--inactiv' \(Did you mean --inactive\?\)/],
   ];
   for (const [line, refusal] of lines) assert.throws(() => mon(line), refusal, line);

@@ -122,7 +122,7 @@ test("a key that is no key, or that others can read, is refused", async (context
 test("a wrong command line and a missing file have codes of their own", async (context) => {
   const wrong = await quorated(context, "--confg", "x").ended;
   assert.equal(wrong.code, 64);
-  assert.match(wrong.output, /usage: quorated/);
+  assert.match(wrong.output, /Usage: quorated/);
   const missing = await quorated(context, "--config", "/nowhere/quorate.yaml").ended;
   assert.equal(missing.code, 66);
   assert.match(missing.output, /cannot read \/nowhere\/quorate.yaml/);

@@ -25,9 +25,9 @@ test("the verdict, and lists as deep as those of the text", () => {
 });
 
 test("it asks for itself again, under the title and with the stylesheet that were asked for", () => {
-  const wanted = { title: "Web <1>", stylesheet: "/mon.css", cgi: true };
+  const wanted = { title: "Web <1>", stylesheet: "/mon.css" };
   const html = page(clusterState(), { page: wanted, refreshMs: 30_000 });
-  assert.match(html, /^Content-Type: text\/html; charset=utf-8\n\n<!DOCTYPE html>/);
+  assert.match(html, /^<!DOCTYPE html>/);
   assert.match(html, /<meta http-equiv="refresh" content="30">/);
   assert.match(html, /<title>Web &lt;1&gt;<\/title>/);
   assert.match(html, /<link rel="stylesheet" href="\/mon.css">/);

@@ -1,10 +1,7 @@
-/**
- * The options of `crm_simulate`. They are read by hand: the command is started once for every question that somebody has,
- * often thousands of times by a script, and the package that reads the options of the other tools takes as long to load as the answer
- * takes to be computed.
- */
-import { nearestName } from "../../../core/model/nearest-name.js";
+/** The options of `crm_simulate`, which `crm configure simulate` also uses. */
+
 import { usageError } from "../../common/command-error.js";
+import { type ParsedOptions, type ProgramSpec, parseOptions, VERSION_OPTION } from "../../common/command-line.js";
 
 export interface SimulateOptions {
   readonly show: "help" | "version" | undefined;
@@ -58,162 +55,116 @@ export interface Outcome {
   readonly rc: number;
 }
 
-interface OptionRow {
-  readonly short: string;
-  readonly long: string;
-  /** What its value is called; without one it takes none. */
-  readonly value?: string;
-  readonly summary: string;
-}
-
-const SECTIONS: readonly (readonly [title: string, rows: readonly OptionRow[]])[] = [
-  [
-    "What to do",
-    [
-      { short: "R", long: "run", summary: "show what the cluster would do" },
-      { short: "S", long: "simulate", summary: "carry it out, too, and show the status afterwards" },
-      { short: "X", long: "in-place", summary: "like -S, and write the result back to the input file" },
-      {
-        short: "P",
-        long: "profile",
-        value: "DIR",
-        summary: "process all XML files of a folder, and show the time of each",
-      },
-      { short: "N", long: "repeat", value: "N", summary: "with -P: each of them N times" },
+export const CRM_SIMULATE: ProgramSpec = {
+  name: "crm_simulate",
+  usage: "[-R | -S | -X] [-L | -x FILE | -p] [options]",
+  description: "Show what the cluster would do. The running cluster is never changed.",
+  options: {
+    Commands: [
+      ["-R, --run", "Run the scheduler and show the planned actions."],
+      ["-S, --simulate", "Also simulate the transition and show the resulting status."],
+      ["-X, --in-place", "Same as --simulate, and write the result back to the input file."],
+      ["-P, --profile <dir>", "Time the scheduler on every XML file in a directory."],
+      ["-N, --repeat <count>", "With --profile: the number of runs per file."],
     ],
-  ],
-  [
-    "What to show",
-    [
-      { short: "", long: "why", summary: "the reasons below each line of the summary" },
-      { short: "s", long: "show-scores", summary: "the scores by which resources are placed" },
-      { short: "U", long: "show-utilization", summary: "capacities before and after" },
-      { short: "A", long: "show-attrs", summary: "node attributes" },
-      { short: "c", long: "show-failcounts", summary: "fail counts" },
-      { short: "Q", long: "quiet", summary: "only what was asked for" },
-      { short: "V", long: "verbose", summary: "taken, and without effect: everything is said" },
+    Input: [
+      ["-L, --live-check", "The running cluster (default)."],
+      ["-x, --xml-file <file>", "A CIB XML or Quorate YAML file."],
+      ["-p, --xml-pipe", "Standard input."],
     ],
-  ],
-  [
-    "Where the cluster comes from",
-    [
-      { short: "L", long: "live-check", summary: "the running cluster (the default)" },
-      { short: "x", long: "xml-file", value: "FILE", summary: "a CIB as XML, or our YAML" },
-      { short: "p", long: "xml-pipe", summary: "standard input" },
+    "Synthetic events (can be repeated)": [
+      ["-u, --node-up <node>", "Bring a node online."],
+      ["-d, --node-down <node>", "Take a node offline."],
+      ["-f, --node-fail <node>", "Mark a node as lost."],
+      ["-i, --op-inject <result>", "Record an operation result first. The format is RSC_OP_INTERVALms@NODE=RC."],
+      ["-F, --op-fail <result>", "Use this result if the simulated transition runs the operation."],
+      ["-q, --quorum <0|1>", "Set whether the cluster has quorum."],
+      ["-w, --watchdog <0|1>", "Set whether a watchdog device is available."],
+      ["-t, --set-datetime <time>", "Set the current time (ISO 8601)."],
+      ["-g, --ticket-grant <ticket>", "Grant a ticket."],
+      ["-r, --ticket-revoke <ticket>", "Revoke a ticket."],
+      ["-b, --ticket-standby <ticket>", "Put a ticket in standby."],
+      ["-e, --ticket-activate <ticket>", "Activate a ticket."],
     ],
-  ],
-  [
-    "What happens to it first (these can be given more than once)",
-    [
-      { short: "u", long: "node-up", value: "NODE", summary: "the node comes online" },
-      { short: "d", long: "node-down", value: "NODE", summary: "the node goes offline" },
-      { short: "f", long: "node-fail", value: "NODE", summary: "the node is lost" },
-      { short: "i", long: "op-inject", value: "RSC_OP_INTERVALms@NODE=RC", summary: "an operation has ended so" },
-      {
-        short: "F",
-        long: "op-fail",
-        value: "RSC_OP_INTERVALms@NODE=RC",
-        summary: "with -S: if it is carried out, it ends so",
-      },
-      { short: "q", long: "quorum", value: "0|1", summary: "without or with quorum" },
-      { short: "w", long: "watchdog", value: "0|1", summary: "without or with a watchdog device" },
-      { short: "t", long: "set-datetime", value: "DATETIME", summary: "the time is this (ISO 8601)" },
-      { short: "g", long: "ticket-grant", value: "TICKET", summary: "a ticket is granted" },
-      { short: "r", long: "ticket-revoke", value: "TICKET", summary: "a ticket is revoked" },
-      { short: "b", long: "ticket-standby", value: "TICKET", summary: "a ticket is put in standby" },
-      { short: "e", long: "ticket-activate", value: "TICKET", summary: "a ticket is activated" },
+    Display: [
+      ["--why", "Explain each planned action."],
+      ["-s, --show-scores", "Show placement scores."],
+      ["-U, --show-utilization", "Show node capacities before and after."],
+      ["-A, --show-attrs", "Show node attributes."],
+      ["-c, --show-failcounts", "Show fail counts."],
+      ["-Q, --quiet", "Show only the requested sections."],
+      ["-V, --verbose", "Ignored."],
+      ["--output-as <format>", "Output format. Only text is supported."],
     ],
-  ],
-  [
-    "What to keep (- is standard output)",
-    [
-      { short: "I", long: "save-input", value: "FILE", summary: "the input" },
-      { short: "O", long: "save-output", value: "FILE", summary: "the result" },
-      { short: "G", long: "save-graph", value: "FILE", summary: "the transition graph as XML" },
-      { short: "D", long: "save-dotfile", value: "FILE", summary: "the transition graph for Graphviz" },
-      { short: "a", long: "all-actions", summary: "with -D: also draw blocked actions" },
+    "Output files (- is standard output)": [
+      ["-I, --save-input <file>", "Save the input."],
+      ["-O, --save-output <file>", "Save the resulting CIB."],
+      ["-G, --save-graph <file>", "Save the transition graph as XML."],
+      ["-D, --save-dotfile <file>", "Save the transition graph for Graphviz."],
+      ["-a, --all-actions", "With --save-dotfile: include blocked actions."],
     ],
-  ],
-  [
-    "Other",
-    [
-      { short: "", long: "output-as", value: "FORM", summary: "text" },
-      { short: "$", long: "version", summary: "the version" },
-      { short: "?", long: "help", summary: "this help (also -h, --help-all)" },
-    ],
-  ],
-];
-
-const ROWS = SECTIONS.flatMap(([, rows]) => rows);
-
-export function helpText(): string {
-  const lines = SECTIONS.flatMap(([title, rows]) => ["", `${title}:`, ...rows.map(helpLine)]);
-  return ["usage: crm_simulate [-R | -S | -X] [-L | -x FILE | -p] [OPTIONS]", ...lines].join("\n");
-}
-
-function helpLine({ short, long, value, summary }: OptionRow): string {
-  const names = `${short ? `-${short}, ` : "    "}--${long}${value ? `=${value}` : ""}`;
-  return `  ${names.padEnd(40)} ${summary}`;
-}
+    "Common options": [VERSION_OPTION, ["-?, --help", "Show this help.", ["-h", "--help-all"]]],
+  },
+};
 
 /** Throws CommandError. */
 export function readSimulateOptions(argv: readonly string[]): SimulateOptions {
-  const given = new Given(argv);
-  const outputAs = given.last("output-as");
+  const options = parseOptions(CRM_SIMULATE, argv);
+  const outputAs = options.get("output-as");
   if (outputAs !== undefined && outputAs !== "text")
     throw usageError(`the output form '${outputAs}' is not supported: text`);
-  const inPlace = given.has("in-place");
-  const simulate = inPlace || given.has("simulate") || given.has("op-fail");
+  const inPlace = options.has("in-place");
+  const simulate = inPlace || options.has("simulate") || options.has("op-fail");
   return {
-    show: given.has("help") ? "help" : given.has("version") ? "version" : undefined,
-    run: simulate || needsDecision(given),
+    show: options.has("help") ? "help" : options.has("version") ? "version" : undefined,
+    run: simulate || needsDecision(options),
     simulate,
     inPlace,
-    attributes: given.has("show-attrs"),
-    failCounts: given.has("show-failcounts"),
-    scores: given.has("show-scores"),
-    utilization: given.has("show-utilization"),
-    why: given.has("why"),
-    quiet: given.has("quiet"),
-    allActions: given.has("all-actions"),
-    source: readSource(given),
-    profile: given.last("profile"),
-    repeat: readCount(given.last("repeat")),
-    modifications: readModifications(given),
-    failing: given.all("op-fail").map(readOutcome),
-    time: given.last("set-datetime"),
-    saveInput: given.last("save-input"),
-    saveOutput: given.last("save-output"),
-    saveGraph: given.last("save-graph"),
-    saveDot: given.last("save-dotfile"),
+    attributes: options.has("show-attrs"),
+    failCounts: options.has("show-failcounts"),
+    scores: options.has("show-scores"),
+    utilization: options.has("show-utilization"),
+    why: options.has("why"),
+    quiet: options.has("quiet"),
+    allActions: options.has("all-actions"),
+    source: readSource(options),
+    profile: options.get("profile"),
+    repeat: readCount(options.get("repeat")),
+    modifications: readModifications(options),
+    failing: options.all("op-fail").map(readOutcome),
+    time: options.get("set-datetime"),
+    saveInput: options.get("save-input"),
+    saveOutput: options.get("save-output"),
+    saveGraph: options.get("save-graph"),
+    saveDot: options.get("save-dotfile"),
   };
 }
 
 /** What cannot be shown or kept without a decision. */
-function needsDecision(given: Given): boolean {
+function needsDecision(options: ParsedOptions): boolean {
   const names = ["run", "why", "show-scores", "show-utilization", "save-graph", "save-dotfile"];
-  return names.some((name) => given.has(name));
+  return names.some((name) => options.has(name));
 }
 
-function readSource(given: Given): Source {
-  const path = given.last("xml-file");
-  if (given.has("xml-pipe")) return { kind: "stdin" };
+function readSource(options: ParsedOptions): Source {
+  const path = options.get("xml-file");
+  if (options.has("xml-pipe")) return { kind: "stdin" };
   if (path !== undefined) return path === "-" ? { kind: "stdin" } : { kind: "file", path };
   return { kind: "live" };
 }
 
-function readModifications(given: Given): Modifications {
+function readModifications(options: ParsedOptions): Modifications {
   return {
-    quorum: given.last("quorum"),
-    watchdog: given.last("watchdog"),
-    up: given.all("node-up"),
-    down: given.all("node-down"),
-    fail: given.all("node-fail"),
-    grant: given.all("ticket-grant"),
-    revoke: given.all("ticket-revoke"),
-    standby: given.all("ticket-standby"),
-    activate: given.all("ticket-activate"),
-    inject: given.all("op-inject").map(readOutcome),
+    quorum: options.get("quorum"),
+    watchdog: options.get("watchdog"),
+    up: options.all("node-up"),
+    down: options.all("node-down"),
+    fail: options.all("node-fail"),
+    grant: options.all("ticket-grant"),
+    revoke: options.all("ticket-revoke"),
+    standby: options.all("ticket-standby"),
+    activate: options.all("ticket-activate"),
+    inject: options.all("op-inject").map(readOutcome),
   };
 }
 
@@ -235,66 +186,4 @@ function readCount(text: string | undefined): number {
   const count = Number(text);
   if (!Number.isInteger(count) || count < 1) throw usageError(`'${text}' is no number of times`);
   return count;
-}
-
-/** The words of the command line, by the long names of their options. */
-class Given {
-  private readonly values = new Map<string, string[]>();
-
-  constructor(argv: readonly string[]) {
-    const words = [...argv];
-    for (let word = words.shift(); word !== undefined; word = words.shift()) {
-      if (word.startsWith("--") && word.length > 2) this.readLong(word.slice(2), words);
-      else if (word.startsWith("-") && word.length > 1) this.readShort(word.slice(1), words);
-      else throw usageError(`unexpected argument '${word}'`);
-    }
-  }
-
-  has(name: string): boolean {
-    return this.values.has(name);
-  }
-
-  all(name: string): readonly string[] {
-    return this.values.get(name) ?? [];
-  }
-
-  last(name: string): string | undefined {
-    return this.all(name).at(-1);
-  }
-
-  private readLong(word: string, rest: string[]): void {
-    const [name = "", ...value] = word.split("=");
-    const row = ROWS.find(({ long }) => long === (name === "help-all" ? "help" : name));
-    if (!row)
-      throw unknownOption(
-        `--${name}`,
-        ROWS.map(({ long }) => `--${long}`),
-      );
-    if (!row.value && value.length > 0) throw usageError(`--${name} takes no value`);
-    this.add(row, row.value ? (value.length > 0 ? value.join("=") : rest.shift()) : "");
-  }
-
-  private readShort(letters: string, rest: string[]): void {
-    for (let index = 0; index < letters.length; index++) {
-      const letter = letters[index] === "h" ? "?" : letters[index];
-      const row = ROWS.find(({ short }) => short !== "" && short === letter);
-      if (!row) throw unknownOption(`-${letters[index]}`, []);
-      if (!row.value) {
-        this.add(row, "");
-        continue;
-      }
-      this.add(row, letters.slice(index + 1).replace(/^=/, "") || rest.shift());
-      return;
-    }
-  }
-
-  private add({ long, value }: OptionRow, given: string | undefined): void {
-    if (given === undefined) throw usageError(`--${long} needs a value: ${value}`);
-    this.values.set(long, [...this.all(long), given]);
-  }
-}
-
-function unknownOption(name: string, known: readonly string[]): Error {
-  const nearest = nearestName(name, known);
-  return usageError(`unknown option ${name}${nearest ? `, nearest: ${nearest}` : "; --help names them all"}`);
 }

@@ -25,7 +25,7 @@ test("one thing is done, with the field's options", () => {
 test("what is asked for wrongly, or is not supported, is refused by its name", () => {
   for (const [argv, expected] of [
     [[], /name one thing/],
-    [["-L", "-I"], /only one thing/],
+    [["-L", "-I"], /cannot be combined/],
     [["-M"], /--agent NAME/],
     [["-F", "lb1", "-t", "soon"], /--timeout soon: whole seconds/],
     [["-K", "-a", "x", "-o", "ip"], /'ip' is no parameter/],
