@@ -1,4 +1,4 @@
-/** One set of access control lists in the three forms. */
+/** Access control lists in crm syntax, cluster YAML and CIB XML. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { printCib } from "../../../src/formats/cib-xml/cib-printer.js";
@@ -41,7 +41,7 @@ function configurationOf(result: ConfigurationResult) {
   return result.configuration;
 }
 
-test("crm lines, the cluster document and a CIB say the same", () => {
+test("crm syntax, YAML and XML parse to the same ACLs", () => {
   const fromCrm = configurationOf(parseCrmText(CRM, "c.crm", CONTEXT));
   assert.equal(printCrmText(fromCrm), CRM);
   assert.deepEqual(configurationOf(parseClusterYaml(printClusterYaml(fromCrm), "c.yaml", CONTEXT)), fromCrm);
@@ -53,7 +53,7 @@ test("crm lines, the cluster document and a CIB say the same", () => {
   assert.equal(squeezed(printCib(configuration)), squeezed(XML));
 });
 
-test("mistakes are named where they stand; what gives nobody a right here is said", () => {
+test("reports invalid ACLs with their position, and warns about ignored group ACLs", () => {
   const text = 'role a write meta:vip:target-role look cib\nrole b read xpath:"//a[1]"\nacl_target joe c\nrole d\n';
   const result = parseCrmText(text, "c.crm", CONTEXT);
   assert.deepEqual(result.kind === "problems" && result.problems.map(formatProblem), [

@@ -1,4 +1,4 @@
-/** One set of alerts in the three forms, and what people mistype. */
+/** Alerts in crm syntax, cluster YAML and CIB XML. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diffConfigurations } from "../../../src/core/cib/difference.js";
@@ -66,7 +66,7 @@ function problems(text: string): readonly string[] {
   return result.kind === "problems" ? result.problems.map(formatProblem) : [];
 }
 
-test("crm lines, the cluster document and a CIB say the same, and passwords are hidden", () => {
+test("crm syntax, YAML and XML parse to the same alerts, and printing hides passwords", () => {
   const fromYaml = configurationOf(parseClusterYaml(YAML, "c.yaml", CONTEXT));
   assert.equal(printClusterYaml(fromYaml), YAML);
   assert.equal(printCrmText(fromYaml), CRM);
@@ -79,14 +79,14 @@ test("crm lines, the cluster document and a CIB say the same, and passwords are 
   assert.equal(squeezed(printCib(configuration)), squeezed(XML));
 });
 
-test("what was shown and is given back keeps the ids of recipients and the passwords", () => {
+test("loading printed text keeps recipient ids and passwords", () => {
   const base = readCib(XML, "cib.xml", {}).configuration;
   const given = configurationOf(parseCrmText(CRM, "c.crm", { ...CONTEXT, base }));
   assert.deepEqual(given.alerts, base.alerts);
   assert.deepEqual(diffConfigurations(base, given), []);
 });
 
-test("a difference names what has changed, and never a password", () => {
+test("a diff lists the changes without revealing passwords", () => {
   const before = configurationOf(parseClusterYaml(YAML, "c.yaml", CONTEXT));
   const after = configurationOf(parseClusterYaml(YAML.replace("secret", "other").replace("15s", "5s"), "c", CONTEXT));
   assert.deepEqual(diffConfigurations(before, after), [
@@ -95,7 +95,7 @@ test("a difference names what has changed, and never a password", () => {
   ]);
 });
 
-test("mistakes are refused where they are", () => {
+test("reports syntax errors with their position", () => {
   assert.deepEqual(problems("alert a\n"), ["c.crm:1:7: a: the path of a program is missing"]);
   assert.deepEqual(problems("alert a alert.sh\n"), [
     'c.crm:1:9: path is "alert.sh", but must be a whole path, such as /srv/alert.sh',

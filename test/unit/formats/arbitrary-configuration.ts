@@ -1,4 +1,4 @@
-/** Valid configurations of three nodes, as fast-check makes them up: what a reader must give back as it was printed. */
+/** fast-check generators of valid three-node configurations, for print-and-parse round trips. */
 import fc from "fast-check";
 import { checkCircles } from "../../../src/core/cib/circle-checks.js";
 import type {
@@ -27,7 +27,7 @@ export const NODE_IDS = { lb1: 1, lb2: 2, "lb-3.example": 3 };
 const node = fc.constantFrom(...Object.keys(NODE_IDS));
 const score = fc.oneof(fc.integer({ min: -1_000_000, max: 1_000_000 }), fc.constantFrom(1_000_000, -1_000_000));
 
-/** Whatever an administrator can write in one line, words that YAML takes for something else among it. */
+/** Any single-line value, including ones that have a special meaning in YAML. */
 export const text = fc.oneof(
   fc.constantFrom(
     "yes",
@@ -70,7 +70,7 @@ export const text = fc.oneof(
 );
 
 function oneLine(value: string): string {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: they cannot be in a configuration
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: configurations cannot contain control characters
   return value.replace(/[\0-\x08\x0a-\x1f\x7f]/g, "");
 }
 
@@ -91,7 +91,7 @@ const meta: fc.Arbitrary<Values> = fc.record(
   { requiredKeys: [] },
 );
 
-// ---- rules and sets: ids of rules and conditions are for XML alone ----
+// ---- rules and sets (without rule and condition ids, which only XML has) ----
 
 const optional = <T extends object>(fields: { [K in keyof T]: fc.Arbitrary<T[K]> }) =>
   fc.record(fields, { requiredKeys: [] }).map((found) => ({ ...found }) as Partial<T>);
@@ -152,7 +152,7 @@ const weight = fc.oneof(
 const plainRule = ruleOf(fc.oneof(leaf, ruleOf(leaf, fc.constant({}))), fc.constant({}));
 const scoredRule = ruleOf(leaf, weight);
 
-/** At least two, or one with a rule: what else there is would be plain values. */
+/** Two or more sets, or one with a rule. Anything else would be parsed as plain values. */
 function sets(values: fc.Arbitrary<Values>, rule: fc.Arbitrary<Rule> = plainRule): fc.Arbitrary<AttributeSet[]> {
   const body = fc.record({ score: fc.constantFrom(0, 5, 1_000_000), values });
   const ruled = fc.tuple(body, rule).map(([one, when]) => [{ ...one, rule: when }]);
@@ -220,7 +220,7 @@ const optionalParts = fc.record({
   utilization: fc.option(utilization, { nil: undefined, freq: 3 }),
 });
 
-/** Where there are sets there is nothing plain. */
+/** Plain values and sets are mutually exclusive, so sets replace the plain values. */
 function withSets<T extends { readonly params?: Values; readonly meta: Values }>(
   body: T,
   more: {
@@ -269,7 +269,7 @@ function resource(id: string): fc.Arbitrary<Resource> {
   return fc.oneof(primitive(id), group(id, 1), group(id, 3), clone(id), fc.constant(fenceDevice(id)));
 }
 
-/** Orders and colocations go from later resources to earlier ones; sets as they like, without those that close a circle. */
+/** Pair constraints follow the order of the resources. Constraints that would form a cycle are dropped. */
 function constraints(resources: readonly Resource[]): fc.Arbitrary<Constraint[]> {
   const tops = resources.map(({ id }) => id);
   const anywhere = allResources({ resources } as Configuration).map(({ id }) => id);
@@ -481,10 +481,10 @@ export const configuration: fc.Arbitrary<Configuration> = fc
       ...(tagged && first ? { tags: [{ id: "tag-1", members: [first.id, "lb1"] }] } : {}),
     };
   })
-  // Records of fast-check have no prototype, unlike those that are compared with them.
+  // fast-check's records have no prototype, which would fail a strict comparison with parsed objects.
   .map((whole) => structuredClone(whole));
 
-/** What people and accidents do to a text: pieces cut out, put in, doubled. */
+/** Corrupts a text with random insertions and deletions. */
 export function mutated(base: fc.Arbitrary<string>): fc.Arbitrary<string> {
   const piece = fc.oneof(
     fc.constantFrom(
@@ -519,7 +519,7 @@ export function mutated(base: fc.Arbitrary<string>): fc.Arbitrary<string> {
   );
 }
 
-/** The first primitive becomes one of the template. */
+/** Makes the first OCF primitive use the template. */
 function withTemplate(resources: readonly Resource[], of: Template): readonly Resource[] {
   const index = resources.findIndex((each) => each.kind === "primitive" && each.agent.class === "ocf");
   return resources.map((each, at) =>

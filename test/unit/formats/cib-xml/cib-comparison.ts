@@ -5,7 +5,7 @@ import { readCib } from "../../../../src/formats/cib-xml/cib-reader.js";
 import { childOf, type XmlElement } from "../../../../src/formats/xml/element.js";
 import { readXml } from "../../../../src/formats/xml/reader.js";
 
-/** The order of elements counts, that of attributes does not. */
+/** A comparable form that keeps the order of elements but ignores the order of attributes. */
 function shape(element: XmlElement): unknown {
   return [element.tag, Object.entries(element.attributes).sort(), element.children.map(shape)];
 }

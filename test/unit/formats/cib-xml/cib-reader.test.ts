@@ -1,4 +1,4 @@
-/** What a CIB means, and what is said about one that means nothing. */
+/** Parsing of valid and invalid CIBs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readCib, schedulingOf } from "../../../../src/formats/cib-xml/cib-reader.js";
@@ -22,7 +22,7 @@ function problems(text: string): readonly string[] {
 const primitive = (id: string, inner = "") =>
   `<primitive id="${id}" class="ocf" provider="test" type="Dummy">${inner}</primitive>`;
 
-test("a single set without a rule is plain values; several sets, or rules, are sets", () => {
+test("a single set without a rule becomes plain values; other sets stay sets", () => {
   const set = (id: string, inner: string, score = "") =>
     `<meta_attributes id="${id}"${score}>${inner}</meta_attributes>`;
   const pair = (id: string, name: string, value: string) => `<nvpair id="${id}" name="${name}" value="${value}"/>`;
@@ -54,7 +54,7 @@ test("a single set without a rule is plain values; several sets, or rules, are s
   ]);
 });
 
-test("what refers to another part says the same as that part", () => {
+test("id-ref is replaced by its target", () => {
   const first = primitive(
     "a",
     `<instance_attributes id="shared"><nvpair id="ip" name="ip" value="192.0.2.1"/></instance_attributes>
@@ -72,7 +72,7 @@ test("what refers to another part says the same as that part", () => {
   assert.deepEqual(c.params, { address: "192.0.2.1" });
 });
 
-test("intervals in any spelling are milliseconds; parameters of an operation are among its options", () => {
+test("intervals are converted to milliseconds, and OCF_CHECK_LEVEL becomes an operation option", () => {
   const operations = ["10", "10s", "500ms", "PT1M", "P10S", "1min"].map(
     (interval, index) => `<op id="o${index}" name="monitor" interval="${interval}"/>`,
   );
@@ -87,7 +87,7 @@ test("intervals in any spelling are milliseconds; parameters of an operation are
   assert.deepEqual(a.operations.at(-1)?.options, { role: "Master", OCF_CHECK_LEVEL: "10" });
 });
 
-test("old names of roles, old orders by score, a location by a rule", () => {
+test("parses legacy role names, order scores and location rules", () => {
   const resources = `<resources>${primitive("a")}${primitive("b")}</resources>`;
   const { constraints } = read(`${resources}<constraints>
     <rsc_colocation id="c" rsc="a" rsc-role="Slave" with-rsc="b" with-rsc-role="Master" score="inf"/>
@@ -143,7 +143,7 @@ test("old names of roles, old orders by score, a location by a rule", () => {
   ]);
 });
 
-test("the state of nodes and what they ran", () => {
+test("parses node states, operation history and tickets", () => {
   const document = read(
     '<nodes><node id="1" uname="n1"/><node id="2" uname="n2"/><node id="r" uname="r" type="remote"/></nodes>',
     {
@@ -233,7 +233,7 @@ test("the state of nodes and what they ran", () => {
   ]);
 });
 
-test("tickets as older versions kept them", () => {
+test("parses the legacy ticket attributes", () => {
   const status = `<tickets><instance_attributes id="status-tickets">
     <nvpair id="a" name="granted-ticket-A" value="true"/><nvpair id="b" name="last-granted-A" value="12"/>
     </instance_attributes></tickets>`;
@@ -242,7 +242,7 @@ test("tickets as older versions kept them", () => {
   });
 });
 
-test("older schemas mean what Pacemaker's upgrade makes of them", () => {
+test("upgrades older schemas", () => {
   const properties = `<crm_config><cluster_property_set id="cib-bootstrap-options">
     <nvpair id="p1" name="no_quorum_policy" value="ignore"/><nvpair id="p2" name="default-resource-stickiness" value="100"/>
     <nvpair id="p3" name="default-action-timeout" value="30s"/></cluster_property_set></crm_config>`;
@@ -265,7 +265,7 @@ test("older schemas mean what Pacemaker's upgrade makes of them", () => {
   assert.deepEqual(ms.meta, { "promoted-max": "2", promotable: "true" });
 });
 
-test("what is no CIB is refused as data, what is a wrong one as configuration, with its place", () => {
+test("distinguishes text that is not a CIB from an invalid configuration", () => {
   const kind = (text: string) => readCib(text, "cib.xml").problemKind;
   assert.equal(kind("<cib"), "data");
   assert.deepEqual(problems("<html/>"), ["cib.xml:1:1: <html> is no CIB: <cib> is expected"]);
@@ -274,7 +274,7 @@ test("what is no CIB is refused as data, what is a wrong one as configuration, w
   assert.deepEqual(problems("<cib/>"), ["cib.xml:1:1: a CIB without <configuration>"]);
 });
 
-test("elements that are not known, ids that are there twice, references to nothing", () => {
+test("reports unknown elements, duplicate ids and dangling references", () => {
   const resources = `<resources>${primitive("a")}
 ${primitive("a")}
 <container id="x"/>
@@ -297,13 +297,13 @@ ${primitive("d", '<meta_attributes id-ref="none"/>')}
   ]);
 });
 
-test("a constraint about a resource that there is not is passed over with a warning", () => {
+test("ignores a constraint on an unknown resource, with a warning", () => {
   const constraint = '<rsc_order id="o" first="a" then="nobody"/>';
   const document = read(`<resources>${primitive("a")}</resources><constraints>\n${constraint}</constraints>`);
   assert.deepEqual(document.warnings.map(formatProblem), ['cib.xml:4:29: there is no resource "nobody": passed over']);
 });
 
-test("100 MB are read, or refused in words", () => {
+test("reports errors in a 100 MB document and enforces the element limit", () => {
   const pairs = '<nvpair id="i" name="n" value="'.concat("x".repeat(1024), '"/>\n');
   const large = `<cib><configuration><crm_config><cluster_property_set id="s">${pairs.repeat(100_000)}`;
   assert.match(problems(large)[0] ?? "", /the end of the text inside of <cluster_property_set>$/);

@@ -1,11 +1,11 @@
-/** CIB -> configuration -> CIB loses nothing. */
+/** Parsing a CIB and printing it again loses nothing. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration, Values } from "../../../../src/core/cib/configuration.js";
 import { printCib } from "../../../../src/formats/cib-xml/cib-printer.js";
 import { configurationOf, readAll } from "./cib-comparison.js";
 
-/** With the first primitive's parameters changed to these. */
+/** Replaces the parameters of the first primitive. */
 function withParams(configuration: Configuration, params: Values): Configuration {
   const [first, ...others] = configuration.resources;
   assert.ok(first?.kind === "primitive");
@@ -28,11 +28,11 @@ const UNUSUAL = `<cib validate-with="pacemaker-3.9"><configuration>
   <alerts><alert id="alert" path="/x"><meta_attributes id="am"><nvpair id="at" name="timeout" value="5s"/></meta_attributes></alert></alerts>
 </configuration><status/></cib>`;
 
-test("unusual order, spellings, empty and shared sets, parts that are only kept", () => {
+test("preserves element order, spellings, empty and shared sets, and unmodelled attributes", () => {
   assert.deepEqual(configurationOf(printCib(readAll(UNUSUAL))), configurationOf(UNUSUAL));
 });
 
-test("what changed since it was read is printed as it is now, and the rest as it was", () => {
+test("prints changed parts with their new values and preserves the rest", () => {
   const before = readAll(UNUSUAL);
   const [location, ...constraints] = before.constraints;
   assert.ok(location?.kind === "location");
@@ -55,7 +55,7 @@ test("what changed since it was read is printed as it is now, and the rest as it
   assert.deepEqual(readAll(printed).properties, { "cluster-name": "x" });
 });
 
-test("a reference stays one only as long as what it refers to says the same", () => {
+test("replaces an id-ref with a copy when its target changes", () => {
   const before = readAll(UNUSUAL);
   const [, b] = readAll(printCib(withParams(before, { b: "2", 1: "" }))).resources;
   assert.ok(b?.kind === "primitive");

@@ -16,7 +16,7 @@ function read(text: string): Configuration {
 
 function problems(text: string): string[] {
   const result = parseClusterYaml(text, "c.yaml", CONTEXT);
-  assert.ok(result.kind === "problems", "this should have been refused");
+  assert.ok(result.kind === "problems", "expected parse errors");
   return result.problems.map(formatProblem);
 }
 
@@ -62,8 +62,8 @@ fencing_topology:
   lb1: [[power]]
 `;
 
-describe("the cluster document", () => {
-  it("reads into a configuration, values as they are written", () => {
+describe("cluster YAML", () => {
+  it("parses a configuration and keeps values as strings", () => {
     const all = read(WHOLE);
     assert.deepEqual(all.nodes, { lb1: { attributes: { rack: "010" } } });
     assert.deepEqual(
@@ -92,21 +92,21 @@ describe("the cluster document", () => {
     assert.deepEqual(all.fencingTopology, [{ target: "lb1", index: 1, devices: ["power"] }]);
   });
 
-  it("prints as it was written by hand", () => assert.equal(printClusterYaml(read(WHOLE)), WHOLE));
+  it("prints a parsed document unchanged", () => assert.equal(printClusterYaml(read(WHOLE)), WHOLE));
 
-  it("may be empty, but not an empty file", () => {
+  it("accepts an empty mapping but not an empty file", () => {
     assert.equal(printClusterYaml(EMPTY_CONFIGURATION), "{}\n");
     assert.deepEqual(read("{}"), EMPTY_CONFIGURATION);
     assert.deepEqual(problems(""), ["c.yaml:1:1: the file is empty"]);
   });
 
-  it("takes the second action of an order from the first, as Pacemaker does", () => {
+  it("defaults the second action of an order to the first, as Pacemaker does", () => {
     const [order] = read(`${TWO}constraints: { o: { order: [a:stop, b] } }`).constraints;
     assert.ok(order?.kind === "order");
     assert.equal(order.thenAction, "stop");
   });
 
-  it("takes an obscured password from the configuration in force, and refuses one that it does not know", () => {
+  it("restores an obscured password from the current configuration, and rejects an unknown one", () => {
     const shown = "resources: { f: { agent: stonith:fence_lab, params: { passwd: '******' } } }";
     const base = read(shown.replace("******", "secret"));
     const result = parseClusterYaml(shown, "c.yaml", { ...CONTEXT, base });
@@ -115,13 +115,13 @@ describe("the cluster document", () => {
     assert.match(problems(shown).join(), /1:63: passwd is obscured/);
   });
 
-  it("warns of resources without any fencing, and says so once", () => {
+  it("warns once if there is no fence device", () => {
     const result = parseClusterYaml(TWO, "c.yaml", CONTEXT);
     assert.ok(result.kind === "ok");
     assert.match(result.warnings.map(formatProblem).join("\n"), /^c.yaml:1:1: there is no fence device[^\n]*$/);
   });
 
-  it("reports mistakes of the text and of the meaning together, in the order of the text", () => {
+  it("reports syntax and validation errors together, sorted by position", () => {
     const found = problems(`properties: { stonith-enable: true }
 resources:
   a: { agent: "ocf:quorate:vip", parms: { ip: 1 }, op: { monitor: { interval: often } } }
@@ -144,33 +144,37 @@ constraints:
 
   for (const [what, text, expected] of [
     ["an unknown section", "resource: {}", /1:1: unknown key "resource" .*mean "resources"/],
-    ["a list for a mapping", "resources: [a]", /1:12: resources must be a mapping, but this is a list/],
-    ["a resource without agent", "resources: { a: { params: { x: 1 } } }", /1:14: resource a needs an agent/],
-    ["a class that is not run", "resources: { a: { agent: nagios:http } }", /1:26: .*class nagios.*not supported yet/],
+    ["a list instead of a mapping", "resources: [a]", /1:12: resources must be a mapping, but this is a list/],
+    ["a resource without an agent", "resources: { a: { params: { x: 1 } } }", /1:14: resource a needs an agent/],
+    [
+      "an unsupported agent class",
+      "resources: { a: { agent: nagios:http } }",
+      /1:26: .*class nagios.*not supported yet/,
+    ],
     [
       "a group in a group",
       "resources: { a: { group: { b: { group: {} } } } }",
       /1:33: unknown key "group" in resource b/,
     ],
     [
-      "a clone of two",
+      "a clone of two resources",
       "resources: { a: { clone: { b: { agent: x }, c: { agent: x } } } }",
       /1:26: clone a must hold exactly one/,
     ],
     ["an empty clone", "resources: { a: { clone: {} } }", /1:26: clone a must hold exactly one/],
-    ["a resource twice", "resources: { a: { agent: x }, a: { agent: y } }", /1:31: "a" is already there in line 1/],
+    ["a duplicate key", "resources: { a: { agent: x }, a: { agent: y } }", /1:31: "a" is already there in line 1/],
     [
-      "one id in two places",
+      "a duplicate id",
       "resources: { a: { agent: x }, g: { group: { a: { agent: y } } } }",
       /1:45: the id a is used twice/,
     ],
     [
-      "a constraint of no kind",
+      "a constraint without a type",
       "constraints: { a: { node: lb1 } }",
       /1:16: constraint a must be a mapping with location/,
     ],
     [
-      "a location without score",
+      "a location without a score",
       "resources: {a: {agent: x}}\nconstraints: { l: { location: a, node: lb1 } }",
       /2:19: "score" is missing/,
     ],
@@ -181,14 +185,14 @@ constraints:
       /1:42: kind is "mandatry".*mean "Mandatory"/,
     ],
     ["an unknown action", "constraints: { o: { order: [a:begin, b] } }", /1:29: "a:begin" must be RESOURCE/],
-    ["an order of three", "constraints: { o: { order: [a, b, c] } }", /1:28: order must name two/],
+    ["an order of three resources", "constraints: { o: { order: [a, b, c] } }", /1:28: order must name two/],
     [
-      "a mapping for a value",
+      "a mapping instead of a value",
       "properties: { stonith-enabled: { a: b } }",
       /1:32: stonith-enabled must be a single value/,
     ],
     [
-      "nothing for a value",
+      "a missing value",
       "properties:\n  stonith-enabled:\n",
       /2:\d+: stonith-enabled must be a single value, but nothing/,
     ],
@@ -197,13 +201,13 @@ constraints:
       'resources: { a: { agent: x, params: { p: "a\\nb" } } }',
       /1:42: p is "a\\nb", but must be one line/,
     ],
-    ["levels that are no list", "fencing_topology: { lb1: a }", /1:26: the levels of lb1 must be a list/],
+    ["fencing levels that are not a list", "fencing_topology: { lb1: a }", /1:26: the levels of lb1 must be a list/],
     ["a tagged value", "properties: { stonith-enabled: !!bool true }", /1:32: /],
   ] as const) {
-    it(`refuses ${what}, and says where`, () => assert.match(problems(text).join("\n"), expected));
+    it(`rejects ${what}`, () => assert.match(problems(text).join("\n"), expected));
   }
 
-  it("reads what it prints as the same configuration", () => {
+  it("round-trips any configuration", () => {
     fc.assert(
       fc.property(configuration, (whole) => {
         const printed = printClusterYaml(whole);
@@ -216,7 +220,7 @@ constraints:
     );
   });
 
-  it("answers any text with a configuration or with problems that have a place", () => {
+  it("never throws, and gives every error a position", () => {
     const anything = fc.oneof(
       fc.string({ unit: "binary" }),
       mutated(fc.constant(WHOLE)),

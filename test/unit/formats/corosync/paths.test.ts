@@ -1,4 +1,4 @@
-/** The layout in the words of corosync.conf(5), and changes by them. */
+/** Reading and changing the membership configuration through corosync.conf(5) keys. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { corosyncChange, corosyncText, corosyncValues } from "../../../../src/formats/corosync/paths.js";
@@ -9,7 +9,7 @@ const LAYOUT = membershipConfig("lb1 lb2:2", {
   lastManStandingWindowMs: 20_000,
 });
 
-test("sections, as corosync.conf has them", () => {
+test("prints the sections of corosync.conf", () => {
   assert.deepEqual(corosyncText("web", LAYOUT), [
     "totem {",
     "    cluster_name: web",
@@ -40,7 +40,7 @@ test("sections, as corosync.conf has them", () => {
   ]);
 });
 
-test("a witness is a device of the model net", () => {
+test("prints a witness as a quorum device of model net", () => {
   const tieBreaker = { kind: "highest" } as const;
   const witness = { address: "198.18.0.9", port: 5403, algorithm: "lms", tieBreaker } as const;
   const text = corosyncText("web", membershipConfig("lb1 lb2 lb3", { witness }));
@@ -59,7 +59,7 @@ test("a witness is a device of the model net", () => {
   ]);
 });
 
-test("one value by its path", () => {
+test("looks up a value by its path", () => {
   const values = corosyncValues("web", LAYOUT);
   assert.equal(values.get("nodelist.node.1.quorum_votes"), "2");
   assert.equal(values.get("quorum.two_node"), "0");

@@ -16,11 +16,11 @@ function read(text: string, context = CONTEXT): Configuration {
 
 function problems(text: string): string[] {
   const result = parseCrmText(text, "c.crm", CONTEXT);
-  assert.ok(result.kind === "problems", "this should have been refused");
+  assert.ok(result.kind === "problems", "expected parse errors");
   return result.problems.map(formatProblem);
 }
 
-/** As in the example of three load balancers, of what is supported. */
+/** A cluster of three load balancers, as `crm configure show` prints it. */
 const SHOWN = `node 1: lb1 \\
 	attributes rack=r1
 node 2: lb2
@@ -57,14 +57,14 @@ rsc_defaults rsc-options: \\
 	resource-stickiness=10
 `;
 
-describe("crm lines", () => {
-  it("print in the form and order of crm configure show", () => {
+describe("crm syntax", () => {
+  it("prints in the format and order of crm configure show", () => {
     const whole = read(SHOWN.replace("******", "secret"));
     assert.equal(printCrmText(whole, CONTEXT.nodeIds), SHOWN);
     assert.equal(printCrmText(whole, CONTEXT.nodeIds, { secrets: true }), SHOWN.replace('"******"', "secret"));
   });
 
-  it("print a selection", () => {
+  it("prints selected objects", () => {
     const whole = read(SHOWN.replace("******", "secret"));
     const chosen = printCrmText(whole, CONTEXT.nodeIds, { ids: ["lb2", "cl-api", "rsc-options"] });
     assert.equal(
@@ -73,7 +73,7 @@ describe("crm lines", () => {
     );
   });
 
-  it("read as people type them: no keyword, short agents, aliases, comments, quotes", () => {
+  it("accepts omitted keywords, short agent names, aliases, comments and quotes", () => {
     const whole = read(
       `# two things
 resource a Dummy state='it is' op monitor interval=10 op_params OCF_CHECK_LEVEL=10 description="not the text"
@@ -129,7 +129,7 @@ property $id="x"
     );
   });
 
-  it("give each node the levels of a topology without targets", () => {
+  it("applies a fencing topology without targets to every node", () => {
     const whole = read("primitive f stonith:fence_x\nprimitive g stonith:fence_x\nfencing_topology f,g f");
     assert.deepEqual(
       whole.fencingTopology.map(({ target, index, devices }) => `${target} ${index} ${devices}`),
@@ -137,13 +137,13 @@ property $id="x"
     );
   });
 
-  describe("laid over a configuration", () => {
+  describe("merged into a configuration", () => {
     const base = read(
       "primitive a X p=1\nprimitive b X\nprimitive c X\ngroup g b c\nlocation l a 5: lb1\nproperty cluster-name=x",
     );
     const over = (text: string) => read(text, { ...CONTEXT, base, merge: () => assert.fail() } as typeof CONTEXT);
 
-    it("change what they name and leave the rest, in its order", () => {
+    it("replaces the named objects and keeps the others in order", () => {
       const whole = over("primitive b Y\nlocation l a 7: lb2\nprimitive d X\nproperty stonith-enabled=no");
       assert.deepEqual(
         whole.resources.map(({ id }) => id),
@@ -156,7 +156,7 @@ property $id="x"
       assert.deepEqual(whole.properties, { "cluster-name": "x", "stonith-enabled": "no" });
     });
 
-    it("use its resources in groups and clones, and lose none", () => {
+    it("can use existing resources in groups and clones, and keeps former members", () => {
       const whole = over("group g b\nclone cl a");
       assert.deepEqual(
         whole.resources.map(({ id }) => id),
@@ -164,14 +164,14 @@ property $id="x"
       );
     });
 
-    it("cannot put a resource in two places", () => {
+    it("rejects a resource in two groups", () => {
       const result = parseCrmText("group h b", "f", { ...CONTEXT, base, merge: (read) => read });
       assert.ok(result.kind === "problems");
       assert.deepEqual(result.problems.map(formatProblem), ["f:1:9: b is in g already, and cannot be in h, too"]);
     });
   });
 
-  it("report mistakes of the text and of the meaning together, in the order of the text", () => {
+  it("reports syntax and validation errors together, sorted by position", () => {
     assert.deepEqual(
       problems(`primtive a X
 primitive vip IPaddr2 parms ip=1 \\
@@ -201,28 +201,28 @@ property stonth-enabled=true
   const A = "primitive a X\nprimitive b X\nprimitive z X\n";
   for (const [what, text, expected] of [
     ["a file without any statement", "# nothing\n\n", /1:1: the file is empty/],
-    ["a quote that does not end", 'primitive a X p="one\nprimitive b X', /1:17: this " is not closed on its line/],
-    ["two of one id", "primitive a X\nprimitive a Y", /2:11: "a" is already defined in line 1/],
-    ["a resource and a constraint of one id", `${A}location a a 1: lb1`, /4:10: "a" is already defined in line 1/],
-    ["a class that is not run", "primitive a nagios:http", /1:13: agents of class nagios are not supported yet/],
-    ["a resource without agent", "primitive a", /1:1: primitive: an agent is missing/],
-    ["a parameter twice", "primitive a X p=1 p=2", /1:19: p is set twice/],
-    ["references", "primitive a X $id-ref=b", /1:15: "\$id-ref=b": nothing is called so/],
-    ["templates that there are not", "primitive a @t", /1:13: unknown template "t"/],
-    ["a template of a template", "rsc_template t X\nrsc_template u @t", /2:14: a template cannot be of another/],
+    ["an unterminated quote", 'primitive a X p="one\nprimitive b X', /1:17: this " is not closed on its line/],
+    ["a duplicate id", "primitive a X\nprimitive a Y", /2:11: "a" is already defined in line 1/],
     [
-      "utilization that is no number",
-      "primitive a X utilization cpu=x",
-      /1:27: cpu is "x", but must be a whole number/,
+      "a resource and a constraint with the same id",
+      `${A}location a a 1: lb1`,
+      /4:10: "a" is already defined in line 1/,
     ],
-    ["an op without name", "primitive a X op interval=1", /1:15: op: the name of an operation is missing/],
-    ["a broken interval", "primitive a X op monitor interval=soon", /1:26: interval is "soon"/],
+    ["an unsupported agent class", "primitive a nagios:http", /1:13: agents of class nagios are not supported yet/],
+    ["a resource without an agent", "primitive a", /1:1: primitive: an agent is missing/],
+    ["a duplicate parameter", "primitive a X p=1 p=2", /1:19: p is set twice/],
+    ["an undefined reference", "primitive a X $id-ref=b", /1:15: "\$id-ref=b": nothing is called so/],
+    ["an unknown template", "primitive a @t", /1:13: unknown template "t"/],
+    ["a template of a template", "rsc_template t X\nrsc_template u @t", /2:14: a template cannot be of another/],
+    ["non-numeric utilization", "primitive a X utilization cpu=x", /1:27: cpu is "x", but must be a whole number/],
+    ["an op without a name", "primitive a X op interval=1", /1:15: op: the name of an operation is missing/],
+    ["an invalid interval", "primitive a X op monitor interval=soon", /1:26: interval is "soon"/],
     ["a group in a group", `${A}group g a\ngroup h g b`, /5:9: g is a group: a group holds primitives only/],
     ["a clone of a clone", `${A}clone c a\nclone d c`, /5:9: c is a clone: a clone holds/],
-    ["a group of itself", "group g g", /1:9: g is a group/],
+    ["a group that contains itself", "group g g", /1:9: g is a group/],
     ["guest nodes", "primitive a X meta remote-node=far", /1:\d+: remote-node is not supported yet/],
     ["a set in a set", `${A}colocation c inf: ( a ( b ) ) z`, /4:23: sets cannot be in sets/],
-    ["a set that does not end", `${A}colocation c inf: ( a b`, /4:19: \) is missing/],
+    ["an unterminated set", `${A}colocation c inf: ( a b`, /4:19: \) is missing/],
     [
       "an unknown option of a set",
       `${A}order o { a b sequental=no }`,
@@ -235,22 +235,22 @@ property stonth-enabled=true
     ["a remote node", "primitive far ocf:pacemaker:remote", /1:11: far: remote nodes .* are not supported yet/],
     ["a rule without conditions", `${A}location l a rule -inf:`, /4:19: an expression is missing after -inf:/],
     [
-      "half a rule",
+      "an incomplete rule",
       `${A}location l a rule -inf: #uname eq lb1 and date`,
       /4:43: lt, gt, in or spec is missing after date/,
     ],
     ["an unknown comparison", `${A}location l a rule 1: pingd gtt 5`, /4:28: "gtt" should be a comparison.*mean "gt"/],
     [
-      "and with or",
+      "mixed boolean operators",
       `${A}location l a rule 1: defined x and defined y or defined z`,
       /4:46: and and or cannot be mixed/,
     ],
-    ["a time that is none", `${A}location l a rule 1: date lt soon`, /4:14: end is "soon", but must be a time/],
+    ["an invalid time", `${A}location l a rule 1: date lt soon`, /4:14: end is "soon", but must be a time/],
     ["words after a rule", `${A}location l a rule 1: defined x lb1`, /4:32: "lb1" is too much/],
-    ["an unknown discovery", `${A}location l a resource-discovery=nevr 1: lb1`, /4:14: .*mean "never"/],
+    ["an invalid resource-discovery", `${A}location l a resource-discovery=nevr 1: lb1`, /4:14: .*mean "never"/],
     ["an unknown resource in a set", `${A}order o ( a bb ) z`, /4:13: unknown resource "bb"/],
     ["a bundle", "bundle u podman image=i", /1:1: bundle u: bundles are not supported/],
-    ["a location without node", `${A}location l a 1:`, /4:14: a node is missing after 1:/],
+    ["a location without a node", `${A}location l a 1:`, /4:14: a node is missing after 1:/],
     [
       "an unknown kind of order",
       `${A}order o mandatry: a b`,
@@ -263,7 +263,7 @@ property stonth-enabled=true
       /4:13: unknown option "symetrical".*"symmetrical"/,
     ],
     [
-      "a circle of orders",
+      "an ordering cycle",
       `${A}order o1 a b\norder o2 b z\norder o3 z a`,
       /6:7: these orders lead in a circle: a -> b -> z -> a/,
     ],
@@ -271,13 +271,13 @@ property stonth-enabled=true
     ["a wrong node id", "node 2: lb1", /1:6: node lb1 has the id 1, not 2/],
     ["an unknown node", "node lb7", /1:6: unknown node "lb7".*mean "lb1"/],
     ["a ticket without a colon", "rsc_ticket t T a", /1:14: "T" should be a ticket: TICKET:/],
-    ["a pattern that is none", "fencing_topology pattern:[: f", /1:18: .*is not a valid regular expression/],
+    ["an invalid pattern", "fencing_topology pattern:[: f", /1:18: .*is not a valid regular expression/],
     ["an obscured password", "primitive f stonith:fence_x params passwd=******", /1:36: passwd is obscured/],
   ] as const) {
-    it(`refuse ${what}, and say where`, () => assert.match(problems(text).join("\n"), expected));
+    it(`rejects ${what}`, () => assert.match(problems(text).join("\n"), expected));
   }
 
-  it("say everything that a configuration holds", () => {
+  it("round-trips rules, attribute sets, resource sets, templates, tags and tickets", () => {
     const text = `node 1: lb1 \\
 	attributes $id=day 5: rule date spec hours=9-16 rack=r1 \\
 	attributes 0: rack=r2 \\
@@ -325,7 +325,7 @@ op_defaults op-options: \\
     assert.deepEqual(l1.rules[0]?.scoreAttribute, "pingd");
   });
 
-  it("keep the ids that they do not show, of what they leave as it is", () => {
+  it("keeps the unprinted ids of unchanged rules", () => {
     const base = read(`${A}location l a rule 1: defined x\nlocation m a rule 1: defined x`);
     const named = (id: string, operation: "defined" | "not_defined") => ({
       kind: "location-rule" as const,
@@ -351,7 +351,7 @@ op_defaults op-options: \\
     assert.deepEqual([m.rules[0]?.score, m.rules[0]?.id], [2, ""]);
   });
 
-  it("read what they print as the same configuration, with the one in force for order and passwords", () => {
+  it("round-trips any configuration, taking order and passwords from the current one", () => {
     fc.assert(
       fc.property(configuration, (whole) => {
         const printed = printCrmText(whole, NODE_IDS);
@@ -363,7 +363,7 @@ op_defaults op-options: \\
     );
   });
 
-  it("read what they print without any other knowledge, in the printed order", () => {
+  it("round-trips any configuration without a current one, apart from the order", () => {
     fc.assert(
       fc.property(configuration, (whole) => {
         const printed = printCrmText(whole, NODE_IDS, { secrets: true });
@@ -378,7 +378,7 @@ op_defaults op-options: \\
     );
   });
 
-  it("answer any text with a configuration or with problems that have a place", () => {
+  it("never throws, and gives every error a position", () => {
     const anything = fc.oneof(
       fc.string({ unit: "binary" }),
       mutated(fc.constant(SHOWN)),
@@ -397,7 +397,7 @@ op_defaults op-options: \\
     );
   });
 
-  it("takes what has a name for what it says, and keeps the name of a value", () => {
+  it("expands references and stores named values", () => {
     const first = read("primitive a Dummy params $here:state=/run/a fake=1\nprimitive b Dummy params @here fake=2\n");
     assert.equal(
       printCrmText(first),
@@ -418,7 +418,7 @@ primitive b Dummy \\
     assert.match(problems("primitive a Dummy params @none")[0] ?? "", /"@none": nothing is called so/);
   });
 
-  it("repeats the operations of another resource of the same text", () => {
+  it("expands a reference to the operations of another resource", () => {
     const text = "primitive a Dummy operations $id=ops op monitor interval=9s meta priority=1\n";
     const shown = printCrmText(read(`${text}primitive b Dummy operations $id-ref=ops\n`), {}, { ids: ["b"] });
     assert.equal(shown, "primitive b Dummy \\\n\top monitor interval=9s\n");

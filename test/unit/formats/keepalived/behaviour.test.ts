@@ -4,7 +4,7 @@ import { describe, test } from "node:test";
 import { holders } from "./holders.js";
 import { imported } from "./imported.js";
 
-describe("what keeps an address from coming back", () => {
+describe("failback", () => {
   const instance = (lines: string, check = "") => `
     vrrp_script chk { script "killall -0 haproxy"
       ${check}
@@ -22,14 +22,14 @@ describe("what keeps an address from coming back", () => {
       { node: "lb2", file: "2.conf", text: instance(second, check) },
     ]).configuration;
 
-  test("preempt_delay: only for a while", () => {
+  test("preempt_delay postpones failback", () => {
     const delayed = pair("priority 100\npreempt_delay 60", "priority 90\npreempt_delay 60");
     const steps = ["crash lb1", "boot lb1", "attribute lb1 back-for-60s 1"];
     assert.equal(holders(delayed, "VI", ...steps), "lb1 lb2 lb2 lb1");
     assert.equal(holders(delayed, "VI", "attribute lb2 back-for-60s 1"), "lb1 lb1");
   });
 
-  test("nopreempt on all: a weight moves nothing, a check without one does", () => {
+  test("with nopreempt on all nodes, only a check without a weight moves the address", () => {
     const dies = ["kill-resource haproxy on lb1", "crm resource cleanup haproxy"];
     const keeping = (check: string) => pair("priority 100\nnopreempt", "priority 90\nnopreempt", check);
     assert.equal(holders(keeping("weight -20"), "VI", ...dies), "lb1 lb1 lb1");

@@ -1,9 +1,9 @@
 /**
- * The keepalived.conf files of real clusters, out of the articles in which their users wrote them down. The articles are not part of this
- * project: they are looked for beside the checkout, or in CLASSIC_SETUPS.
+ * Extracts real keepalived.conf files from published articles. The articles are not part of this project: set
+ * CLASSIC_SETUPS to their directory.
  *
- * Some pages have lost their line breaks. They are put back where a keyword or a brace begins; everything else stays as it is, comments and
- * mistakes, too.
+ * Some pages have lost their line breaks, which are restored before keywords and braces. Everything else is unchanged,
+ * including comments and errors.
  */
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
@@ -15,11 +15,11 @@ export const noArticles = existsSync(ARTICLES) ? false : `${ARTICLES} is not the
 
 export interface ClassicSetup {
   readonly files: readonly MachineFile[];
-  /** By the path that the configuration names. */
+  /** Script contents by path. */
   readonly scripts: Readonly<Record<string, string>>;
 }
 
-/** HTTP, active and backup without failback, and a script that gives the proxy a second chance. */
+/** An HTTP proxy without failback, with a check script that restarts the proxy once. */
 export function haproxyWithoutFailback(): ClassicSetup {
   const article = read("000_9498c85bebec1f67.txt");
   const [active = "", backup = ""] = blocksAfter(article, /^# cat (?:\/etc\/keepalived\/)?keepalived\.conf$/);
@@ -27,7 +27,7 @@ export function haproxyWithoutFailback(): ClassicSetup {
   return { files: pair(active, backup), scripts: { "/etc/keepalived/check_haproxy.sh": check } };
 }
 
-/** Before MySQL; HAProxy runs only where the address is. */
+/** A MySQL proxy. HAProxy runs only on the node that holds the address. */
 export function mysqlProxy(): ClassicSetup {
   const article = read("001_4e09ad8710065734.txt");
   const shown = (what: string) =>
@@ -39,14 +39,14 @@ export function mysqlProxy(): ClassicSetup {
   return { files: pair(withLines(active, "  +"), withLines(backup, "  +")), scripts: Object.fromEntries(scripts) };
 }
 
-/** nginx, with weights, a file for maintenance, and mails. */
+/** nginx with weighted checks, a maintenance file and e-mail notifications. */
 export function nginxWithWeights(): ClassicSetup {
   const article = read("002_15b3d38fa7bfbeb1.txt");
   const [active = "", backup = ""] = article.split("\n").filter((line) => line.startsWith("! Configuration File"));
   return { files: pair(withLines(active, " +"), withLines(backup, " +")), scripts: {} };
 }
 
-/** The tutorial: one instance, then a second one, then a delay. */
+/** A tutorial with one instance, and snippets that add a second instance and a delay. */
 export function severalInstances(): ClassicSetup & { readonly second: string; readonly delay: string } {
   const article = read("004_c719a5d880f9ffee.txt");
   const between = (from: string, to: string) => article.split(`${from}\n`)[1]?.split(`\n${to}`)[0] ?? "";
@@ -71,7 +71,7 @@ function pair(active: string, backup: string): readonly MachineFile[] {
   ];
 }
 
-/** What a terminal showed after each such command, until the next one or until somebody speaks Chinese again. */
+/** The output of each matching command, up to the next command or the next line of the article's Chinese prose. */
 function blocksAfter(article: string, command: RegExp): readonly string[] {
   const lines = article.split("\n");
   return lines.flatMap((line, index) => {
@@ -116,7 +116,7 @@ const KEYWORDS = [
   ],
 ].join("|");
 
-/** `gap`: what is left of a line break, as a pattern. */
+/** `gap` is a pattern for the whitespace that replaced each line break. */
 function withLines(text: string, gap: string): string {
   return text
     .replace(/\{ /g, "{\n")

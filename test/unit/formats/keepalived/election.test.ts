@@ -1,4 +1,4 @@
-/** The scores of an election lead to the same node as the priorities of VRRP. */
+/** The translated scores select the same node as VRRP's priorities. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -6,7 +6,7 @@ import { type Candidate, elect } from "../../../../src/formats/keepalived/electi
 
 const CHECKS = ["a", "b"] as const;
 
-/** keepalived.conf(5): a positive weight is added while the check is well, a negative one while it is not. */
+/** keepalived.conf(5): a positive weight applies while the check passes, and a negative one while it fails. */
 function inVrrp({ priority, weights }: Candidate, well: ReadonlySet<string>): number {
   return [...weights].reduce((sum, [name, weight]) => sum + (weight > 0 === well.has(name) ? weight : 0), priority);
 }
@@ -14,7 +14,7 @@ function inVrrp({ priority, weights }: Candidate, well: ReadonlySet<string>): nu
 const candidates = fc
   .tuple(fc.tuple(fc.integer({ min: 1, max: 60 }), fc.integer({ min: 1, max: 60 })), fc.integer({ min: 2, max: 3 }))
   .chain(([sizes, count]) => {
-    // each machine may have its own sign, as some articles have it
+    // Real configurations sometimes use a different sign on each node.
     const weights = fc.tuple(...sizes.map((size) => fc.constantFrom(size, -size)));
     const machine = fc.record({ priority: fc.integer({ min: 122, max: 132 }), weights });
     return fc.array(machine, { minLength: count, maxLength: count });
@@ -27,7 +27,7 @@ const candidates = fc
   );
 const wellOnEach = fc.array(fc.subarray([...CHECKS]), { minLength: 3, maxLength: 3 });
 
-test("whatever is well where, the same machine is ahead by as much", () => {
+test("score differences equal priority differences for any combination of check results", () => {
   fc.assert(
     fc.property(candidates, wellOnEach, (machines, well) => {
       const { locations, checks } = elect(machines);
@@ -41,7 +41,7 @@ test("whatever is well where, the same machine is ahead by as much", () => {
   );
 });
 
-test("what cannot move the address by itself is named", () => {
+test("detects checks whose failure cannot move the address", () => {
   const machine = (node: string, priority: number, weight: number, nopreempt = false): Candidate => {
     return { node, priority, nopreempt, returnsLater: false, weights: new Map([["a", weight]]) };
   };

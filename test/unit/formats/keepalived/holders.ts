@@ -2,7 +2,7 @@ import type { Configuration } from "../../../../src/core/cib/configuration.js";
 import { productionCore } from "../../../../src/sim/host.js";
 import { playScenario } from "../../../../src/sim/scenario-run.js";
 
-/** The holder of that resource at the start, and after each of these steps of a story (src/sim/verbs.ts). */
+/** Simulates the steps, given in scenario syntax. Returns the resource's node at the start and after each step. */
 export function holders(configuration: Configuration, resource: string, ...steps: readonly string[]): string {
   const moments = ["config\n  the imported one\nrun until=idle", ...steps.map((step) => `${step}\nrun for=25s`)];
   const story = [

@@ -1,4 +1,4 @@
-/** An import whose files are all given. */
+/** Runs a keepalived import on in-memory files. */
 import {
   type ImportedCluster,
   importKeepalived,
@@ -6,9 +6,9 @@ import {
 } from "../../../../src/formats/keepalived/translation.js";
 
 export interface Given {
-  /** By the path that the configuration names. */
+  /** Script contents by path. */
   readonly scripts?: Readonly<Record<string, string>>;
-  /** By the pattern that an include names. */
+  /** File contents by include pattern. */
   readonly included?: Readonly<Record<string, string>>;
 }
 

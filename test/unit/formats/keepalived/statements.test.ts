@@ -1,10 +1,10 @@
-/** The text of keepalived.conf: what people write, and what they write by mistake. */
+/** The syntax of keepalived.conf. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { readStatements, type Statement } from "../../../../src/formats/keepalived/statements.js";
 
 interface Read {
-  /** As in `a 1 { b c }`. */
+  /** The statements on one line, such as `a 1 { b c }`. */
   readonly text: string;
   readonly complaints: readonly string[];
 }
@@ -28,10 +28,10 @@ function written(statements: readonly Statement[]): string {
     .join("; ");
 }
 
-describe("keepalived.conf is read", () => {
+describe("keepalived.conf syntax", () => {
   const plain = "vrrp_instance VI { state MASTER; virtual_ipaddress { 198.18.0.100 dev eth0 } }";
 
-  test("however its blanks, braces and comments stand", () => {
+  test("accepts any placement of whitespace, braces and comments", () => {
     for (const text of [
       "vrrp_instance VI {\n state MASTER\n virtual_ipaddress {\n 198.18.0.100 dev eth0\n }\n}",
       "vrrp_instance VI{\r\n\tstate  MASTER # 初始状态 }\r\n virtual_ipaddress { 198.18.0.100 dev eth0 } }",
@@ -41,20 +41,20 @@ describe("keepalived.conf is read", () => {
     }
   });
 
-  test("with quotes, in which everything is itself", () => {
+  test("keeps special characters inside quotes", () => {
     const script = read(`script "killall -0 haproxy || [ ! -e '/a b' ] # {" x'y z'\\ w`);
     assert.deepEqual(script, { text: "script killall -0 haproxy || [ ! -e '/a b' ] # { xy z w", complaints: [] });
   });
 
-  test("for one machine of several, and with parameters", () => {
+  test("evaluates node conditions and parameters", () => {
     const text =
-      // biome-ignore lint/suspicious/noTemplateCurlyInString: of keepalived
+      // biome-ignore lint/suspicious/noTemplateCurlyInString: keepalived parameter syntax
       "$PRIO=100\n@lb2 $PRIO=90\npriority ${PRIO}\n@^lb1 state BACKUP\n@lb1 state MASTER\nrouter_id $NO $_INSTANCE";
     assert.equal(read(text).text, "priority 100; state MASTER; router_id $NO lb1");
     assert.equal(read(text, {}, "lb2").text, "priority 90; state BACKUP; router_id $NO lb2");
   });
 
-  test("with all that it includes, where it is included", () => {
+  test("expands nested includes in place", () => {
     const files = { "a.conf": "state MASTER\ninclude b.conf", "b.conf": "priority 5" };
     assert.equal(
       read("vrrp_instance VI {\ninclude a.conf\n}\ninclude none/*.conf", files).text,
@@ -63,24 +63,24 @@ describe("keepalived.conf is read", () => {
   });
 });
 
-describe("what is wrong is said with its place, and the rest is read", () => {
+describe("syntax errors", () => {
   const cases: readonly (readonly [what: string, text: string, complaint: string])[] = [
-    ["a brace too few", "a {\n  b {\n}\n", "k.conf:1:1: the block of a is never closed: a } is missing"],
-    ["a brace too many", "a {\n} }", "k.conf:2:3: this } closes nothing: no block is open"],
+    ["a missing closing brace", "a {\n  b {\n}\n", "k.conf:1:1: the block of a is never closed: a } is missing"],
+    ["an extra closing brace", "a {\n} }", "k.conf:2:3: this } closes nothing: no block is open"],
     [
-      "a block of nothing",
+      "a block without a keyword",
       "{\na 1\n}",
       "k.conf:1:1: this { opens the block of nothing: a keyword belongs in front of it",
     ],
-    ["a quote without an end", 'script "a b\nc', "k.conf:1:8: a quoted text begins here and does not end in this line"],
-    ["an include of nothing", "\n include x.conf", "k.conf:2:2: include x.conf: there is no such file to read"],
+    ["an unterminated quote", 'script "a b\nc', "k.conf:1:8: a quoted text begins here and does not end in this line"],
+    ["a missing include file", "\n include x.conf", "k.conf:2:2: include x.conf: there is no such file to read"],
     [
       "a sequence",
       "~SEQ(A, 1, 3) x",
       'k.conf:1:1: "~SEQ(A," writes several lines at once: write them out, they are not read',
     ],
     [
-      "lines in a parameter",
+      "a multi-line parameter",
       "$A= \\\nb 1 \\\nc",
       'k.conf:1:1: "$A=" writes several lines at once: write them out, they are not read',
     ],
@@ -89,13 +89,13 @@ describe("what is wrong is said with its place, and the rest is read", () => {
     test(what, () => assert.deepEqual(read(text).complaints, [complaint]));
   }
 
-  test("files that include each other in a circle", () => {
+  test("an include cycle", () => {
     const files = { "a.conf": "a 1\ninclude b.conf", "b.conf": "b 1\ninclude a.conf" };
     const message = "b.conf:2:1: files include each other in a circle: a.conf -> b.conf -> a.conf";
     assert.deepEqual(read("include a.conf\nc 1", files), { text: "a 1; b 1; c 1", complaints: [message] });
   });
 
-  test("a few files that would unfold into millions of lines", () => {
+  test("includes that would expand to millions of lines", () => {
     const names = Array.from({ length: 30 }, (_, index) => `f${index}`);
     const files = Object.fromEntries(names.map((name, index) => [name, `include f${index + 1}\n`.repeat(2)]));
     assert.match(read("include f0", { ...files, f30: "a\n" }).complaints.join(), /more than 100000 lines/);

@@ -1,4 +1,4 @@
-/** What an import makes of keepalived.conf, line by line; and that whatever it is given, it makes something that a cluster takes. */
+/** Translation of keepalived.conf to a cluster configuration. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
@@ -9,7 +9,7 @@ import type { ImportedCluster } from "../../../../src/formats/keepalived/transla
 import { mutated } from "../arbitrary-configuration.js";
 import { type Given, imported } from "./imported.js";
 
-/** With at least one of everything that becomes something. */
+/** Uses every feature that the import translates. */
 const WHOLE = `global_defs {
   notification_email {
     ops@example.com
@@ -90,12 +90,12 @@ function printed({ configuration, sources }: ImportedCluster): string {
   return printWithSources(configuration, (path) => sources.find(path));
 }
 
-describe("the text that an import makes", () => {
+describe("the imported configuration", () => {
   const whole = onTwo(WHOLE, WHOLE.replace("priority 100", "priority 90"));
 
-  test("names for each line the one that it comes from", () => {
+  test("names the source of each line", () => {
     const lines = printed(whole).trimEnd().split("\n");
-    // headings, and what begins an item of a list
+    // Only section headings and list dashes have no source.
     const plain = lines.filter((line) => !line.includes("  # ")).map((line) => line.trim());
     assert.deepEqual(
       [...new Set(plain)],
@@ -111,13 +111,13 @@ describe("the text that an import makes", () => {
     }
   });
 
-  test("says what is lost, and what serves instead", () => {
+  test("reports unsupported settings with an alternative", () => {
     assert.deepEqual(said(whole, "lost", "mistake", "unknown"), [
       "1/keepalived.conf:32:5: blackhole 198.18.8.0/24: ocf:heartbeat:Route makes no route with `blackhole`: let a resource of its own make it, such as ocf:quorate:process",
     ]);
   });
 
-  test("is a configuration that a cluster takes, whatever people and accidents do to the files", () => {
+  test("is valid even if the input is corrupted", () => {
     const scripts = { "/srv/notify.sh": "#!/bin/sh\nkillall keepalived" };
     fc.assert(
       fc.property(mutated(fc.constant(WHOLE)), (text) => {
@@ -134,11 +134,11 @@ describe("the text that an import makes", () => {
   });
 });
 
-describe("one file alone", () => {
+describe("a single file", () => {
   const instance = (lines: string) => `vrrp_instance VI {\n${lines}\nvirtual_ipaddress { 198.18.0.100 }\n}`;
   const alone = (lines: string) => imported([{ node: "lb1", file: "keepalived.conf", text: instance(lines) }]);
 
-  test("says what is assumed of the others", () => {
+  test("reports the priority assumed for the other nodes", () => {
     const active = alone("state MASTER\npriority 101\nunicast_peer { 198.18.0.12 }");
     assert.deepEqual(said(active, "assumed"), [
       "keepalived.conf:3:1: priority 101: the nodes at 198.18.0.12 want VI a little less: their files would say it (NODE=FILE for each)",
@@ -151,7 +151,7 @@ describe("one file alone", () => {
   });
 });
 
-describe("mistakes in what it says", () => {
+describe("invalid and ineffective settings", () => {
   const cases: readonly (readonly [string, string])[] = [
     [
       "vrrp_instnce VI {\n}",
@@ -187,7 +187,7 @@ describe("mistakes in what it says", () => {
   }
 });
 
-test("scripts that do what the cluster does are not run any more, others are", () => {
+test("drops notify scripts that start a managed service, and keeps other scripts", () => {
   const text = (name: string) => `vrrp_script chk { script "/srv/check.sh" }
 vrrp_instance VI { 
   virtual_ipaddress { 198.18.0.100 }

@@ -10,7 +10,7 @@ function read(text: string) {
   return parsed.config;
 }
 
-test("a new file says what is not as it would be anyway, and reads back", () => {
+test("omits defaults from a new file, which parses back to the same settings", () => {
   const plain = {
     cluster: "web",
     tokenMs: 1000,
@@ -43,7 +43,7 @@ test("a new file says what is not as it would be anyway, and reads back", () => 
   assert.deepEqual({ cluster, tokenMs, port, linkMode, layout: found, watchdog }, special);
 });
 
-test("other nodes in a file that is there leave the rest as it was written", () => {
+test("updating the membership preserves other settings and comments", () => {
   const before = [
     "# ours",
     "cluster: web # not the other one",

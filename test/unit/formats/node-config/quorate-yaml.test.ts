@@ -19,7 +19,7 @@ function config(text: string) {
 
 function problems(text: string): string[] {
   const result = parseQuorateYaml(text, "q.yaml");
-  assert.ok(result.kind === "problems", "this should have been refused");
+  assert.ok(result.kind === "problems", "expected parse errors");
   return result.problems.map(formatProblem);
 }
 
@@ -44,7 +44,7 @@ describe("quorate.yaml", () => {
     });
   });
 
-  it("reads everything that can be set", () => {
+  it("parses the optional settings", () => {
     const all = config(`${GOOD}node: lb2
 key: /k
 token: 1.5s
@@ -60,19 +60,19 @@ log: debug
     assert.deepEqual(all.layout.quorum, { ...DEFAULT_QUORUM, expectedVotes: 3, waitForAll: true });
   });
 
-  it("reads the watchdog, whose timeout the system may tell", () => {
+  it("parses the watchdog, with an optional timeout", () => {
     assert.equal(config(GOOD).watchdog, undefined);
     assert.deepEqual(config(`${GOOD}watchdog: { device: /dev/watchdog }`).watchdog, { device: "/dev/watchdog" });
     const both = config(`${GOOD}watchdog: { device: /dev/watchdog1, timeout: 15s }`).watchdog;
     assert.deepEqual(both, { device: "/dev/watchdog1", timeoutMs: 15_000 });
   });
 
-  it("reads how the machine is reset", () => {
+  it("parses the reboot command", () => {
     assert.equal(config(GOOD).reboot, undefined);
     assert.equal(config(`${GOOD}reboot: systemctl reboot --force --force`).reboot, "systemctl reboot --force --force");
   });
 
-  it("takes up to eight addresses a node, one a link", () => {
+  it("accepts up to eight addresses per node", () => {
     const eight = (host: number) => Array.from({ length: 8 }, (_, link) => `198.18.${link}.${host}`);
     const all = config(`cluster: web
 link_mode: active
@@ -109,7 +109,7 @@ quorum: { auto_tie_breaker: 1, auto_tie_breaker_node: [2, lb1] }
     });
   });
 
-  it("names the nearest key for an unknown one", () => {
+  it("suggests the nearest key for an unknown one", () => {
     assert.deepEqual(problems(`${GOOD}tokne: 1s\n`), [
       'q.yaml:5:1: unknown key "tokne" in quorate.yaml (did you mean "token"?)',
     ]);
@@ -117,7 +117,7 @@ quorum: { auto_tie_breaker: 1, auto_tie_breaker_node: [2, lb1] }
     assert.match(problems("cluster: a\nnodes: [{ nam: a, id: 1, address: ::1 }]").join(), /2:11: .*mean "name"/);
   });
 
-  it("reports everything at once, in the order of the text", () => {
+  it("reports all errors in one run, sorted by position", () => {
     const found = problems(`cluster: 7
 token: 10ms
 port: 70000
@@ -134,7 +134,7 @@ state: here
     );
   });
 
-  it("refuses two nodes with one name, id or address, however the address is spelt", () => {
+  it("rejects duplicate names, ids and addresses, comparing addresses in canonical form", () => {
     const found = problems(`cluster: a
 nodes:
   - { name: a, id: 1, address: "::1" }
@@ -151,13 +151,13 @@ nodes:
 
   for (const [what, text, expected] of [
     ["an empty file", "", /1:1: the file is empty/],
-    ["a comment only", "# nothing\n", /1:1: .*/],
-    ["no mapping", "- a\n- b\n", /1:1: quorate.yaml must be a mapping, but this is a list/],
+    ["a file with only a comment", "# nothing\n", /1:1: .*/],
+    ["a list at the top level", "- a\n- b\n", /1:1: quorate.yaml must be a mapping, but this is a list/],
     ["broken YAML", `${GOOD}quorum: { two_node: true\nport: 1`, /q.yaml:\d+:\d+: /],
-    ["a key twice", `${GOOD}cluster: b\n`, /5:1: "cluster" is already there in line 1/],
+    ["a duplicate key", `${GOOD}cluster: b\n`, /5:1: "cluster" is already there in line 1/],
     ["a tag", "cluster: !secret x\n", /1:10: Unresolved tag/],
     ["two documents", `${GOOD}---\n${GOOD}`, /5:\d: a second document/],
-    ["an alias to nothing", "cluster: *x\n", /1:10: no anchor &x/],
+    ["an undefined alias", "cluster: *x\n", /1:10: no anchor &x/],
     ["no cluster", "nodes: [{ name: a, id: 1, address: ::1 }]", /missing key "cluster" in quorate.yaml/],
     ["no nodes", "cluster: a\n", /missing key "nodes"/],
     ["an empty list of nodes", "cluster: a\nnodes: []\n", /2:8: nodes must not be empty/],
@@ -166,46 +166,50 @@ nodes:
       "cluster: a\nnodes: [{ name: a, address: ::1 }]",
       /2:9: missing key "id" in entry 1 of nodes/,
     ],
-    ["a node that is a word", "cluster: a\nnodes: [a]", /2:9: entry 1 of nodes must be a mapping/],
-    ["a list for a value", `${GOOD}port: [1]`, /5:7: port must be a single value, but this is a list/],
-    ["nothing for a value", `${GOOD}port:\n`, /5:\d+: port must be a single value, but nothing is there/],
-    ["a bare number of seconds", `${GOOD}token: 1000`, /token is "1000", .*without a unit means seconds/],
-    ["another word than a duration", `${GOOD}token: fast`, /5:8: token is "fast"/],
-    ["another word than yes or no", `${GOOD}quorum: { wait_for_all: maybe }`, /5:25: wait_for_all is "maybe"/],
+    ["a node that is not a mapping", "cluster: a\nnodes: [a]", /2:9: entry 1 of nodes must be a mapping/],
+    ["a list instead of a value", `${GOOD}port: [1]`, /5:7: port must be a single value, but this is a list/],
+    ["a missing value", `${GOOD}port:\n`, /5:\d+: port must be a single value, but nothing is there/],
+    ["a token in milliseconds without a unit", `${GOOD}token: 1000`, /token is "1000", .*without a unit means seconds/],
+    ["an invalid duration", `${GOOD}token: fast`, /5:8: token is "fast"/],
+    ["an invalid boolean", `${GOOD}quorum: { wait_for_all: maybe }`, /5:25: wait_for_all is "maybe"/],
     [
       "two_node with one node",
       "cluster: a\nnodes: [{ name: a, id: 1, address: ::1 }]\nquorum: { two_node: 1 }",
       /3:21/,
     ],
-    ["votes below the nodes", `${GOOD}quorum: { expected_votes: 1 }`, /5:27: expected_votes is 1, but the 2 nodes/],
-    ["three votes with two_node", `${GOOD}quorum: { expected_votes: 3, two_node: 1 }`, /5:27: .*must be 2/],
-    ["a list for another option", `${GOOD}quorum: { two_node: [1] }`, /5:21: two_node must be a single value/],
-    ["an option that is left out", `${GOOD}quorum: { allow_downscale: 1 }`, /5:28: allow_downscale is not supported: /],
     [
-      "a tie-breaker that is no node",
+      "expected_votes below the sum of the votes",
+      `${GOOD}quorum: { expected_votes: 1 }`,
+      /5:27: expected_votes is 1, but the 2 nodes/,
+    ],
+    ["three votes with two_node", `${GOOD}quorum: { expected_votes: 3, two_node: 1 }`, /5:27: .*must be 2/],
+    ["a list for a single-valued option", `${GOOD}quorum: { two_node: [1] }`, /5:21: two_node must be a single value/],
+    ["an unsupported option", `${GOOD}quorum: { allow_downscale: 1 }`, /5:28: allow_downscale is not supported: /],
+    [
+      "an unknown tie-breaker node",
       `${GOOD}quorum: { auto_tie_breaker: 1, auto_tie_breaker_node: lb3 }`,
       /5:55: auto_tie_breaker_node is "lb3", which is no node of this cluster \(did you mean "lb1"\?\)/,
     ],
     [
-      "a tie-breaker for nothing",
+      "a tie-breaker node without auto_tie_breaker",
       `${GOOD}quorum: { auto_tie_breaker_node: lowest }`,
       /5:34: auto_tie_breaker_node needs auto_tie_breaker: true/,
     ],
     [
-      "a witness beside auto_tie_breaker",
+      "a witness together with auto_tie_breaker",
       `${GOOD}quorum: { witness: 198.18.0.9, auto_tie_breaker: 1 }`,
       /5:50: auto_tie_breaker cannot be combined with a witness/,
     ],
     ["too many votes", "cluster: a\nnodes: [{ name: a, id: 1, address: ::1, votes: 1001 }]", /2:48: votes is "1001"/],
-    ["an unlisted own node", `${GOOD}node: lb`, /5:7: node is "lb", .*mean "lb1"/],
+    ["an unknown local node", `${GOOD}node: lb`, /5:7: node is "lb", .*mean "lb1"/],
     ["a multicast address", "cluster: a\nnodes: [{ name: a, id: 1, address: 239.1.1.1 }]", /must be a unicast/],
     [
-      "one address more on one node",
+      "different numbers of addresses",
       "cluster: a\nnodes:\n- { name: a, id: 1, address: 198.18.0.1 }\n- { name: b, id: 2, addresses: [198.18.0.2, 198.18.1.2] }",
       /4:32: b has 2 addresses, but a has 1 address: every node needs one address per link/,
     ],
     [
-      "an address that is there twice",
+      "a duplicate address on one node",
       "cluster: a\nnodes:\n- { name: a, id: 1, addresses: [::1, 0::1] }",
       /3:38: address 0::1 is already used on line 3/,
     ],
@@ -231,11 +235,11 @@ nodes:
     ],
     ["a watchdog without a device", `${GOOD}watchdog: { timeout: 5s }`, /5:11: missing key "device" in watchdog/],
     [
-      "a watchdog that is too quick",
+      "a watchdog timeout below one second",
       `${GOOD}watchdog: { device: /dev/watchdog, timeout: 200ms }`,
       /5:45: timeout is "200ms", but must be a duration of at least 1s/,
     ],
-    ["another link mode", `${GOOD}link_mode: activ`, /5:12: link_mode is "activ", .*mean "active"/],
+    ["an unknown link mode", `${GOOD}link_mode: activ`, /5:12: link_mode is "activ", .*mean "active"/],
     ["the key __proto__", `${GOOD}__proto__: 1`, /5:1: unknown key "__proto__"/],
     [
       "a duplicate id beside another error",
@@ -244,10 +248,10 @@ nodes:
     ],
     ["a reserved name", "cluster: constructor\nnodes: [{ name: a, id: 1, address: ::1 }]", /1:10: cluster is/],
   ] as const) {
-    it(`refuses ${what}, and says where`, () => assert.match(problems(text).join("\n"), expected));
+    it(`rejects ${what}`, () => assert.match(problems(text).join("\n"), expected));
   }
 
-  it("is not blown up by aliases", () => {
+  it("limits alias expansion", () => {
     const bomb = ["a: &a [x,x,x,x,x,x,x,x,x]"];
     for (let i = 0; i < 12; i++) {
       const [from, to] = [String.fromCharCode(97 + i), String.fromCharCode(98 + i)];
@@ -257,14 +261,14 @@ nodes:
     assert.match(problems("cluster: &a [*a]").join("\n"), /nested more than 40 levels/);
   });
 
-  it("is not thrown off by deep nesting", () => {
+  it("limits nesting depth", () => {
     for (const piece of ["[", "- ", "{a: ", "? "]) {
       assert.ok(problems(piece.repeat(3000)).length > 0);
       assert.match(problems(piece.repeat(100_000)).join("\n"), /^q.yaml:1:\d+: this is nested too deeply to be read$/);
     }
   });
 
-  it("answers any text with a configuration or with problems that have a place", () => {
+  it("never throws, and gives every error a position", () => {
     const edits = fc.array(fc.tuple(fc.nat(GOOD.length), fc.nat(8), fc.string({ maxLength: 4 })), { maxLength: 4 });
     const mutated = edits.map((list) =>
       list.reduce((text, [at, cut, put]) => text.slice(0, at) + put + text.slice(at + cut), GOOD),

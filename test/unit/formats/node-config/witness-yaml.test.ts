@@ -1,4 +1,4 @@
-/** witness.yaml: what is read, and what is said of everything that is wrong. */
+/** Parsing of valid and invalid witness.yaml files. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
@@ -11,7 +11,7 @@ function problems(...lines: readonly string[]): readonly string[] {
 
 const CLUSTERS = "clusters: [{ name: web, key: /etc/web.key }]";
 
-test("all of it, and what is left out", () => {
+test("parses all settings and applies defaults", () => {
   const text = [
     "listen: 198.18.0.9",
     "port: 6000",

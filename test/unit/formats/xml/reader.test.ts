@@ -1,4 +1,4 @@
-/** A tree, or the first mistake with its place: whatever the text is. */
+/** The XML reader and its round trip with the printer. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -15,12 +15,12 @@ function rootOf(text: string) {
 
 function mistakeOf(text: string, limits?: XmlLimits): string {
   const result = readXml(text, limits && { limits });
-  assert.ok(result.kind === "error", "this should be a mistake");
+  assert.ok(result.kind === "error", "expected a syntax error");
   const { line, column } = new LineTable(text).position(result.offset);
   return `${line}:${column} ${result.message}`;
 }
 
-test("elements, attributes in either quotes, references, comments and instructions", () => {
+test("parses elements, attributes, references, comments and processing instructions", () => {
   const text = `\ufeff<?xml version="1.0"?>\n<!-- <no/> --><a x='1 "&lt;&amp;&gt;&quot;&apos;&#65;&#x42;' ><b/>\n <c y = "z"></c></a>\n<!-- end -->`;
   const root = rootOf(text);
   assert.deepEqual(root.attributes, { x: `1 "<&>"'AB` });
@@ -37,7 +37,7 @@ test("line breaks in a value are spaces, unless they are written as references",
   assert.deepEqual(rootOf('<a x="1\n2\r\n3\t4&#10;5"/>').attributes, { x: "1 2 3 4\n5" });
 });
 
-test("mistakes have a place and say what is due", () => {
+test("reports syntax errors with their position", () => {
   for (const [text, expected] of [
     ["", "1:1 no element: this is no XML document"],
     ["hello", "1:1 text between elements is not allowed"],
@@ -63,14 +63,14 @@ test("mistakes have a place and say what is due", () => {
   }
 });
 
-test("no document types: neither entities that grow nor entities from outside", () => {
+test("rejects document types and CDATA by default", () => {
   const laughs =
     '<?xml version="1.0"?>\n<!DOCTYPE lolz [<!ENTITY lol "lol"><!ENTITY lol2 "&lol;&lol;">]>\n<cib x="&lol2;"/>';
   assert.equal(mistakeOf(laughs), "2:1 a document type is not allowed");
   assert.equal(mistakeOf("<a><![CDATA[x]]></a>"), "1:4 only elements and comments are allowed");
 });
 
-test("length, depth and number are limited", () => {
+test("limits length, depth and element count", () => {
   const limits = { length: 100, elements: 4, depth: 3 };
   assert.equal(mistakeOf("<a>".padEnd(101), limits), "1:1 longer than 100 characters: too large to be read");
   assert.equal(mistakeOf("<a><b><c><d/></c></b></a>", limits), "1:10 elements more than 3 levels deep");
@@ -79,7 +79,7 @@ test("length, depth and number are limited", () => {
   assert.match(mistakeOf(`<${"a".repeat(100_000)}/>`), /a name of more than 200 characters/);
 });
 
-test("any attributes are printed so that they read back alike", () => {
+test("printed attributes parse back unchanged", () => {
   const value = fc.string({ unit: "binary" }).map((text) => text.replace(/\p{Cc}/gu, "\n"));
   fc.assert(
     fc.property(fc.dictionary(fc.stringMatching(/^[a-z_][-a-z0-9_.]{0,8}$/), value), (attributes) => {
@@ -92,7 +92,7 @@ test("any attributes are printed so that they read back alike", () => {
   );
 });
 
-test("any text gives an answer", () => {
+test("never throws", () => {
   const bits = fc.constantFrom(
     "<",
     ">",
