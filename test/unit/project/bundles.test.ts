@@ -127,5 +127,5 @@ test("a bundled module keeps its URL, and stack traces keep function names", (co
   place.bundle();
   const { status, stderr } = place.run("crm_mon", "fail");
   assert.equal(status, 1);
-  assert.match(stderr, /Error: file:\S*\/dist\/src\/cli\/crm-mon\.js\n {4}at \S*crmMon \(\S*\/crm_mon\.cjs:/);
+  assert.match(stderr, /Error: file:\S*\/dist\/src\/cli\/crm-mon\/main\.js\n {4}at \S*crmMon \(\S*\/crm_mon\.cjs:/);
 });
