@@ -1,4 +1,4 @@
-/** Every fence agent on this machine describes itself in a form that we read, and by that the parameters of devices are checked. */
+/** Reads the metadata of every installed fence agent and checks device parameters against it. */
 import assert from "node:assert/strict";
 import { before, describe, it } from "node:test";
 import { checkAgainstAgents } from "../../../src/agents/agent-checks.js";
@@ -9,11 +9,10 @@ import { parseCrmText } from "../../../src/formats/crm/parser.js";
 
 const AGENTS = installedAgents().filter((agent) => agent.class === "stonith" && agent.type !== "fence_lab");
 const skip = AGENTS.length > 10 ? false : "the package fence-agents is not installed";
-/** Half a dozen Python programs at a time. */
 const AT_ONCE = 6;
 const SLOWEST_MS = 60_000;
 
-/** As people write them, in old words and new ones. */
+/** Typical device definitions, with both deprecated and current parameter names. */
 const DEVICES = [
   "fence_ipmilan ip=192.0.2.1 username=admin password=x lanplus=1 pcmk_host_list=lb1 pcmk_delay_base=5s",
   "fence_ipmilan ipaddr=192.0.2.1 login=admin passwd=x lanplus=1 pcmk_host_list=lb1",
@@ -24,7 +23,7 @@ const DEVICES = [
   "fence_sbd devices=/dev/sdb pcmk_delay_max=10s",
 ];
 
-describe("all of fence-agents", { skip }, () => {
+describe("installed fence agents", { skip }, () => {
   const known = new Map<string, MetadataLookup>();
 
   before(async () => {
@@ -36,14 +35,14 @@ describe("all of fence-agents", { skip }, () => {
     await Promise.all(Array.from({ length: AT_ONCE }, work));
   });
 
-  it("describe themselves", () => {
+  it("have readable metadata", () => {
     const problems = [...known].flatMap(([name, knowledge]) => {
       if (knowledge.kind !== "metadata") return `${name}: ${knowledge.kind === "unreadable" ? knowledge.why : "gone"}`;
       const { parameters, actions } = knowledge.metadata;
       if (parameters.length === 0) return `${name}: no parameters`;
       return actions.some((action) => action.name === "metadata") ? [] : `${name}: no actions`;
     });
-    // What an agent's own modules lack on this machine is not for us to mend.
+    // Ignore agents that exit with an error because a Python module is missing.
     const ours = problems.filter((problem) => !/ended with exit status/.test(problem));
     assert.deepEqual(ours, []);
     assert.ok(problems.length < AGENTS.length / 4, problems.join("\n"));
@@ -55,11 +54,11 @@ describe("all of fence-agents", { skip }, () => {
     return checkAgainstAgents(result.configuration, { known, installed: [] }).map(({ message }) => message);
   }
 
-  it("take the parameters that people give them", () => {
+  it("accept typical parameters", () => {
     for (const device of DEVICES) assert.deepEqual(issuesOf(device), [], device);
   });
 
-  it("take no others", () => {
+  it("reject unknown parameters", () => {
     for (const device of DEVICES) assert.match(issuesOf(`${device} adress=1`).join(), /unknown parameter/, device);
   });
 });

@@ -47,8 +47,8 @@ after(() => {
 
 const ocf = (type: string): AgentName => ({ class: "ocf", provider: "test", type });
 
-describe("agents on this machine", () => {
-  it("are found: ours, and those of other providers", () => {
+describe("installed agents", () => {
+  it("are found for every provider", () => {
     assert.ok(isInstalled({ class: "ocf", provider: "quorate", type: "Dummy" }));
     assert.ok(isInstalled({ class: "stonith", type: "fence_lab" }));
     assert.ok(isInstalled(ocf("good")));
@@ -56,14 +56,14 @@ describe("agents on this machine", () => {
     assert.ok(!isInstalled(ocf("nothing")));
   });
 
-  it("are listed without what is no agent", () => {
+  it("are listed without libraries and other files", () => {
     const names = installedAgents().map(formatAgent);
     for (const name of ["ocf:quorate:vip", "ocf:test:good", "stonith:fence_lab"]) assert.ok(names.includes(name), name);
     for (const name of ["ocf:test:notes.txt", "ocf:quorate:lib", "ocf:quorate:fence_lab"])
       assert.ok(!names.includes(name), name);
   });
 
-  it("cannot be reached by a name that leaves their folder", () => {
+  it("cannot be named by a path that escapes their directory", () => {
     assert.equal(agentPath({ class: "ocf", provider: "..", type: "x" }), undefined);
     assert.equal(agentPath({ class: "ocf", provider: "a", type: "../../bin/sh" }), undefined);
     assert.equal(agentPath({ class: "stonith", type: "/bin/sh" }), undefined);
@@ -71,7 +71,7 @@ describe("agents on this machine", () => {
 });
 
 describe("meta-data", () => {
-  it("of every agent of ours can be read", async () => {
+  it("is readable for every bundled agent", async () => {
     for (const agent of installedAgents().filter(
       ({ provider, type }) => provider === "quorate" || type === "fence_lab",
     ))
@@ -83,14 +83,14 @@ describe("meta-data", () => {
     ["fails", /exit status 3/],
     ["floods", /more than 1 MiB/],
   ] as const) {
-    it(`of an agent that ${type} is unreadable, and why is said`, async () => {
+    it(`is unreadable, with a reason, for the agent "${type}"`, async () => {
       const result = await readAgentMetadata(ocf(type));
       assert.ok(result.kind === "unreadable");
       assert.match(result.why, expected);
     });
   }
 
-  it("of an agent that hangs is given up, and nothing of it is left", async (context) => {
+  it("times out for a hanging agent, whose processes are killed", async (context) => {
     const expire = holdTimeout(context, 1500);
     const reading = readAgentMetadata(ocf("hangs"), 1500);
     await lineWritten(join(directory, "pids"));
@@ -102,12 +102,12 @@ describe("meta-data", () => {
     for (const pid of pids) await eventually(`${pid} is gone`, () => !alive(Number(pid)));
   });
 
-  it("of an agent that is not there is not asked for", async () => {
+  it("is not requested from a missing agent", async () => {
     assert.deepEqual(await readAgentMetadata(ocf("nothing")), { kind: "not-installed" });
   });
 });
 
-describe("a configuration and its agents", () => {
+describe("checkAgainstAgents", () => {
   async function found(text: string): Promise<string[]> {
     const result = parseCrmText(text, "f", { nodeIds: { lb1: 1 } });
     assert.ok(result.kind === "ok", JSON.stringify(result));
@@ -115,14 +115,14 @@ describe("a configuration and its agents", () => {
     return issues.map((issue) => `${issue.severity}: ${formatProblem(result.place(issue))}`);
   }
 
-  it("agree", async () => {
+  it("accepts valid parameters", async () => {
     assert.deepEqual(await found("primitive a ocf:test:good ip=1 netmask=2 new=3"), []);
     assert.deepEqual(await found("primitive a ocf:test:good ip=1 old=3 trace_ra=1 trace_dir=/t"), []);
     assert.deepEqual(await found("primitive f stonith:fence_lab switch=/x pcmk_host_list=lb1"), []);
     assert.deepEqual(await lookUpAgents(EMPTY_CONFIGURATION), { known: new Map(), installed: [] });
   });
 
-  it("do not: an unknown parameter, a missing one, each where it is", async () => {
+  it("reports unknown and missing parameters with their positions", async () => {
     assert.deepEqual(await found("primitive p ocf:test:good new=1 \\\n params netmsk=2\ngroup g p"), [
       'error: f:2:9: unknown parameter of ocf:test:good "netmsk" (did you mean "netmask"?)',
       "error: f:1:11: p needs the parameter ip of ocf:test:good",
@@ -133,7 +133,7 @@ describe("a configuration and its agents", () => {
     ]);
   });
 
-  it("do not: two resources that claim one address, however it is written", async () => {
+  it("reports an address used by two resources, in any notation", async () => {
     const text = "primitive a ocf:quorate:vip ip=fd00::1\nprimitive b ocf:quorate:vip ip='198.18.0.1 fd00:0::1'";
     assert.deepEqual(await found(`${text}\nprimitive c ocf:quorate:vip ip=198.18.0.2`), [
       "error: f:1:29: a and b claim one address: fd00::1",
@@ -141,7 +141,7 @@ describe("a configuration and its agents", () => {
     ]);
   });
 
-  it("do not: an agent that is not installed", async () => {
+  it("reports an agent that is not installed", async () => {
     assert.deepEqual(await found("primitive a ocf:test:goood"), [
       'error: f:1:13: unknown agent (not installed on this node) "ocf:test:goood" (did you mean "ocf:test:good"?)',
     ]);
@@ -150,11 +150,11 @@ describe("a configuration and its agents", () => {
     ]);
   });
 
-  it("cannot be compared when the agent does not describe itself: a warning, once", async () => {
+  it("warns once if an agent's metadata is unreadable", async () => {
     assert.deepEqual(await found("primitive a ocf:test:fails x=1\nprimitive b ocf:test:fails y=1"), [
       "warning: f:1:13: parameters of ocf:test:fails cannot be checked: meta-data ended with exit status 3",
     ]);
   });
 
-  it("name agents in full", () => assert.equal(formatAgent(parseAgent("vip") ?? ocf("")), "ocf:heartbeat:vip"));
+  it("uses full agent names", () => assert.equal(formatAgent(parseAgent("vip") ?? ocf("")), "ocf:heartbeat:vip"));
 });

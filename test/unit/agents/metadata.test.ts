@@ -54,7 +54,7 @@ it("reads an agent with a single parameter, and one with none", () => {
   assert.deepEqual([none.metadata.parameters, none.metadata.actions], [[], []]);
 });
 
-it("says why it cannot read what is no meta-data", () => {
+it("reports why invalid metadata is unreadable", () => {
   for (const text of ["", "usage: agent start|stop", "<a/>", "<resource-agent>", "x".repeat(2 ** 20 + 1)]) {
     const result = parseMetadata(text);
     assert.ok(result.kind === "unreadable", text.slice(0, 40));
@@ -62,13 +62,13 @@ it("says why it cannot read what is no meta-data", () => {
   }
 });
 
-it("expands no entities, however they are nested", () => {
+it("does not expand nested entities", () => {
   const bomb = `<!DOCTYPE x [ <!ENTITY a "ha"> <!ENTITY b "&a;&a;&a;"> ]><resource-agent name="&b;"><shortdesc>&b;</shortdesc></resource-agent>`;
   const result = parseMetadata(bomb);
   assert.ok(result.kind === "unreadable" || !JSON.stringify(result.metadata).includes("ha"));
 });
 
-it("answers any text", () => {
+it("never throws on arbitrary input", () => {
   const cut = fc.tuple(fc.nat(VIP.length), fc.nat(20), fc.string({ maxLength: 5 })).map(([at, length, put]) => {
     return VIP.slice(0, at) + put + VIP.slice(at + length);
   });

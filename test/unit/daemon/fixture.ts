@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** Seen from the compiled tests: dist/test/unit/daemon. */
+/** Relative to the compiled file in dist/test/unit/daemon. */
 const FIXTURES = fileURLToPath(new URL("../../../../test/fixtures", import.meta.url));
 
 export function agentFixture(name: string): string {

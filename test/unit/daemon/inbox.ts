@@ -1,4 +1,4 @@
-/** What a callback was given, to be waited for: no test sleeps until something should have happened. */
+/** Queues the values passed to a callback, so that tests can await them instead of sleeping. */
 export class Inbox<T> {
   private readonly items: T[] = [];
   private readonly waiting: ((item: T) => void)[] = [];
@@ -14,7 +14,7 @@ export class Inbox<T> {
     return item !== undefined ? Promise.resolve(item) : new Promise((resolve) => this.waiting.push(resolve));
   }
 
-  /** Takes until one fits, and gives that one. */
+  /** Discards items until one matches, and returns it. */
   async until(fits: (item: T) => boolean): Promise<T> {
     for (;;) {
       const item = await this.take();

@@ -11,7 +11,7 @@ import { temporaryDirectory } from "./temporary-directory.js";
 
 const modeOf = (path: string) => statSync(path).mode & 0o7777;
 
-test("accounts come from NSS, and a failed lookup does not open the socket to everybody", async (context) => {
+test("accounts come from NSS, and a failed lookup does not make the socket public", async (context) => {
   const directory = temporaryDirectory(context);
   const script =
     "case $2 in ldap) echo ldap:x:7000: ;; 7001) echo ann:x:7001:7000 ;; none) exit 2 ;; *) exit 1 ;; esac";

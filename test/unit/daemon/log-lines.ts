@@ -1,4 +1,4 @@
-/** A real logger whose lines can be read by a test. */
+/** A real logger whose lines a test can read. */
 import { Writable } from "node:stream";
 import { createLogger, type Logger } from "../../../src/daemon/log.js";
 import { Inbox } from "./inbox.js";
@@ -6,7 +6,7 @@ import { Inbox } from "./inbox.js";
 export interface LogLine {
   readonly level: string;
   readonly msg: string;
-  readonly [fact: string]: unknown;
+  readonly [field: string]: unknown;
 }
 
 export function logLines(): { logger: Logger; lines: Inbox<LogLine> } {

@@ -1,4 +1,4 @@
-/** The loop around a real node of a cluster of one, in a world that the test plays. */
+/** The loop with a real single-node cluster and a fake effect host. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
@@ -31,13 +31,13 @@ function play(change: Partial<EffectHost> = {}) {
     heartbeat: nothing,
     send: nothing,
     persist: (record) => new Promise((done) => writes.put({ record, done })),
-    runOperation: () => Promise.reject(new Error("no operation is asked for")),
-    runFenceAgent: () => Promise.reject(new Error("no fence agent is asked for")),
+    runOperation: () => Promise.reject(new Error("unexpected operation")),
+    runFenceAgent: () => Promise.reject(new Error("unexpected fence agent run")),
     think: (question) => Promise.resolve(runSchedulerJob(question)),
     reply: nothing,
     keyring: () => undefined,
     updateWitnessKey: async () => false,
-    askWitness: () => Promise.reject(new Error("no witness is asked")),
+    askWitness: () => Promise.reject(new Error("unexpected witness request")),
     layout: () => undefined,
     route: nothing,
     alert: () => undefined,
@@ -56,7 +56,7 @@ function play(change: Partial<EffectHost> = {}) {
   return { loop, world, writes, traces, ends };
 }
 
-test("the node acts on its epoch only after the disk has it, and ends when asked", async () => {
+test("the node installs a view only after its epoch is on disk, and exits on request", async () => {
   const { loop, world, writes, traces, ends } = play();
   loop.run(world);
   const { record, done } = await writes.take();
@@ -70,7 +70,7 @@ test("the node acts on its epoch only after the disk has it, and ends when asked
   assert.equal(await ends.take(), "exit: stopped as asked");
 });
 
-test("a disk that refuses is told to the node, which goes on and asks again", async () => {
+test("a failed write is reported to the node, which retries", async () => {
   const { loop, world, writes, ends } = play();
   loop.run(world);
   (await writes.take()).done("ENOSPC: no space left on device");
@@ -81,7 +81,7 @@ test("a disk that refuses is told to the node, which goes on and asks again", as
   loop.stop();
 });
 
-test("inputs that come before the loop runs wait for it", async () => {
+test("inputs are queued until the loop runs", async () => {
   const { loop, world, writes, traces } = play();
   loop.input({ kind: "shutdown" });
   assert.equal(traces.size, 0);
@@ -91,7 +91,7 @@ test("inputs that come before the loop runs wait for it", async () => {
   loop.stop();
 });
 
-test("a fault while a step is carried out is fatal once, and nothing is done after it", async () => {
+test("an exception during a step is reported once and stops the loop", async () => {
   const broken = () => {
     throw new Error("broken on purpose");
   };

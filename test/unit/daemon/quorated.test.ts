@@ -1,4 +1,4 @@
-/** The whole program as a process: what it refuses, how it starts, remembers, is asked and ends. */
+/** Runs quorated as a process: configuration errors, startup, persistence, requests and shutdown. */
 import assert from "node:assert/strict";
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -15,7 +15,7 @@ import { processStartTime } from "../../../src/daemon/system/process-start-time.
 import { freePort } from "./loopback.js";
 import { temporaryDirectory } from "./temporary-directory.js";
 
-/** Seen from the compiled tests: dist/test/unit/daemon. */
+/** Relative to the compiled file in dist/test/unit/daemon. */
 const PROGRAM = fileURLToPath(new URL("../../../../bin/quorated.js", import.meta.url));
 
 interface Ended {
@@ -56,7 +56,7 @@ async function site(context: TestContext, change: (yaml: string) => string = (ya
   return { directory, config: at("quorate.yaml"), socket: at("run/quorated.sock") };
 }
 
-/** Waits for the line of the log that says that the daemon runs; then its sockets are there. */
+/** Starts a daemon and waits for its startup log line, after which its sockets exist. */
 async function started(context: TestContext, at: Site) {
   const daemon = quorated(context, "--config", at.config);
   await new Promise<void>((resolve, reject) => {
@@ -65,7 +65,7 @@ async function started(context: TestContext, at: Site) {
       log += piece;
       if (log.includes("quorated") && log.includes("starts")) resolve();
     });
-    daemon.child.once("exit", (code) => reject(new Error(`quorated ended with ${code}: ${log}`)));
+    daemon.child.once("exit", (code) => reject(new Error(`quorated exited with ${code}: ${log}`)));
   });
   return daemon;
 }
@@ -75,14 +75,14 @@ async function until(client: ClusterClient, fits: (state: ClusterState) => boole
   throw new Error("the daemon ended the watch");
 }
 
-test("--check says that a configuration is valid, and which node this is", async (context) => {
+test("--check confirms a valid configuration and names the local node", async (context) => {
   const at = await site(context);
   const { code, output } = await quorated(context, "--config", at.config, "--check").ended;
   assert.deepEqual({ code, output }, { code: 0, output: `${at.config}: valid; this machine is lb1\n` });
   assert.equal(existsSync(join(at.directory, "state")), false);
 });
 
-test("what is wrong with a configuration is said with its place", async (context) => {
+test("configuration errors are reported with their position", async (context) => {
   const cases: readonly [(yaml: string) => string, RegExp][] = [
     [(yaml) => yaml.replace("token:", "tokn:"), /quorate.yaml:4:1: unknown key "tokn" .*did you mean "token"/],
     [(yaml) => yaml.replace("node: lb1", "node: lb7"), /quorate.yaml:2:7: /],
@@ -101,7 +101,7 @@ test("what is wrong with a configuration is said with its place", async (context
   }
 });
 
-test("a key that is no key, or that others can read, is refused", async (context) => {
+test("a malformed or world-readable key is refused", async (context) => {
   const key = randomBytes(32).toString("hex");
   const cases: readonly [string, number, RegExp][] = [
     [key, 0o644, /is open to others \(mode 0644\): chmod 600/],
@@ -119,7 +119,7 @@ test("a key that is no key, or that others can read, is refused", async (context
   }
 });
 
-test("a wrong command line and a missing file have codes of their own", async (context) => {
+test("a usage error and a missing file have distinct exit codes", async (context) => {
   const wrong = await quorated(context, "--confg", "x").ended;
   assert.equal(wrong.code, 64);
   assert.match(wrong.output, /Usage: quorated/);
@@ -128,7 +128,7 @@ test("a wrong command line and a missing file have codes of their own", async (c
   assert.match(missing.output, /cannot read \/nowhere\/quorate.yaml/);
 });
 
-test("one node forms a cluster, keeps its configuration over a crash, and stops when asked", async (context) => {
+test("one node forms a cluster, keeps its configuration across a crash, and stops on SIGTERM", async (context) => {
   const at = await site(context);
   const first = await started(context, at);
   const client = await ClusterClient.open({ socket: at.socket });
@@ -151,7 +151,7 @@ test("one node forms a cluster, keeps its configuration over a crash, and stops 
   assert.equal(existsSync(join(at.directory, "state", "lock")), false);
 });
 
-test("a second daemon of the same node ends and names the first", async (context) => {
+test("a second daemon for the same node exits and names the first", async (context) => {
   const at = await site(context);
   const first = await started(context, at);
   const { code, output } = await quorated(context, "--config", at.config).ended;
@@ -162,7 +162,7 @@ test("a second daemon of the same node ends and names the first", async (context
   client.close();
 });
 
-test("an address that is taken, or not this machine's, is refused, and the lock is given back", async (context) => {
+test("startup fails and releases the lock if the address is in use or not local", async (context) => {
   const at = await site(context);
   await started(context, at);
   const other = await site(context, (yaml) =>
@@ -178,7 +178,7 @@ test("an address that is taken, or not this machine's, is refused, and the lock 
   assert.match(absent.output, /not one of this machine's/);
 });
 
-test("a resource starts with the daemon's own environment for it, and moves away before the daemon ends", async (context) => {
+test("a resource receives its secret parameters, and is stopped before the daemon exits", async (context) => {
   const at = await site(context);
   const daemon = await started(context, at);
   const client = await ClusterClient.open({ socket: at.socket });
@@ -201,7 +201,7 @@ test("a resource starts with the daemon's own environment for it, and moves away
   const first = Number(readFileSync(watchFile, "utf8"));
   assert.notEqual(processStartTime(first), undefined);
 
-  // A secret is in no configuration, and the agent has it.
+  // The secret reaches the agent without appearing in the configuration.
   const secret = { resource: "web", name: "command", change: "set", value: "sleep 2000" } as const;
   assert.equal((await client.request({ kind: "change-secret", ...secret, comment: "" })).kind, "done");
   const { revision } = await until(client, (state) => {
@@ -218,7 +218,7 @@ test("a resource starts with the daemon's own environment for it, and moves away
   assert.equal(existsSync(watchFile), false);
 });
 
-test("three daemons form a cluster, one crashes and comes back, one takes leave", async (context) => {
+test("three daemons form a cluster; one crashes and rejoins, and one leaves cleanly", async (context) => {
   const port = await freePort();
   const nodes = [1, 2, 3].map((id) => `  - { name: lb${id}, id: ${id}, address: 127.0.0.${id} }`).join("\n");
   const key = randomBytes(32).toString("hex");
@@ -253,7 +253,7 @@ test("three daemons form a cluster, one crashes and comes back, one takes leave"
   client.close();
 });
 
-test("it survives losing its children, run directory and log while it is out of descriptors", async (context) => {
+test("the daemon survives losing its children, run directory and log while out of file descriptors", async (context) => {
   const at = await site(context);
   const { child } = await started(context, at);
   const setRole = async (role: string, operation: string) => {

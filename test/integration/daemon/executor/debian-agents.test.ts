@@ -10,7 +10,7 @@ const skip = existsSync("/usr/lib/ocf/resource.d/heartbeat/IPaddr2")
   ? false
   : "the package resource-agents is not installed";
 
-test("Debian's agents tell what their shell does, and why they fail is still known", { skip }, async (context) => {
+test("tracing a Debian agent records its shell commands and preserves its exit reason", { skip }, async (context) => {
   const { run, traces } = tracing(context);
   const params = { ip: "no address", passwd: "secret" };
   const plain = await run(IPADDR2, { params, trace: undefined as never });

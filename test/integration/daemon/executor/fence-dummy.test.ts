@@ -16,7 +16,7 @@ function spec(change: Partial<FenceAgentSpec>): FenceAgentSpec {
   return { device: "fence-all", agent: "fence_dummy", action: "status", timeoutMs: 20_000, params: {}, ...change };
 }
 
-test("a node is switched off, and the device says so afterwards", { skip }, async (context) => {
+test("status reports off after a node is powered off", { skip }, async (context) => {
   const file = join(temporaryDirectory(context), "power");
   const params = { type: "file", status_file: file, port: "lb1", plug: "lb1", nodename: "lb1" };
   const on = await runFenceAgent(spec({ action: "on", params }));
@@ -29,7 +29,7 @@ test("a node is switched off, and the device says so afterwards", { skip }, asyn
   assert.deepEqual([status.rc, /OFF/i.test(status.output)], [2, true], status.output);
 });
 
-test("a device is active where it was started, until it is stopped", { skip }, async (context) => {
+test("a fence device is active between start and stop", { skip }, async (context) => {
   const run = temporaryDirectory(context);
   const executor = new Executor(places(run), NO_NEWS);
   context.after(() => executor.close());

@@ -1,4 +1,4 @@
-/** Units as agents: the real executor, a real bus, and a stand-in for systemd on it. */
+/** systemd resources, tested with the real executor, a real D-Bus daemon and a fake systemd. */
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -21,7 +21,7 @@ interface World {
   readonly gone: string[];
   readonly runtimeUnits: string;
   readonly run: (operation: string, type?: string, more?: { timeoutMs?: number; name?: AgentClass }) => Promise<string>;
-  /** Anew, after they ended. */
+  /** Restart the bus or the fake systemd after it has exited. */
   readonly openBus: () => Promise<void>;
   readonly openStandIn: () => Promise<void>;
 }
@@ -85,7 +85,7 @@ function setVariables(context: TestContext, variables: Readonly<Record<string, s
   }
 }
 
-test("a unit is started, looked at and stopped, by its name, its full name, and as an instance", {
+test("starts, monitors and stops a unit given by short name, full name or instance name", {
   skip,
 }, async (context) => {
   const { run } = await world(context, { "web.service": {}, "web@one.service": {}, "web.socket": {} });
@@ -97,13 +97,13 @@ test("a unit is started, looked at and stopped, by its name, its full name, and 
   }
 });
 
-test("class service is a unit where there is no init script of that name", { skip }, async (context) => {
+test("class service uses a unit if no init script has that name", { skip }, async (context) => {
   const { run } = await world(context, { "web.service": {} });
   assert.equal(await run("start", "web", { name: "service" }), "exited 0");
   assert.equal(await run("start", "other", { name: "service" }), "not-run 5: there is no unit other.service");
 });
 
-test("what is not there cannot be started, does not run, and needs no stop", { skip }, async (context) => {
+test("a missing unit is not installed, but stopping it succeeds", { skip }, async (context) => {
   const { run, standIn } = await world(context, {});
   assert.equal(await run("monitor"), "not-run 5: there is no unit web.service");
   assert.equal(await run("start"), "not-run 5: there is no unit web.service");
@@ -114,7 +114,7 @@ test("what is not there cannot be started, does not run, and needs no stop", { s
   assert.deepEqual(standIn.calls, []);
 });
 
-test("a start that fails, or leaves nothing running, has failed, and says how", { skip }, async (context) => {
+test("a start that fails or leaves the unit inactive is an error with a reason", { skip }, async (context) => {
   const { run } = await world(context, {
     "web.service": { start: "fails" },
     "once.service": { start: "runs-nothing" },
@@ -128,7 +128,7 @@ test("a start that fails, or leaves nothing running, has failed, and says how", 
   assert.equal(await run("start", "once"), "exited 1: once.service is inactive after its start");
 });
 
-test("a start beyond its time is over time, monitors wait for it, and a stop takes its place", {
+test("a hanging start times out, monitors wait for it, and a stop replaces it", {
   skip,
 }, async (context) => {
   const { run, standIn } = await world(context, { "web.service": { start: "never-done" } });
@@ -141,38 +141,38 @@ test("a start beyond its time is over time, monitors wait for it, and a stop tak
   assert.equal(standIn.unit("web.service").ActiveState, "inactive");
 
   const started = run("start");
-  await eventually("it is starting", () => standIn.unit("web.service").ActiveState === "activating");
+  await eventually("the unit is activating", () => standIn.unit("web.service").ActiveState === "activating");
   standIn.unit("web.service").startsAtLast();
   assert.equal(await started, "exited 0");
 });
 
-test("a stop that is never done is over time", { skip }, async (context) => {
+test("a hanging stop times out", { skip }, async (context) => {
   const { run } = await world(context, { "web.service": { stop: "never-done" } });
   await run("start");
   freezeClock(context);
   assert.match(await run("stop", "web", { timeoutMs: 900 }), /^timed-out 1: web\.service is still deactivating/);
 });
 
-test("a unit that dies is noticed at once, has not been restarted by systemd, and can be started again", {
+test("a crashed unit is detected immediately, is not restarted by systemd, and can be started again", {
   skip,
 }, async (context) => {
   const { run, standIn, gone } = await world(context, { "web.service": { restarts: true } });
   assert.equal(await run("start"), "exited 0");
   standIn.unit("web.service").kill("SIGKILL");
-  await eventually("its process is missed", () => gone.length === 1);
+  await eventually("the exit is reported", () => gone.length === 1);
   assert.equal(await run("monitor"), "exited 7: web.service is failed (signal)");
   assert.equal(await run("start"), "exited 0");
 });
 
-test("who looks before systemd has heard of the end is not told that the unit runs", { skip }, async (context) => {
+test("a monitor reports a crash that systemd has not noticed yet", { skip }, async (context) => {
   const { run, standIn, gone } = await world(context, { "web.service": { hearsAfterMs: 300 } });
   await run("start");
   standIn.unit("web.service").kill("SIGKILL");
-  await eventually("its process is missed", () => gone.length === 1);
+  await eventually("the exit is reported", () => gone.length === 1);
   assert.equal(await run("monitor"), "exited 7: web.service is failed (signal)");
 });
 
-test("while it runs a drop-in forbids systemd to restart it, read when it is new and gone with the stop", {
+test("start installs and loads the Restart=no drop-in, and stop removes it", {
   skip,
 }, async (context) => {
   const { run, standIn, runtimeUnits } = await world(context, { "web.service": {}, "web.socket": {} });
@@ -188,7 +188,7 @@ test("while it runs a drop-in forbids systemd to restart it, read when it is new
   assert.deepEqual(readdirSync(runtimeUnits), []);
 });
 
-test("one reload does for all units that start together", { skip }, async (context) => {
+test("concurrent starts share reloads", { skip }, async (context) => {
   const types = Array.from({ length: 20 }, (_, index) => `web@${index}`);
   const { run, standIn } = await world(context, Object.fromEntries(types.map((type) => [`${type}.service`, {}])));
   const seen = await Promise.all(types.map((type) => run("start", type)));
@@ -197,13 +197,13 @@ test("one reload does for all units that start together", { skip }, async (conte
   assert.ok(reloads < types.length / 2, `${reloads} reloads`);
 });
 
-test("a bus that is killed in the middle fails the operation, and is found when it is back", {
+test("losing the bus fails running operations, and later ones reconnect", {
   skip,
 }, async (context) => {
   const made = await world(context, { "web.service": { start: "never-done" }, "db.service": {} });
   const { run, bus, openBus, openStandIn } = made;
   const started = run("start");
-  await eventually("it is starting", () => made.standIn.unit("web.service").ActiveState === "activating");
+  await eventually("the unit is activating", () => made.standIn.unit("web.service").ActiveState === "activating");
   await bus.kill();
   for (const result of await Promise.all([started, run("monitor", "db")])) {
     assert.match(result, /^exited 1: (web|db)\.service: systemd cannot be reached over the system bus: /);
@@ -213,7 +213,7 @@ test("a bus that is killed in the middle fails the operation, and is found when 
   assert.equal(await run("start", "db"), "exited 0");
 });
 
-test("a bus, or a systemd, that is back within a moment is waited for", { skip }, async (context) => {
+test("an operation survives a quick restart of the bus or of systemd", { skip }, async (context) => {
   const made = await world(context, { "web.service": {} });
   const { run, bus, openBus, openStandIn } = made;
   await run("monitor");
@@ -229,7 +229,7 @@ test("a bus, or a systemd, that is back within a moment is waited for", { skip }
   assert.equal(await lookedAgain, "exited 7");
 });
 
-test("a bus that hangs costs an operation its time and no more", { skip }, async (context) => {
+test("an operation times out if the bus hangs", { skip }, async (context) => {
   const { run, bus } = await world(context, { "web.service": {} });
   await run("start");
   bus.signal("SIGSTOP");
@@ -239,7 +239,7 @@ test("a bus that hangs costs an operation its time and no more", { skip }, async
   assert.equal(await run("monitor"), "exited 0");
 });
 
-test("a bus that takes connections and says nothing is no bus", { skip }, async (context) => {
+test("an operation times out if the bus hangs while connecting", { skip }, async (context) => {
   const { run, bus } = await world(context, { "web.service": {} });
   bus.signal("SIGSTOP");
   assert.match(await run("monitor", "web", { timeoutMs: 300 }), /^timed-out 1: .* does not answer, for 300 ms$/);
@@ -247,13 +247,13 @@ test("a bus that takes connections and says nothing is no bus", { skip }, async 
   assert.equal(await run("monitor"), "exited 7");
 });
 
-test("a bus address that is none fails the operation", { skip }, async (context) => {
+test("an invalid bus address fails the operation", { skip }, async (context) => {
   const { run } = await world(context, { "web.service": {} });
   setVariables(context, { DBUS_SYSTEM_BUS_ADDRESS: "pigeon:loft=1" });
   assert.match(await run("start"), /^exited 1: web\.service: systemd cannot be reached .*pigeon/);
 });
 
-test("where systemd does not run there are no units", async (context) => {
+test("units are not installed if systemd is not running", async (context) => {
   setVariables(context, { QUORATE_SYSTEMD_RUN: join(temporaryDirectory(context), "none") });
   const executor = new Executor(places(temporaryDirectory(context)), {
     ...NO_NEWS,
@@ -272,7 +272,7 @@ test("where systemd does not run there are no units", async (context) => {
   assert.equal((await executor.runOperation({ ...spec, operation: "stop" })).rc, 0);
 });
 
-test("a unit takes no parameters, and is called what its description says", { skip }, async (context) => {
+test("a unit's metadata has its description and no parameters", { skip }, async (context) => {
   const made = await world(context, { "web.service": {} });
   const knowledge = await readAgentMetadata({ class: "systemd", type: "web" });
   assert.ok(knowledge.kind === "metadata");

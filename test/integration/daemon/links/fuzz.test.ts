@@ -2,6 +2,6 @@
 import { test } from "node:test";
 import { fuzz } from "../../../fuzz/run.js";
 
-test("a hundred thousand datagrams and frames, most of them bent, deliver exactly what is authentic and fresh", async () => {
+test("of 100,000 mostly corrupted datagrams and frames, exactly the authentic and fresh ones are delivered", async () => {
   await fuzz(100_000, 20_251_121);
 });

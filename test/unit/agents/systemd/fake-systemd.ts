@@ -1,7 +1,9 @@
 /**
- * What our units need of systemd, on a bus of the test's: LoadUnit, StartUnit, StopUnit, Reload, JobRemoved, and the properties of
- * units (org.freedesktop.systemd1(5)). A unit that is active runs a process; when that dies the unit has failed, or is started again if the test
- * says so and no drop-in that was read forbids it.
+ * A fake systemd on a private bus. Implements LoadUnit, StartUnit, StopUnit, Reload, JobRemoved and unit properties
+ * (org.freedesktop.systemd1(5)).
+ *
+ * An active unit runs a real process. When that dies the unit fails, or restarts if its plan says so and no loaded
+ * drop-in forbids it.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -14,16 +16,16 @@ const MANAGER_PATH = "/org/freedesktop/systemd1";
 export interface UnitPlan {
   readonly start?: "fails" | "never-done" | "runs-nothing";
   readonly stop?: "never-done";
-  /** So long it does not know that the process has ended. */
+  /** Delay before the fake notices that the process has exited. */
   readonly hearsAfterMs?: number;
-  /** As `Restart=always`. */
+  /** Like `Restart=always`. */
   readonly restarts?: true;
 }
 
 interface StandInOptions {
   readonly address: string;
   readonly units: Readonly<Record<string, UnitPlan>>;
-  /** Where drop-ins of this boot are. */
+  /** The directory of runtime drop-ins. */
   readonly runtimeUnits: string;
 }
 
@@ -40,7 +42,7 @@ export class SystemdStandIn {
 
   static async open(options: StandInOptions): Promise<SystemdStandIn> {
     const bus = createClient({ busAddress: options.address, authMethods: ["EXTERNAL"] });
-    // The test that ends the bus knows what it does.
+    // Some tests kill the bus on purpose.
     bus.connection.on("error", () => undefined);
     const standIn = new SystemdStandIn(bus, options);
     standIn.exportManager();
@@ -59,7 +61,7 @@ export class SystemdStandIn {
     return unit;
   }
 
-  /** Its units' processes live on, as those of a systemd that is executed anew. */
+  /** Disconnects from the bus but leaves the units running, like `systemctl daemon-reexec`. */
   async leave(): Promise<void> {
     await this.bus.close();
   }
@@ -107,7 +109,7 @@ export class SystemdStandIn {
   }
 }
 
-/** With systemd's names for its properties. */
+/** Property names are systemd's. */
 class StandInUnit {
   readonly path: string;
   ActiveState = "inactive";
@@ -158,7 +160,7 @@ class StandInUnit {
     else this.stop();
   }
 
-  /** Its process dies of this signal. */
+  /** Signals the unit's process. */
   kill(signal: NodeJS.Signals): void {
     this.process?.kill(signal);
   }
@@ -168,7 +170,7 @@ class StandInUnit {
     this.kill("SIGKILL");
   }
 
-  /** What a unit whose start was held up does when that is over. */
+  /** Completes a start that was planned to hang. */
   startsAtLast(): void {
     this.run();
     this.jobEnds("done");
@@ -182,7 +184,7 @@ class StandInUnit {
   private activate(): void {
     this.become("activating", "start");
     if (this.plan?.start === "never-done") return;
-    // After the reply, or before it is read: both happen.
+    // The client may see the job finish before or after the reply.
     setImmediate(() => {
       if (this.plan?.start === "fails") this.become("failed", "failed", "exit-code");
       else if (this.plan?.start === "runs-nothing") this.become("inactive", "dead");

@@ -1,4 +1,4 @@
-/** A message bus of our own: Debian's dbus-daemon, on a socket that the test names. */
+/** A private dbus-daemon for tests. */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
@@ -6,7 +6,7 @@ import { dirname } from "node:path";
 
 const noBus = spawnSync("dbus-daemon", ["--version"]).error !== undefined;
 
-/** Why tests of it are skipped; false when they are not. */
+/** The reason to skip tests that need a bus, or false. */
 export const busObstacle = noBus && "the package dbus is not installed";
 
 export class PrivateBus {
@@ -25,7 +25,7 @@ export class PrivateBus {
     return new PrivateBus(daemon);
   }
 
-  /** `SIGSTOP`: it takes connections and calls, and answers nothing. */
+  /** After SIGSTOP the bus accepts connections but never answers. */
   signal(signal: NodeJS.Signals): void {
     this.daemon.kill(signal);
   }

@@ -10,7 +10,7 @@ import { membershipConfig } from "../../core/quorum/membership-configs.js";
 import { logLines } from "../log-lines.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
-/** What the file says after the cluster has gone from one layout to another. */
+/** Applies a series of membership configurations and returns the file's final content. */
 async function after(
   context: TestContext,
   written: MembershipConfig,
@@ -32,13 +32,13 @@ async function after(
   return { layout: parsed.config.layout, lines };
 }
 
-test("a file that was right stays right", async (context) => {
+test("a file that matched the cluster is kept up to date", async (context) => {
   const grown = [membershipConfig("lb1 lb2", { twoNode: true, waitForAll: true }), membershipConfig("lb1 lb2 lb3")];
   const { layout } = await after(context, membershipConfig("lb1"), membershipConfig("lb1"), ...grown);
   assert.deepEqual(layout, membershipConfig("lb1 lb2 lb3"));
 });
 
-test("a file that said something else is left alone, and the log says what counts", async (context) => {
+test("a file that differed from the cluster is left unchanged, with a warning", async (context) => {
   const { layout, lines } = await after(
     context,
     membershipConfig("lb1 lb9"),

@@ -1,4 +1,4 @@
-/** What becomes of agents when the process that has started them is killed. The rest is in agent-process.test.ts. */
+/** Failures of the agent launcher and of the daemon. See also agent-process.test.ts. */
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
@@ -14,7 +14,7 @@ import { temporaryDirectory } from "../temporary-directory.js";
 const environment = { PATH: "/usr/bin:/bin" };
 const rest = { environment, input: "", timeoutMs: 20_000 };
 
-test("without their launcher agents are killed, and the next one has another", async (context) => {
+test("agents are killed when the launcher dies, and the next agent gets a new launcher", async (context) => {
   const file = join(temporaryDirectory(context), "pid");
   const { stdout: parent } = exited(await runAgent({ path: "/bin/sh", args: ["-c", "echo $PPID"], ...rest }));
   const hanging = runAgent({ path: "/bin/sh", args: ["-c", 'echo $$ >"$0"; exec sleep 20', file], ...rest });
@@ -30,7 +30,7 @@ test("without their launcher agents are killed, and the next one has another", a
   assert.notEqual(next.stdout, parent);
 });
 
-test("a daemon that is killed takes its agents along, but not what they have left running", async (context) => {
+test("killing the daemon kills running agents, but not the servers that agents started", async (context) => {
   const directory = temporaryDirectory(context);
   const [agent, server] = [join(directory, "agent"), join(directory, "server")];
   const daemon = spawn(process.execPath, [
@@ -47,7 +47,7 @@ test("a daemon that is killed takes its agents along, but not what they have lef
   assert.ok(processStartTime(serverPid));
 });
 
-/** Its first agent leaves a server behind, the second does not end. */
+/** A minimal daemon. Its first agent starts a server, and its second agent hangs. */
 const DAEMON = `
 import { runAgent } from ${JSON.stringify(new URL("../../../../src/daemon/executor/agent-process.js", import.meta.url))};
 const shell = (script, file) => runAgent({ path: "/bin/sh", args: ["-c", script, file], ...${JSON.stringify(rest)} });
@@ -56,7 +56,7 @@ async function run(agent, server) {
   await shell('echo $$ >"$0"; exec sleep 1000', agent);
 }`;
 
-test("the next daemon's agents wait until those of one that was killed have tidied up", async (context) => {
+test("a new daemon's agents wait until the killed daemon's agents have cleaned up", async (context) => {
   const directory = temporaryDirectory(context);
   const [lock, ready, tidied] = ["lock", "ready", "tidied"].map((name) => join(directory, name));
   const first = agentOf(
@@ -69,15 +69,15 @@ test("the next daemon's agents wait until those of one that was killed have tidi
   assert.equal(await text(second.stdout), "tidied\n");
 });
 
-/** A process that tells what its one agent has printed. */
+/** Spawns a process that runs one agent and prints its output. */
 function agentOf(lock = "", script = "") {
   const modules = ["agent-launcher", "agent-process"].map((name) => {
     return JSON.stringify(new URL(`../../../../src/daemon/executor/${name}.js`, import.meta.url));
   });
   const run = JSON.stringify({ path: "/bin/sh", args: ["-c", script], ...rest });
-  const program = `import { followEarlierAgents } from ${modules[0]};
+  const program = `import { setLauncherLockFile } from ${modules[0]};
 import { runAgent } from ${modules[1]};
-followEarlierAgents(${JSON.stringify(lock)});
+setLauncherLockFile(${JSON.stringify(lock)});
 process.stdout.write((await runAgent(${run})).stdout);`;
   return spawn(process.execPath, ["--input-type=module", "-e", program], { stdio: ["ignore", "pipe", "inherit"] });
 }
@@ -88,7 +88,7 @@ function exited(end: Awaited<ReturnType<typeof runAgent>>) {
   return end;
 }
 
-test("the end of somebody else's process is told, and that there is none, and nothing after the watch has ended", async () => {
+test("watchProcess reports an exit or a missing process, and nothing after it is cancelled", async () => {
   const [dies, stays] = [sleeper(), sleeper()];
   const told: string[] = [];
   const news = (name: string) => ({
@@ -97,14 +97,14 @@ test("the end of somebody else's process is told, and that there is none, and no
   });
   const stop = watchProcess(stays.pid, news("stays"));
   watchProcess(dies.pid, news("dies"));
-  watchProcess(2 ** 22 + 1, news("nobody"));
-  await eventually("there is no such process", () => told.includes("nobody failed"));
+  watchProcess(2 ** 22 + 1, news("missing"));
+  await eventually("there is no such process", () => told.includes("missing failed"));
   dies.kill("SIGKILL");
-  await eventually("its end is told", () => told.includes("dies ended"));
+  await eventually("the exit is reported", () => told.includes("dies ended"));
   stop();
   stays.kill("SIGKILL");
   await runAgent({ path: "/bin/true", args: [], ...rest });
-  assert.deepEqual(told, ["nobody failed", "dies ended"]);
+  assert.deepEqual(told, ["missing failed", "dies ended"]);
 });
 
 function sleeper(): ChildProcess & { readonly pid: number } {

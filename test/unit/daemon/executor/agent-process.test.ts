@@ -33,7 +33,7 @@ function stdout(end: AgentResult): string {
   return end.kind === "not-run" ? "" : end.stdout;
 }
 
-test("exit codes and reasons come through", async () => {
+test("exit codes and exit reasons are reported", async () => {
   assert.equal(said(await run("exits", { args: ["0"] })), "exited 0: asked to exit with 0");
   assert.equal(said(await run("exits", { args: ["7"] })), "exited 7: asked to exit with 7");
   assert.equal(said(await run("exits", { args: ["255"] })), "exited 255: asked to exit with 255");
@@ -43,12 +43,12 @@ test("a death by signal is an error that names the signal", async () => {
   assert.equal(said(await run("kills-itself")), "exited 1: killed by SIGSEGV");
 });
 
-test("an agent that is not there, or no program, was not run", async () => {
+test("a missing or non-executable agent is reported as not run", async () => {
   assert.match(said(await run("no-such-agent")), /^not-run 5: .*ENOENT/);
   assert.match(said(await run("../../fixtures/agents")), /^not-run 4: .*EACCES/);
 });
 
-test("what hangs is killed with its children, and the end is a timeout", async (context) => {
+test("a hanging agent times out and is killed with its children", async (context) => {
   const expire = holdTimeout(context, 300);
   for (const name of ["never-ends", "ignores-term"]) {
     const pidFile = join(temporaryDirectory(context), "pid");
@@ -62,7 +62,7 @@ test("what hangs is killed with its children, and the end is a timeout", async (
   }
 });
 
-test("a flood is read to its end and kept in part", async () => {
+test("excessive output is read completely and truncated", async () => {
   const end = await run("floods");
   assert.equal(said(end), "exited 1: the last error");
   assert.ok(stdout(end).startsWith("first\n"));
@@ -70,7 +70,7 @@ test("a flood is read to its end and kept in part", async () => {
   assert.ok(stdout(end).length < HEAD_BYTES + TAIL_BYTES + 100);
 });
 
-test("a server that keeps the pipes neither delays the result nor dies of it", async () => {
+test("a server that inherits the pipes keeps running and does not delay the result", async () => {
   const end = await run("leaves-a-server");
   assert.equal(said(end), "exited 0: ");
   const server = Number(stdout(end));
@@ -78,7 +78,7 @@ test("a server that keeps the pipes neither delays the result nor dies of it", a
   process.kill(server, "SIGKILL");
 });
 
-test("an agent reads its input, leads its own process group, and sees nothing of ours", async () => {
+test("an agent gets its input and its own process group, but not the daemon's environment", async () => {
   process.env.QUORATE_TEST_SECRET = "x";
   assert.equal(stdout(await run("repeats-input", { input: "action=off\n" })), "action=off\n");
   const lines = stdout(await run("shows-environment")).split("\n");
@@ -87,19 +87,19 @@ test("an agent reads its input, leads its own process group, and sees nothing of
   assert.equal(value("QUORATE_TEST_SECRET"), undefined);
 });
 
-test("an agent that does not read a large input harms nobody", async () => {
+test("an agent may ignore a large input", async () => {
   const end = await run("exits", { args: ["0"], input: "x".repeat(1_000_000) });
   assert.equal(toOutcome(end).rc, 0);
 });
 
-test("output in small and large pieces keeps its beginning and its end", () => {
+test("truncation keeps the start and end of the output for any chunk size", () => {
   for (const size of [1, 100, 5000, 40_000]) {
     const output = new BoundedOutput();
     const all = Buffer.from(Array.from({ length: 60_000 }, (_, index) => 97 + (index % 26)));
     for (let at = 0; at < all.length; at += size) output.add(all.subarray(at, at + size));
     const left = 60_000 - HEAD_BYTES - TAIL_BYTES;
     const expected = `${all.subarray(0, HEAD_BYTES)}\n[${left} bytes left out]\n${all.subarray(-TAIL_BYTES)}`;
-    assert.equal(output.text(), expected, `pieces of ${size}`);
+    assert.equal(output.text(), expected, `chunks of ${size}`);
   }
 });
 

@@ -6,10 +6,10 @@ import { AGENT_TOOLS } from "../../../../src/agents/agent-files.js";
 import { AgentSbin } from "../../../../src/daemon/executor/agent-sbin.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
-test("the folder of an agent's tools holds ours and the system's, and of two of one name ours", (context) => {
+test("HA_SBIN_DIR links to Quorate's tools and to /usr/sbin, and Quorate's take precedence", (context) => {
   const directory = join(temporaryDirectory(context), "sbin");
   new AgentSbin(directory).path();
-  // As after a restart of the daemon: what was there is made anew.
+  // A restarted daemon recreates the directory.
   const path = new AgentSbin(directory).path();
   const ours = readdirSync(AGENT_TOOLS);
   assert.ok(ours.includes("crm_attribute"));

@@ -1,4 +1,4 @@
-/** Real programs that write down what they were told. */
+/** Runs real alert agents that log their environment. */
 import assert from "node:assert/strict";
 import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,7 +19,7 @@ const RUN: AlertRun = {
   environment: {},
 };
 
-/** Readable for whichever user it is run as. */
+/** Creates an alert agent that any user can run. */
 function program(context: TestContext, text: string): { readonly path: string; readonly log: string } {
   const directory = temporaryDirectory(context);
   const [path, log] = [join(directory, "alert"), join(directory, "log")];
@@ -31,7 +31,7 @@ function program(context: TestContext, text: string): { readonly path: string; r
   return { path, log };
 }
 
-test("runs for one recipient keep their order, and know when it happened", async (context) => {
+test("alerts for one recipient run in order and get the event's timestamp", async (context) => {
   const { logger, lines } = logLines();
   const { path, log } = program(context, 'sleep "$slow"; echo "$number $CRM_alert_timestamp" >> "$log"; exit "$rc"');
   const runner = new AlertRunner(logger);
@@ -44,7 +44,7 @@ test("runs for one recipient keep their order, and know when it happened", async
   assert.equal(readFileSync(log, "utf8"), "1 1.500000\n2 1.500000\n3 1.500000\n");
 });
 
-test("a program that never ends is killed with all that it started, and holds up nobody else", async (context) => {
+test("a hanging alert agent is killed and does not delay other recipients", async (context) => {
   const { logger, lines } = logLines();
   const { path } = program(context, "sleep 1000 & wait");
   const runner = new AlertRunner(logger);
@@ -56,7 +56,7 @@ test("a program that never ends is killed with all that it started, and holds up
   assert.equal((await lines.take()).msg, "alert a to x failed: killed after 300 ms");
 });
 
-test("what is too much is left out, and the log says how many", async () => {
+test("alerts are dropped and counted when the queue overflows", async () => {
   const { logger, lines } = logLines();
   const runner = new AlertRunner(logger);
   for (let number = 0; number < 211; number++) runner.run(RUN);

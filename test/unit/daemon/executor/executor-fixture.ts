@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { ExecutorCallbacks, ExecutorPaths } from "../../../../src/daemon/executor/executor.js";
 
-/** All below one directory, as nothing but a test has it. */
+/** Puts all of the executor's paths under one directory. */
 export function places(directory: string): ExecutorPaths {
   return {
     runDirectory: directory,

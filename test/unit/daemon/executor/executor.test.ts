@@ -1,4 +1,4 @@
-/** Operations with real agents: our own Dummy and process. */
+/** Runs operations with the bundled Dummy and process agents. */
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -44,7 +44,7 @@ test("Dummy starts, is monitored and stops", async (context) => {
   assert.equal(said(await operate(DUMMY, "monitor")), expected.monitor);
 });
 
-test("a resource whose process dies is reported at once, one that is stopped is not", async (context) => {
+test("a process crash is reported immediately, and a stop is not", async (context) => {
   const { operate, gone, run } = executor(context);
   const params = { command: "sleep 1000" };
   assert.equal(said(await operate(PROCESS, "start", { params })), "exited 0");
@@ -59,7 +59,7 @@ test("a resource whose process dies is reported at once, one that is stopped is 
   assert.equal(gone.size, 0);
 });
 
-test("operations of one resource follow one another, others do not wait for them", async (context) => {
+test("operations are serialised per resource only", async (context) => {
   const { operate, run } = executor(context);
   const gate = join(run, "gate");
   const params = { command: "sleep 1000" };
@@ -82,7 +82,7 @@ test("operations of one resource follow one another, others do not wait for them
   assert.ok(results[1].queueMs > 0);
 });
 
-test("what cannot be run says why", async (context) => {
+test("an operation that cannot run has an exit reason", async (context) => {
   const { operate } = executor(context);
   const cases: readonly [AgentName, Partial<OperationSpec>, RegExp][] = [
     [{ ...DUMMY, type: "NoSuchAgent" }, {}, /^not-run 5: there is no agent .*NoSuchAgent$/],
@@ -133,7 +133,7 @@ test("the environment of an agent", () => {
   });
 });
 
-test("what runs with the parameters that it was given says which of them cannot be reloaded", async (context) => {
+test("the result for an active resource lists the parameters that need a restart", async (context) => {
   const { operate } = executor(context);
   const named = async (agent: AgentName, operation: string) => (await operate(agent, operation)).restartNames;
   assert.equal(await named(DUMMY, "monitor"), undefined);

@@ -25,7 +25,7 @@ test("a device that cannot be reached is a failure with a reason", async (contex
   assert.match(result.exitReason, /none/);
 });
 
-test("what cannot be run says why", async () => {
+test("a fence agent that cannot run has an exit reason", async () => {
   const missing = await runFenceAgent(spec({ agent: "fence_no_such_thing" }));
   assert.deepEqual([missing.kind, missing.rc], ["not-run", 5]);
   const path = await runFenceAgent(spec({ agent: "../bin/true" }));
@@ -34,28 +34,28 @@ test("what cannot be run says why", async () => {
   assert.deepEqual([trick.kind, trick.exitReason], ["not-run", "a parameter of fence_dummy contains a line end"]);
 });
 
-describe("of a bad agent", () => {
+describe("a misbehaving fence agent", () => {
   const path = resolve("test/fixtures/fence-agents/fence_bad");
   const run = (params: Readonly<Record<string, string>>, timeoutMs = 20_000) =>
     runFenceProgram(path, spec({ agent: "fence_bad", action: "off", timeoutMs, params }));
 
-  it("a strange exit code is a failure, with what it said", async () => {
+  it("reports an unusual exit code and its error output", async () => {
     const { kind, rc, exitReason } = await run({ manner: "exits-255" });
     assert.deepEqual([kind, rc, exitReason], ["exited", 255, "Connection timed out"]);
   });
 
-  it("a death by signal is a failure", async () => {
+  it("fails if it is killed by a signal", async () => {
     const { kind, rc, exitReason } = await run({ manner: "dies" });
     assert.deepEqual([kind, rc, exitReason], ["exited", 1, "killed by SIGSEGV"]);
   });
 
-  it("100 MB of output are read and not kept", async () => {
+  it("has 100 MB of output truncated", async () => {
     const { kind, rc, output } = await run({ manner: "floods" });
     assert.deepEqual([kind, rc], ["exited", 0]);
     assert.ok(output.length <= 600 * 1024, `${output.length} characters are kept`);
   });
 
-  it("a daemon that it leaves with its pipes keeps nobody waiting, and lives on", async (context) => {
+  it("can leave a daemon holding its pipes without delaying the result", async (context) => {
     const pidfile = join(temporaryDirectory(context), "pid");
     const { kind, rc } = await run({ manner: "leaves-a-daemon", pidfile });
     assert.deepEqual([kind, rc], ["exited", 0]);
@@ -64,7 +64,7 @@ describe("of a bad agent", () => {
     process.kill(pid, "SIGKILL");
   });
 
-  it("its refusal to end is not waited for", async (context) => {
+  it("is killed if it ignores SIGTERM", async (context) => {
     const pidfile = join(temporaryDirectory(context), "pid");
     const expire = holdTimeout(context, 300);
     const end = run({ manner: "ignores-term", pidfile }, 300);
@@ -77,7 +77,7 @@ describe("of a bad agent", () => {
   });
 });
 
-test("a device that is busy is asked again when it is started, pcmk_monitor_retries times in all", async (context) => {
+test("starting a busy device makes up to pcmk_monitor_retries attempts", async (context) => {
   const directory = temporaryDirectory(context);
   const executor = new Executor(places(directory), NO_NEWS);
   context.after(() => executor.close());
@@ -93,10 +93,10 @@ test("a device that is busy is asked again when it is started, pcmk_monitor_retr
   assert.deepEqual(await started(2, "3"), [0, "", 3]);
   const [rc, reason, asked] = await started(2, "2");
   assert.deepEqual([rc, asked], [1, 2]);
-  assert.match(String(reason), /busy with somebody else/);
+  assert.match(String(reason), /device is busy/);
 });
 
-/** What `fence_lab` talks to (lab/power-switch.ts): its first answers are errors. */
+/** A power switch for `fence_lab` (lab/power-switch.ts) whose first replies are errors. */
 function switchThatFails(context: TestContext, failures: number) {
   const directory = temporaryDirectory(context);
   const fifo = join(directory, "requests");
@@ -105,7 +105,7 @@ function switchThatFails(context: TestContext, failures: number) {
   context.after(() => requests.destroy());
   let asked = 0;
   createInterface({ input: requests }).on("line", (line) => {
-    const answer = asked++ < failures ? "error busy with somebody else" : "ok";
+    const answer = asked++ < failures ? "error device is busy" : "ok";
     writeFile(join(directory, `reply.${line.split(" ")[0]}`), `${answer}\n`, () => undefined);
   });
   return { directory, asked: () => asked };

@@ -1,4 +1,4 @@
-/** Init scripts as agents: real ones, in a folder of their own. */
+/** Runs real init scripts from a temporary directory. */
 import assert from "node:assert/strict";
 import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -36,7 +36,7 @@ function scripts(context: TestContext) {
   return { run, stoppedWith: (code: number) => writeFileSync(join(directory, "code"), String(code)) };
 }
 
-test("a script is started, looked at and stopped, as lsb and as service", async (context) => {
+test("starts, monitors and stops a script as class lsb and as class service", async (context) => {
   const { run, stoppedWith } = scripts(context);
   stoppedWith(3);
   for (const name of ["lsb", "service"] as const) {
@@ -47,7 +47,7 @@ test("a script is started, looked at and stopped, as lsb and as service", async 
   }
 });
 
-test("whatever it left behind, what is dead does not run; what status does not know is an error", async (context) => {
+test("status codes 1 to 3 mean not running, and other codes are errors", async (context) => {
   const { run, stoppedWith } = scripts(context);
   const seen: string[] = [];
   for (const code of [1, 2, 3, 4, 150]) {
@@ -57,14 +57,14 @@ test("whatever it left behind, what is dead does not run; what status does not k
   assert.deepEqual(seen, ["exited 7", "exited 7", "exited 7", "exited 1", "exited 1"]);
 });
 
-test("what is not there, and what it cannot do, is said", async (context) => {
+test("a missing script, an invalid name and an unsupported action have exit reasons", async (context) => {
   const { run } = scripts(context);
   assert.match(await run("start", "other"), /^not-run 5: there is no init script .*\/other$/);
   assert.match(await run("start", "../web"), /^not-run 1: "\.\.\/web" cannot be the name of an init script$/);
   assert.equal(await run("promote"), "exited 3: an init script has no promote");
 });
 
-test("it takes no parameters, and is not asked for any", async (context) => {
+test("an init script's metadata has no parameters", async (context) => {
   scripts(context);
   const knowledge = await readAgentMetadata({ class: "lsb", type: "web" });
   assert.ok(knowledge.kind === "metadata");

@@ -8,7 +8,7 @@ function sleeper(): ChildProcess & { pid: number } {
   return spawn("sleep", ["1000"], { stdio: "ignore" }) as ChildProcess & { pid: number };
 }
 
-test("the end of a watched process is told once", async () => {
+test("the exit of a watched process is reported once", async () => {
   const gone = new Inbox<string>();
   const watch = new ProcessWatch(gone.put);
   const [web, other] = [sleeper(), sleeper()];
@@ -22,7 +22,7 @@ test("the end of a watched process is told once", async () => {
   watch.close();
 });
 
-test("a watched process that ended just before it is named again is told, once", async () => {
+test("an exit just before the watch is renewed is reported once", async () => {
   const gone = new Inbox<string>();
   const watch = new ProcessWatch(gone.put);
   const web = sleeper();
@@ -36,7 +36,7 @@ test("a watched process that ended just before it is named again is told, once",
   watch.close();
 });
 
-test("one of several processes is enough", async () => {
+test("the exit of any one of a resource's processes is reported", async () => {
   const gone = new Inbox<string>();
   const watch = new ProcessWatch(gone.put);
   const processes = [sleeper(), sleeper()];
@@ -50,7 +50,7 @@ test("one of several processes is enough", async () => {
   watch.close();
 });
 
-test("a process that was dead already, or is forgotten, is no event", async () => {
+test("a process that was already dead or is no longer watched is not reported", async () => {
   const gone = new Inbox<string>();
   const watch = new ProcessWatch(gone.put);
   const [dead, stopped, marker] = [sleeper(), sleeper(), sleeper()];

@@ -9,7 +9,7 @@ import { trace, tracing } from "./tracing.js";
 
 const DUMMY: AgentName = { class: "ocf", provider: "quorate", type: "Dummy" };
 
-test("a trace says what was run, with what, and what came of it", async (context) => {
+test("a trace records the command, environment and result, with secrets masked", async (context) => {
   const { run, traces } = tracing(context);
   await run(DUMMY, { operation: "monitor", interval: 10_000, params: { password: "se/cret", state: "/x/se/cret" } });
   const text = await trace(traces, "vip.monitor_10s.");
@@ -19,7 +19,7 @@ test("a trace says what was run, with what, and what came of it", async (context
   assert.equal(statSync(traces).mode & 0o777, 0o700);
 });
 
-test("the newest traces of each operation are kept, and what else is there", async (context) => {
+test("pruning removes only the oldest traces of the same operation", async (context) => {
   const { run, traces } = tracing(context);
   mkdirSync(traces, { recursive: true });
   const old = Array.from({ length: MAX_TRACES }, (_, n) => `vip.start.20200101T000000.${String(n).padStart(3, "0")}Z`);
@@ -36,7 +36,7 @@ test("the newest traces of each operation are kept, and what else is there", asy
   assert.ok(files.includes("vip.stop.20200101T000000.000Z"));
 });
 
-test("a trace that cannot be written hinders nothing, and is said", async (context) => {
+test("failure to write a trace is logged and does not fail the operation", async (context) => {
   const { run, complaints } = tracing(context);
   const result = await run(DUMMY, { operation: "monitor", trace: { directory: "/dev/null/x" } });
   assert.equal(result.rc, 7);

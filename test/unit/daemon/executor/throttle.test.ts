@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 import { AgentThrottle } from "../../../../src/daemon/executor/throttle.js";
 
-test("a few agents at once: actions before monitors, and one that hangs keeps nobody waiting", async () => {
+test("concurrency is limited, actions run before monitors, and a hung agent loses its slot", async () => {
   mock.timers.enable({ apis: ["setTimeout"] });
   try {
     const turns = new AgentThrottle(2);
@@ -14,18 +14,18 @@ test("a few agents at once: actions before monitors, and one that hangs keeps no
       });
     const first = await take("first", "monitors");
     await take("hangs", "actions");
-    const others = [take("look", "monitors"), take("deed", "actions"), take("another look", "monitors")];
+    const others = [take("monitor", "monitors"), take("action", "actions"), take("another monitor", "monitors")];
     await Promise.resolve();
     assert.deepEqual(begun, ["first", "hangs"]);
 
     first();
     first();
     await others[1];
-    assert.deepEqual(begun, ["first", "hangs", "deed"]);
+    assert.deepEqual(begun, ["first", "hangs", "action"]);
 
     mock.timers.tick(200);
     await Promise.all(others);
-    assert.deepEqual(begun, ["first", "hangs", "deed", "look", "another look"]);
+    assert.deepEqual(begun, ["first", "hangs", "action", "monitor", "another monitor"]);
   } finally {
     mock.timers.reset();
   }

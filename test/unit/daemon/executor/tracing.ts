@@ -21,7 +21,7 @@ export function tracing(context: TestContext) {
   return { run, complaints, traces: join(directory, "state", "trace", "vip") };
 }
 
-/** The last one, when it is there. */
+/** Waits for a trace whose file name starts with `name`, and returns the newest one. */
 export async function trace(directory: string, name: string): Promise<string> {
   const found = () =>
     (existsSync(directory) ? readdirSync(directory) : []).filter((file) => file.startsWith(name)).sort();

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { readWatchFile } from "../../../../src/daemon/executor/watch-file.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
-test("pids and addresses are read, what is neither is passed over, and most agents write no file", (context) => {
+test("reads pids and addresses, and ignores malformed content and a missing file", (context) => {
   const file = join(temporaryDirectory(context), "watch");
   assert.deepEqual(readWatchFile(file), { pids: [], addresses: [] });
   writeFileSync(

@@ -1,4 +1,4 @@
-/** What users with access control lists are answered at the sockets, and what is asked of the cluster in their name. */
+/** The responses that users with ACLs receive, and the requests that are forwarded for them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { allResources, type Configuration } from "../../../../src/core/cib/configuration.js";
@@ -17,15 +17,15 @@ const LISTED: Configuration = {
   ],
   constraints: [{ kind: "location", id: "l-api", resource: "cl-api", node: "lb1", score: 5 }],
   aclRoles: [
-    { id: "looks", permissions: ["read cib", "deny ref:cl-api", "deny params:vip:password"] },
-    { id: "moves", permissions: ["write meta:g-web:target-role", "write location:g-web"] },
-    { id: "blind", permissions: ["write cib", "deny status"] },
-    { id: "most", permissions: ["write cib", "deny ref:cl-api"] },
+    { id: "reader", permissions: ["read cib", "deny ref:cl-api", "deny params:vip:password"] },
+    { id: "mover", permissions: ["write meta:g-web:target-role", "write location:g-web"] },
+    { id: "no-status", permissions: ["write cib", "deny status"] },
+    { id: "almost-all", permissions: ["write cib", "deny ref:cl-api"] },
   ],
   aclTargets: [
-    { id: "joe", roles: ["looks", "moves"] },
-    { id: "eve", roles: ["blind"] },
-    { id: "liz", roles: ["most"] },
+    { id: "joe", roles: ["reader", "mover"] },
+    { id: "eve", roles: ["no-status"] },
+    { id: "liz", roles: ["almost-all"] },
   ],
 };
 const STATE: ClusterState = clusterState({ configuration: LISTED });
@@ -40,7 +40,7 @@ function judged(request: Request, caller = joe): string {
 const meta = (resource: string) =>
   ({ kind: "resource-meta", resource, set: { "target-role": "Stopped" }, remove: [] }) as const;
 
-test("a user may do what his roles let him, and is told what they lack", () => {
+test("a request is allowed by the user's roles, or denied with the missing permission", () => {
   const edit = (resource: string) => judged({ kind: "edit", edit: meta(resource), comment: "" });
   assert.equal(edit("g-web"), "replace-configuration");
   assert.equal(
@@ -60,7 +60,7 @@ test("a user may do what his roles let him, and is told what they lack", () => {
   assert.match(access.authorizeInvite(joe)?.message ?? "", /write cib/);
 });
 
-test("a change is asked for as the whole that was judged, for the revision that it was judged by", () => {
+test("an edit is forwarded as the complete checked configuration with its base revision", () => {
   const judgement = access.authorize(joe, { kind: "edit", edit: meta("g-web"), comment: "stop" });
   assert.ok(judgement.kind === "allowed" && judgement.request.kind === "replace-configuration");
   const { base, configuration, comment } = judgement.request;
@@ -75,7 +75,7 @@ function seenBy(name: string): ClusterState {
   return response.state;
 }
 
-test("what is hidden is in no answer, and stays when he writes what he was shown", () => {
+test("hidden objects are left out of responses and preserved on write-back", () => {
   const { revision, status } = seenBy("joe");
   const shown = revision.configuration;
   assert.deepEqual(
@@ -105,7 +105,7 @@ test("what is hidden is in no answer, and stays when he writes what he was shown
   assert.match(judged({ ...request, base: older }), /has changed since/);
 });
 
-test("who may write a part may take it away, and what he cannot see stays", () => {
+test("a user can delete a writable object without affecting hidden ones", () => {
   const shown = seenBy("liz").revision.configuration;
   assert.doesNotMatch(JSON.stringify([shown.resources, shown.constraints]), /cl-api/);
   const configuration = { ...shown, resources: shown.resources.slice(1) };
@@ -115,7 +115,7 @@ test("who may write a part may take it away, and what he cannot see stays", () =
   assert.deepEqual(judgement.request.configuration, { ...LISTED, resources: LISTED.resources.slice(1) });
 });
 
-test("without the status nothing can be seen; without a name that is proven nothing at all", () => {
+test("reading needs access to the status, and every request needs an authenticated user", () => {
   const answer = (caller: typeof joe) => access.filterResponse(caller, { kind: "state", state: STATE });
   const eve = answer({ name: "eve", isProven: true });
   assert.match(
@@ -132,7 +132,7 @@ test("without the status nothing can be seen; without a name that is proven noth
 });
 
 test("nodeattr: covers the first attribute of a node", () => {
-  const aclRoles = [{ id: "moves", permissions: ["read cib", "write nodeattr:standby"] }];
+  const aclRoles = [{ id: "mover", permissions: ["read cib", "write nodeattr:standby"] }];
   const state = clusterState({ configuration: { ...LISTED, nodes: {}, aclRoles } });
   const set = (name: string) => {
     const edit = { kind: "node-attribute", node: "lb2", set: { [name]: "on" }, remove: [] } as const;

@@ -82,7 +82,7 @@ test("settings that reach beyond their object need `write cib`", () => {
   assert.match(withRole("read cib", "write status", "deny ref:db").ask({ kind: "cleanup", resource: "db" }), /may not/);
 });
 
-test("the answer does not tell whether a guess at a hidden value is right", () => {
+test("the response does not reveal whether a guess at a hidden value is right", () => {
   const { edit, replace } = withRole("read cib", "write meta:db", "deny params:db:pin");
   const guess = (pin: string) => [
     edit({ kind: "resource-params", resource: "db", set: { pin }, remove: [] }),

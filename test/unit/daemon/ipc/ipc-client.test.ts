@@ -1,4 +1,4 @@
-/** One connected command, on a socket that takes its time. */
+/** One client connection on a slow socket. */
 import assert from "node:assert/strict";
 import { Duplex } from "node:stream";
 import { test } from "node:test";
@@ -8,7 +8,7 @@ import { FrameReader, frame } from "../../../../src/wire/framing.js";
 import { clientFrameCodec, serverFrameCodec } from "../../../../src/wire/message-codecs.js";
 import { clusterState } from "../../tui/cluster-states.js";
 
-test("a state that an answer on its way held back follows it, although nothing changes any more", async () => {
+test("a state update that was delayed by a pending response is sent afterwards", async () => {
   const written: (() => void)[] = [];
   const seen = new FrameReader();
   const socket = new Duplex({

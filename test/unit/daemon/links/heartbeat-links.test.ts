@@ -55,7 +55,7 @@ test("a heartbeat arrives over every link", async (context) => {
   assert.deepEqual((await lb2.heard.takeMany(2)).sort(), ["lb1 3 on 0", "lb1 3 on 1"]);
 });
 
-test("garbage is counted and logged with its address, and the next heartbeat is heard", async (context) => {
+test("garbage is counted and logged with its address, and the next heartbeat is delivered", async (context) => {
   const { port, lb1, lb2 } = await pair(context);
   const stranger = createSocket("udp4");
   context.after(() => stranger.close());
@@ -69,7 +69,7 @@ test("garbage is counted and logged with its address, and the next heartbeat is 
   assert.match(await lb2.heard.take(), /^lb1 4/);
 });
 
-test("a flood of garbage gives one line a second", async (context) => {
+test("logging of a garbage flood is rate-limited", async (context) => {
   const { port, lb1, lb2 } = await pair(context);
   const stranger = createSocket("udp4");
   context.after(() => stranger.close());
@@ -82,7 +82,7 @@ test("a flood of garbage gives one line a second", async (context) => {
   assert.ok(lb2.lines.size < 10, `${lb2.lines.size} lines`);
 });
 
-test("an address that cannot be reached is logged, and the other link is none the worse for it", async (context) => {
+test("an unreachable address is logged and does not affect the other link", async (context) => {
   const port = await freePort();
   const lb2 = await node(context, settings("lb2", port));
   const unreachable = { ...places, lb2: { id: 2, addresses: ["198.18.0.1", "127.0.1.2"] } };
@@ -94,7 +94,7 @@ test("an address that cannot be reached is logged, and the other link is none th
   lb1.links.send(["lb2"], heartbeat(2));
 });
 
-test("an address that this machine does not have yet costs its link only, and is used as soon as it can be", async (context) => {
+test("a missing local address disables only its link, until it can be bound", async (context) => {
   const port = await freePort();
   const lb2 = await node(context, settings("lb2", port));
   const early = { ...places, lb1: { id: 1, addresses: ["198.18.0.1", "127.0.1.1"] } };
@@ -108,7 +108,7 @@ test("an address that this machine does not have yet costs its link only, and is
   assert.deepEqual((await lb2.heard.takeMany(2)).sort(), ["lb1 2 on 0", "lb1 2 on 1"]);
 });
 
-test("addresses change while a daemon lives: what was sealed before is not heard again", async (context) => {
+test("heartbeats continue after an address change without being dropped as replays", async (context) => {
   const { lb1, lb2 } = await pair(context);
   const moved = { ...places, lb2: { id: 2, addresses: ["127.0.0.2", "127.0.1.7"] } };
   lb1.links.send(["lb2"], heartbeat(1));
@@ -121,7 +121,7 @@ test("addresses change while a daemon lives: what was sealed before is not heard
   assert.equal(lb2.links.dropped(1).size, 0);
 });
 
-test("an address that is taken is an error at the start", async (context) => {
+test("startup fails if an address is in use", async (context) => {
   const { port } = await pair(context);
   const { logger } = logLines();
   await assert.rejects(
@@ -130,7 +130,7 @@ test("an address that is taken is an error at the start", async (context) => {
   );
 });
 
-test("none of its addresses on this machine is an error at the start", async () => {
+test("startup fails if none of the node's addresses is local", async () => {
   const { logger } = logLines();
   const elsewhere = { lb1: { id: 1, addresses: ["198.18.0.1", "198.18.1.1"] } };
   const of = { ...settings("lb1", await freePort()), nodes: elsewhere };

@@ -22,11 +22,11 @@ function verdict(on: HeartbeatOpener, datagram: Buffer): string {
 
 const payload = Buffer.from("alive");
 
-test("what a node sealed, a peer opens, and knows who it was", () => {
+test("a peer decrypts a heartbeat and identifies its sender", () => {
   assert.equal(verdict(opener(), new HeartbeatSealer(settings("lb1"), 0).seal(payload)), "lb1 1000: alive");
 });
 
-test("what is refused, and why", () => {
+test("invalid datagrams are rejected with a reason", () => {
   const seal = (change: Partial<SealSettings>, self = "lb1") =>
     new HeartbeatSealer(settings(self, change), 0).seal(payload);
   const genuine = seal({});
@@ -41,16 +41,16 @@ test("what is refused, and why", () => {
     ["a wrong key", seal({ clusterKey: randomBytes(32) }), "a wrong key"],
     ["another cluster with the same key", seal({ cluster: "mail" }), "another cluster"],
     ["a node that is not in the list", seal({ nodeIds: { lb9: 9 } }, "lb9"), "an unknown node"],
-    ["its own datagram, sent back", seal({}, "lb2"), "an unknown node"],
+    ["its own datagram, reflected", seal({}, "lb2"), "an unknown node"],
     ["one node's datagram under another's id", asLb3, "a wrong key"],
     ["a changed incarnation", later, "a wrong key"],
-    ["what was said on another link", new HeartbeatSealer(settings("lb1"), 1).seal(payload), "a wrong key"],
-    ["a torn datagram", genuine.subarray(0, -1), "a wrong key"],
+    ["a datagram from another link", new HeartbeatSealer(settings("lb1"), 1).seal(payload), "a wrong key"],
+    ["a truncated datagram", genuine.subarray(0, -1), "a wrong key"],
   ];
   for (const [what, datagram, why] of cases) assert.equal(verdict(opener(), datagram), why, what);
 });
 
-test("another major version is refused, the next minor one is heard", () => {
+test("another major version is rejected", () => {
   const genuine = new HeartbeatSealer(settings("lb1"), 0).seal(payload);
   const major = Buffer.from(genuine);
   major.writeUInt8(99, 2);
@@ -66,7 +66,7 @@ test("any single changed byte is refused", () => {
   }
 });
 
-test("each datagram is heard once, in whatever order they come, as far as 64 back", () => {
+test("each datagram is accepted once, in any order within a window of 64", () => {
   const order = fc.array(fc.nat(99), { minLength: 1, maxLength: 60 });
   fc.assert(
     fc.property(order, (picks) => {
@@ -85,7 +85,7 @@ test("each datagram is heard once, in whatever order they come, as far as 64 bac
   );
 });
 
-test("a restarted sender begins anew, and nothing of its earlier incarnation is heard again", () => {
+test("a restarted sender is accepted, and its earlier incarnation is rejected", () => {
   const receiver = opener();
   const before = new HeartbeatSealer(settings("lb1"), 0);
   const recorded = [before.seal(payload), before.seal(payload)];
@@ -106,7 +106,7 @@ test("a refused datagram does not move the window", () => {
   assert.equal(verdict(receiver, second), "lb1 1000: alive");
 });
 
-test("nodes come and go: a new one is heard, one that is gone is not, and of one that stays nothing is heard twice", () => {
+test("changing the node list accepts new nodes, rejects removed ones and keeps replay windows", () => {
   const receiver = opener();
   const said = new HeartbeatSealer(settings("lb1"), 0).seal(payload);
   assert.equal(verdict(receiver, said), "lb1 1000: alive");

@@ -1,4 +1,4 @@
-/** A machine with a token and a member's port: the real conversation over TLS, with good, old, bent and stolen tokens. */
+/** The join protocol over real TLS, with valid, expired, corrupted and stolen tokens. */
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
@@ -52,14 +52,14 @@ async function member(context: TestContext, response: Response = { kind: "done",
     },
   };
   const { logger, lines } = logLines();
-  const guests = new JoinServer(settings, host, logger);
+  const joinServer = new JoinServer(settings, host, logger);
   const linkSettings = {
     ...settings,
     clusterKey: KEY,
     incarnation: 1,
     mode: "passive",
     nodes: layout.nodes,
-    guests,
+    joinServer,
   } as const;
   const links = await PeerLinks.open(
     linkSettings,
@@ -118,7 +118,7 @@ test("malformed requests, bad names and foreign addresses do not reach the DC", 
   assert.deepEqual(requests, []);
 });
 
-test("a text is a token as a whole or not at all", () => {
+test("a token round-trips through text, and corrupted text is rejected", () => {
   const token = {
     cluster: "web",
     secret: randomBytes(16),

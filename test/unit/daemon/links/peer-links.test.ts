@@ -20,7 +20,7 @@ import { freePort } from "../loopback.js";
 
 const clusterKey = randomBytes(32);
 const direct = { lb1: "127.0.0.1", lb2: "127.0.0.2" };
-/** lb1, who dials, reaches lb2 through a relay. */
+/** lb1 dials lb2 through a relay. */
 const relayed = { lb1: "127.0.0.1", lb2: "127.0.0.3" };
 
 function on(addresses: Readonly<Record<string, string | readonly string[]>>): NodeAddresses {
@@ -56,16 +56,16 @@ function describe(message: PeerMessage): string {
   return message.kind === "acknowledge" ? String(message.number) : message.kind;
 }
 
-/** Carries bytes between lb1 and lb2, and breaks each connection when it has carried as many as it is told. */
+/** A TCP relay between lb1 and lb2 that can break connections and drop data. */
 class Relay {
   private readonly server = createServer((from) => this.carry(from));
   private readonly sockets = new Set<Socket>();
   breaks = 0;
-  /** What comes is read and lost, and nobody is told: a firewall, a dead interface on the way. */
+  /** Silently drops all data, like a firewall. */
   swallows = false;
-  /** A larger piece, and all that follows it in its direction, is lost. */
+  /** A larger chunk is dropped, along with all later data in that direction. */
   mtu = Number.POSITIVE_INFINITY;
-  /** Of the next connection. */
+  /** Applies to new connections. */
   breakAfterBytes = Number.POSITIVE_INFINITY;
 
   async listen(port: number): Promise<void> {
@@ -91,7 +91,7 @@ class Relay {
       source.on("error", tear);
       source.on("close", tear);
       source.on("data", (piece: Buffer) => {
-        // What comes after the break is read and lost.
+        // Data after the break is discarded.
         stalled ||= piece.length > this.mtu;
         if (left <= 0 || this.swallows || stalled) return;
         target.write(piece.subarray(0, left));
@@ -114,7 +114,7 @@ class Relay {
   }
 }
 
-test("messages go both ways, also those that were sent before there was a connection", async () => {
+test("messages flow both ways, including those sent before the connection existed", async () => {
   const port = await freePort();
   const lb1 = await node(settings("lb1", port));
   lb1.links.send(["lb2"], numbered(1));
@@ -126,10 +126,10 @@ test("messages go both ways, also those that were sent before there was a connec
   await Promise.all([lb1.links.close(), lb2.links.close()]);
 });
 
-test("a connection that breaks again and again loses nothing, doubles nothing and keeps the order", async () => {
+test("messages arrive exactly once and in order across repeated disconnects", async () => {
   const port = await freePort();
   const relay = new Relay();
-  // More than one TLS record of 16 KiB each way, much less than all that is said.
+  // More than one 16 KiB TLS record each way, but much less than the total.
   relay.breakAfterBytes = 100_000;
   await relay.listen(port);
   const lb2 = await node(settings("lb2", port));
@@ -139,7 +139,7 @@ test("a connection that breaks again and again loses nothing, doubles nothing an
     lb1.links.send(["lb2"], numbered(number));
     lb2.links.send(["lb1"], numbered(number));
   }
-  // A dialer waits up to half a second between two tries, unless it hears its peer.
+  // Heartbeats cut short the redial delay of up to 500 ms.
   const heartbeats = setInterval(() => lb1.links.onHeartbeat("lb2", 1), 20);
   assert.deepEqual(
     await lb2.inbox.takeMany(300),
@@ -155,7 +155,7 @@ test("a connection that breaks again and again loses nothing, doubles nothing an
   relay.close();
 });
 
-test("what waited for a daemon that has died does not reach the next one", async () => {
+test("messages queued for a dead daemon do not reach its successor", async () => {
   const port = await freePort();
   const lb1 = await node(settings("lb1", port));
   const before = await node(settings("lb2", port, { incarnation: 5 }));
@@ -171,7 +171,7 @@ test("what waited for a daemon that has died does not reach the next one", async
   await Promise.all([lb1.links.close(), after.links.close()]);
 });
 
-test("a daemon of an older incarnation than was heard is refused", async () => {
+test("a daemon with an outdated incarnation is refused", async () => {
   const port = await freePort();
   const lb1 = await node(settings("lb1", port));
   lb1.links.onHeartbeat("lb2", 9);
@@ -191,7 +191,7 @@ test("a wrong key is refused, and the log names the address", async () => {
   await Promise.all([wrong.links.close(), lb2.links.close()]);
 });
 
-/** A dialer with the right key that says what a test wants it to say. */
+/** A client with the right key that sends raw bytes. */
 async function dial(port: number): Promise<{ say: (bytes: Uint8Array) => void; hear: Inbox<string>; end: () => void }> {
   const identity = { cluster: "web", clusterKey, self: "lb1" };
   const socket = tlsConnect({ ...clientOptions(identity), host: direct.lb2, port });
@@ -218,7 +218,7 @@ function hello(change: Partial<PeerHello>): Uint8Array {
   );
 }
 
-test("a stranger that connects and says nothing does not stay", async () => {
+test("a silent unauthenticated client is disconnected", async () => {
   const port = await freePort();
   const lb2 = await node(settings("lb2", port));
   const stranger = connect({ port, host: direct.lb2, localAddress: "127.0.0.9" });
@@ -226,7 +226,7 @@ test("a stranger that connects and says nothing does not stay", async () => {
   await lb2.links.close();
 });
 
-test("hellos that do not fit are refused with the reason", async () => {
+test("invalid hellos are refused with a reason", async () => {
   const port = await freePort();
   const lb2 = await node(settings("lb2", port));
   const cases: readonly [Partial<PeerHello>, RegExp][] = [
@@ -244,7 +244,7 @@ test("hellos that do not fit are refused with the reason", async () => {
   await lb2.links.close();
 });
 
-test("garbage inside the connection ends the connection only", async () => {
+test("garbage closes only the connection that sent it", async () => {
   const port = await freePort();
   const lb2 = await node(settings("lb2", port));
   const garbage = [frame(randomBytes(40)), Buffer.from([0xff, 0xff, 0xff, 0xff]), frame(Buffer.alloc(0))];
@@ -259,7 +259,7 @@ test("garbage inside the connection ends the connection only", async () => {
   await Promise.all([lb1.links.close(), lb2.links.close()]);
 });
 
-test("a peer that stops reading costs its buffer only: when it is full, the stream begins anew", async () => {
+test("the stream restarts when a peer that stops acknowledging fills its buffer", async () => {
   const port = await freePort();
   const lb2 = await node(settings("lb2", port, { sessionBytes: 50_000 }));
   const dialer = await dial(port);
@@ -277,7 +277,7 @@ test("a peer that stops reading costs its buffer only: when it is full, the stre
   await Promise.all([lb1.links.close(), lb2.links.close()]);
 });
 
-test("a peer that says nothing is hung up on", async () => {
+test("a silent peer is disconnected", async () => {
   const port = await freePort();
   const lb2 = await node(settings("lb2", port, { tokenMs: 50 }));
   const dialer = await dial(port);
@@ -289,7 +289,7 @@ test("a peer that says nothing is hung up on", async () => {
   await lb2.links.close();
 });
 
-test("a daemon that ends is noticed at once, and what it said last arrives", async () => {
+test("a clean shutdown is noticed immediately, and the last message arrives", async () => {
   const port = await freePort();
   const lb2 = await node(settings("lb2", port));
   const lb1 = await node(settings("lb1", port));
@@ -298,11 +298,11 @@ test("a daemon that ends is noticed at once, and what it said last arrives", asy
   await lb1.links.close();
   assert.equal(await lb2.inbox.take(), "lb1#1 leave");
   assert.match((await lb2.lines.until((line) => /lost/.test(line.msg))).msg, /this daemon ends/);
-  assert.equal(lb2.ended.size, 0, "a goodbye is no sudden death");
+  assert.equal(lb2.ended.size, 0, "a goodbye is not a crash");
   await lb2.links.close();
 });
 
-test("a peer that hangs up its last connection without a goodbye, as a kernel does for the dead, is said to have ended", async () => {
+test("a peer that closes its last connection without a goodbye is reported as exited", async () => {
   const port = await freePort();
   const lb2 = await node(settings("lb2", port));
   const first = await dial(port);
@@ -317,7 +317,7 @@ test("a peer that hangs up its last connection without a goodbye, as a kernel do
   await lb2.links.close();
 });
 
-test("active: a peer that loses one of two connections has not ended", async () => {
+test("active: losing one of two connections is not reported as an exit", async () => {
   const { relay, lb1, lb2, close } = await twoLinkPair("active");
   for (const { lines } of [lb1, lb2])
     for (const _link of [0, 1]) await lines.until((line) => /connected/.test(line.msg));
@@ -327,7 +327,7 @@ test("active: a peer that loses one of two connections has not ended", async () 
   await close();
 });
 
-test("an address that is taken is an error at the start", async () => {
+test("startup fails if an address is in use", async () => {
   const port = await freePort();
   const lb1 = await node(settings("lb1", port));
   const { logger } = logLines();
@@ -362,7 +362,7 @@ async function twoLinkPair(mode: "passive" | "active") {
   return { relay, lb1, lb2, close };
 }
 
-test("passive: what a dead link has swallowed is said again over the next one, in order and once", async () => {
+test("passive: messages lost on a dead link are resent over the next one, once and in order", async () => {
   const { relay, lb1, lb2, close } = await twoLinkPair("passive");
   await lb1.lines.until((line) => line.msg === "connected with lb2 over link 0");
   lb1.links.send(["lb2"], numbered(1));
@@ -382,7 +382,7 @@ test("passive: what a dead link has swallowed is said again over the next one, i
   await close();
 });
 
-test("passive: a link on which nobody answers is left for the next one", async () => {
+test("passive: the dialer moves on from an unresponsive link", async () => {
   const port = await freePort();
   const relay = new Relay();
   relay.swallows = true;
@@ -396,7 +396,7 @@ test("passive: a link on which nobody answers is left for the next one", async (
   await Promise.all([lb1.links.close(), lb2.links.close()]);
 });
 
-test("active: a link that swallows everything delays nothing, and each message is heard once", async () => {
+test("active: a dead link delays nothing, and each message is delivered once", async () => {
   const { relay, lb1, lb2, close } = await twoLinkPair("active");
   await Promise.all(
     [lb1, lb2].map(async ({ lines }) => {
@@ -418,7 +418,7 @@ test("active: a link that swallows everything delays nothing, and each message i
   assert.equal(lb2.inbox.size, 0);
 });
 
-test("a daemon that starts anew is told nothing that was meant for the one before, on any link", async () => {
+test("a restarted daemon gets no messages meant for its predecessor, on any link", async () => {
   const { lb1, lb2, relay } = await twoLinkPair("active");
   for (const _link of [0, 1]) await lb1.lines.until((line) => /connected/.test(line.msg));
   lb1.links.send(["lb2"], numbered(1));
@@ -433,7 +433,7 @@ test("a daemon that starts anew is told nothing that was meant for the one befor
   await Promise.all([lb1.links.close(), lb2.links.close()]);
 });
 
-test("nodes come and go while a daemon lives", async () => {
+test("nodes can be added and removed at run time", async () => {
   const port = await freePort();
   const alone = on({ lb1: "127.0.0.1" });
   const lb1 = await node(settings("lb1", port, { nodes: alone }));
@@ -450,7 +450,7 @@ test("nodes come and go while a daemon lives", async () => {
   await Promise.all([lb1.links.close(), lb2.links.close()]);
 });
 
-test("a peer whose address changes is dialled there", async () => {
+test("a peer is dialled at its new address", async () => {
   const port = await freePort();
   const lb2 = await node(settings("lb2", port));
   const lb1 = await node(settings("lb1", port, { nodes: on({ ...direct, lb2: "127.0.0.8" }) }));

@@ -1,18 +1,18 @@
-/** What two daemons remember of their conversation, when one of them is another one than was thought. */
+/** Resuming a session when the peer has restarted or a hello is stale. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PeerSession } from "../../../../src/daemon/links/peer-session.js";
 
 const HELLO = Buffer.from("hello");
 
-/** Both sides of one connection: the dialer's hello goes first, without knowing who will answer. */
+/** Exchanges hellos. The dialer sends first, without knowing which incarnation will answer. */
 function connect(dialer: PeerSession, acceptor: PeerSession): readonly (string | undefined)[] {
   const { stream, ...memory } = dialer.position();
   const there = acceptor.resume({ stream, ...memory }, acceptor.outgoing.stream);
   return [there, there === undefined ? dialer.resume(acceptor.position(), stream) : undefined];
 }
 
-/** What waits on one side goes over, and its arrival is told. */
+/** Delivers and acknowledges all pending messages. */
 function carry(from: PeerSession, to: PeerSession): readonly string[] {
   const arrivals: string[] = [];
   for (let next = from.outgoing.after(0); next; next = from.outgoing.after(next.number)) {
@@ -22,7 +22,7 @@ function carry(from: PeerSession, to: PeerSession): readonly string[] {
   return arrivals;
 }
 
-test("a daemon that answers in the place of an earlier one is not told a stream under the name of another", () => {
+test("a connection is refused if a peer restart invalidates the announced stream", () => {
   const dialer = new PeerSession(100);
   const first = new PeerSession(200);
   assert.deepEqual(connect(dialer, first), [undefined, undefined]);
@@ -37,10 +37,10 @@ test("a daemon that answers in the place of an earlier one is not told a stream 
 
   assert.deepEqual(connect(dialer, second), [undefined, undefined]);
   dialer.outgoing.push(HELLO);
-  assert.deepEqual(carry(dialer, second), ["new"], "a further connection goes on where the last one ended");
+  assert.deepEqual(carry(dialer, second), ["a new connection resumes where the last one stopped"], "a further connection goes on where the last one ended");
 });
 
-test("a hello that was long under way does not bring an old stream back", () => {
+test("a delayed hello does not revive an old stream", () => {
   const one = new PeerSession(100);
   const other = new PeerSession(200);
   connect(one, other);

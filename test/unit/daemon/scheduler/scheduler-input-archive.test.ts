@@ -1,4 +1,4 @@
-/** What was decided on is kept in files, the newest hundred, and found again by the time of its decision. */
+/** Saving scheduler inputs and finding them again by time. */
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ const BEGAN = 1_800_000_000_000;
 const agent = { class: "ocf", provider: "heartbeat", type: "Dummy" } as const;
 const vip = { kind: "primitive", id: "vip", agent, params: {}, meta: {}, operations: [] } as const;
 
-/** With a resource there is something to do: it is looked for. */
+/** A resource makes the scheduler produce an action: its probe. */
 function question(now: number, resources: readonly (typeof vip)[] = [vip]): SchedulerJob {
   const row = { state: "member", incarnation: 1, epoch: 1, attributes: {}, operations: {} } as const;
   const configuration = { ...EMPTY_CONFIGURATION, resources };
@@ -21,7 +21,7 @@ function question(now: number, resources: readonly (typeof vip)[] = [vip]): Sche
   return { kind: "decide", input: { configuration, status, nodeIds: { lb1: 1 }, quorate: true, dc: "lb1", now } };
 }
 
-test("the question of each decision that led to something, and no more than a hundred", async (context) => {
+test("saves the last 100 inputs that led to actions", async (context) => {
   const directory = temporaryDirectory(context);
   const files = SchedulerInputArchive.open(join(directory, "state"), directory, assert.fail);
   const note = (asked: SchedulerJob) => files.record(asked, runSchedulerJob(asked));
@@ -46,7 +46,7 @@ test("the input of a run that failed verification is saved even if no action rem
   assert.deepEqual(readdirSync(join(directory, "decisions")), [`${BEGAN}.json`]);
 });
 
-test("where they cannot be written that is said once, and nobody is kept waiting", async (context) => {
+test("a write error is reported once", async (context) => {
   const directory = temporaryDirectory(context);
   mkdirSync(join(directory, "state"));
   writeFileSync(join(directory, "state", "decisions"), "a file where the folder should be");

@@ -1,4 +1,4 @@
-/** The scheduler thread answers questions and contains every kind of failure. */
+/** The scheduler thread runs jobs and contains every kind of failure. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import pino from "pino";
@@ -30,7 +30,7 @@ function question(resources: number): SchedulerJob {
 
 const logger = pino({ level: "silent" });
 
-test("questions are answered in order, also after an exception", async (t) => {
+test("jobs complete in order, also after an exception", async (t) => {
   const thinker = new SchedulerWorker(logger);
   t.after(() => thinker.close());
   const [first, failed, last] = await Promise.all([3, 10_001, 4].map((size) => thinker.submit(question(size))));
@@ -44,7 +44,7 @@ for (const [name, fault, error] of [
   ["runs out of memory", "for (let list; ; ) list = [list, new Array(1000).fill(1)];", /memory/],
   ["exits", "process.exit(3);", /exited with code 3/],
 ] as const) {
-  test(`a thread that ${name} fails one question and is replaced`, async (t) => {
+  test(`a thread that ${name} fails one job and is replaced`, async (t) => {
     t.mock.timers.enable({ apis: ["setTimeout"] });
     const source = `import { parentPort } from "node:worker_threads";
       parentPort.on("message", ({ input }) => {

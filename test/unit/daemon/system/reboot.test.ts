@@ -6,7 +6,7 @@ import { rebootMachine } from "../../../../src/daemon/system/reboot.js";
 import { logLines } from "../log-lines.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
-test("the command is a shell's, and its failure is said", async (context) => {
+test("the reboot command runs in a shell, and its failure is logged", async (context) => {
   const file = join(temporaryDirectory(context), "reset");
   const { logger, lines } = logLines();
   rebootMachine(`echo now >'${file}'; exit 3`, logger);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SteadyClock } from "../../../../src/daemon/system/steady-clock.js";
 
-test("it runs as the monotonic clock does, and jumps by what the machine was suspended", () => {
+test("follows the monotonic clock and adds the time spent suspended", () => {
   let running = 1000;
   let sinceBoot = 700_000;
   let wall = 1_800_000_000_000;
@@ -18,7 +18,7 @@ test("it runs as the monotonic clock does, and jumps by what the machine was sus
     return clock.now();
   };
   assert.equal(clock.now(), 1000);
-  assert.equal(pass(3), 1003, "the rounding of the time since boot is no suspension");
+  assert.equal(pass(3), 1003, "uptime rounding does not count as a suspend");
   assert.equal(pass(200), 1203);
   const after = pass(1, 5000);
   assert.ok(Math.abs(after - 6204) <= 10, `${after}`);
@@ -26,10 +26,10 @@ test("it runs as the monotonic clock does, and jumps by what the machine was sus
   assert.ok(Math.abs(pass(0, 60_000) - after - 60_009) <= 20);
   const before = clock.now();
   wall -= 3_600_000;
-  assert.equal(pass(1), before + 1, "a wall clock that is set is no suspension");
+  assert.equal(pass(1), before + 1, "a wall clock change does not count as a suspend");
 });
 
-test("the real one goes forward with the time that passes", () => {
+test("advances with the system clocks", () => {
   const clock = new SteadyClock();
   const [before, from] = [clock.now(), performance.now()];
   while (performance.now() - from < 20);

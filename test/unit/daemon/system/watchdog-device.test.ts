@@ -6,7 +6,7 @@ import { WatchdogDevice } from "../../../../src/daemon/system/watchdog-device.js
 import { logLines } from "../log-lines.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
-/** A file in place of the device: what is written to it can be read again. */
+/** Uses a regular file as the device, so that writes can be read back. */
 function prepared(context: TestContext) {
   const runDir = temporaryDirectory(context);
   const device = join(runDir, "device");
@@ -15,7 +15,7 @@ function prepared(context: TestContext) {
   return { device, prepare, written: () => readFileSync(device, "utf8") };
 }
 
-test("nothing is written before it is opened, every feeding is a write, and the last byte stops it", (context) => {
+test("feeds only after open, and disarms with the magic character", (context) => {
   const { prepare, written } = prepared(context);
   const watchdog = prepare();
   assert.equal(watchdog.act("feed", false), undefined);
@@ -27,7 +27,7 @@ test("nothing is written before it is opened, every feeding is a write, and the 
   assert.equal(written(), "\n\nV");
 });
 
-test("the next daemon knows whether one before it may have left something running", (context) => {
+test("a daemon knows whether its predecessor may have left resources running", (context) => {
   const { prepare } = prepared(context);
   const first = prepare();
   assert.deepEqual(first.settings, { timeoutMs: 10_000, emptyAtStart: true });
@@ -35,12 +35,12 @@ test("the next daemon knows whether one before it may have left something runnin
   assert.equal(second.settings.emptyAtStart, false, "the first one died");
   second.act("disarm", false);
   const third = prepare();
-  assert.equal(third.settings.emptyAtStart, false, "the second one left something");
+  assert.equal(third.settings.emptyAtStart, false, "the second one left resources running");
   third.act("disarm", true);
   assert.equal(prepare().settings.emptyAtStart, true);
 });
 
-test("a device that is not there is no reason to end; one whose timeout nobody knows is not begun with", (context) => {
+test("a missing device is reported as an error, and an unknown timeout prevents startup", (context) => {
   const runDir = temporaryDirectory(context);
   const { logger } = logLines();
   const device = join(runDir, "missing");

@@ -1,4 +1,4 @@
-/** What a witness must not forget. */
+/** The witness's persistent minimum revisions. */
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { OldestFile, OldestFileRefused } from "../../../../src/daemon/witness/oldest-file.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
-test("it is on disk as soon as it was saved, and found again", async (context) => {
+test("saved revisions are loaded again", async (context) => {
   const directory = join(temporaryDirectory(context), "deep", "state");
   const file = await OldestFile.open(directory);
   assert.deepEqual(file.oldest, {});
@@ -23,7 +23,7 @@ test("it is on disk as soon as it was saved, and found again", async (context) =
   });
 });
 
-test("what could not be written is tried again", async (context) => {
+test("a failed write is retried", async (context) => {
   const directory = join(temporaryDirectory(context), "state");
   const file = await OldestFile.open(directory);
   rmSync(directory, { recursive: true });
@@ -36,7 +36,7 @@ test("what could not be written is tried again", async (context) => {
 });
 
 for (const text of ["", "{", "[]", "null", '{"web":3}', '{"web":{"epoch":-1,"number":0}}', '{"web":{"epoch":1}}']) {
-  test(`a damaged file is refused, with what to do: ${text}`, async (context) => {
+  test(`a damaged file is refused, with advice: ${text}`, async (context) => {
     const directory = temporaryDirectory(context);
     writeFileSync(join(directory, "revisions.json"), text);
     await assert.rejects(OldestFile.open(directory), (error) => {

@@ -1,4 +1,4 @@
-/** quorate-witness as a process: what it refuses, that its key is what a node prints, how it ends. */
+/** Runs quorate-witness as a process: configuration errors, keys, startup and shutdown. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -10,7 +10,7 @@ import { witnessKey } from "../../../../src/daemon/witness/tls.js";
 import { freePort } from "../loopback.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
-/** Seen from the compiled tests: dist/test/unit/daemon/witness. */
+/** Relative to the compiled file in dist/test/unit/daemon/witness. */
 const BIN = fileURLToPath(new URL("../../../../../bin", import.meta.url));
 
 function start(context: TestContext, program: string, ...args: string[]) {
@@ -33,7 +33,7 @@ async function site(context: TestContext) {
   return { at, config, key, port };
 }
 
-test("--check says that all is well; or what is not", async (context) => {
+test("--check confirms a valid configuration and reports errors", async (context) => {
   const { at, config, key } = await site(context);
   assert.deepEqual(await start(context, "quorate-witness.js", "--config", config, "--check").ended, {
     code: 0,
@@ -48,7 +48,7 @@ test("--check says that all is well; or what is not", async (context) => {
   assert.equal((await start(context, "quorate-witness.js", "--port", "1").ended).code, 64);
 });
 
-test("it starts, refuses a second one on its port, and ends when asked", async (context) => {
+test("the witness starts, keeps a second one off its port, and stops on SIGTERM", async (context) => {
   const { config } = await site(context);
   const first = start(context, "quorate-witness.js", "--config", config);
   while (!first.said("starts")) await once(first.child.stderr, "data");
@@ -61,7 +61,7 @@ test("it starts, refuses a second one on its port, and ends when asked", async (
   assert.match(output, /stopped as asked/);
 });
 
-test("what a node prints is derived from the cluster key, and is not that", async (context) => {
+test("--witness-key prints a derived key, not the cluster key", async (context) => {
   const { at } = await site(context);
   const clusterKey = "cd".repeat(32);
   writeFileSync(at("key"), `${clusterKey}\n`, { mode: 0o600 });

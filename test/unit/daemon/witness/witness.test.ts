@@ -1,4 +1,4 @@
-/** A node's client and a witness with real sockets: what is granted, what is refused, and what strangers can do. */
+/** The witness client and server over real sockets: granted and refused votes, and unauthenticated clients. */
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { connect as connectPlain, createServer } from "node:net";
@@ -25,7 +25,7 @@ const KEY = witnessKey("web", randomBytes(32));
 let number = 0;
 
 async function witness(context: TestContext, port?: number, directory = temporaryDirectory(context), key = KEY) {
-  // A client gives up after a third of the lease, which a busy machine may need for the handshake.
+  // A client times out after a third of the lease, which a busy machine may need for the handshake.
   if (port === undefined) holdTimeout(context, 1000 / 3);
   const { logger, lines } = logLines();
   const settings = {
@@ -76,7 +76,7 @@ function inWords(outcome: AskOutcome): string {
   return why ? `${verdict}: ${why}` : verdict;
 }
 
-/** Until the answer is another one: a witness that has just started lends to nobody for a second. */
+/** Repeats a request until the response matches. A witness grants no votes in its first second. */
 async function askUntil(client: WitnessClient, options: WitnessOptions, epoch: number, wanted: RegExp, node: string) {
   for (;;) {
     const words = inWords(await client.ask(options, question(node, epoch)));
@@ -86,7 +86,7 @@ async function askUntil(client: WitnessClient, options: WitnessOptions, epoch: n
   }
 }
 
-test("a node has the votes, another one does not, and its end is noticed at once", async (context) => {
+test("one node gets the votes, and keeps its lease after disconnecting", async (context) => {
   // Time advances only when it is read, so no lease expires because the machine is busy.
   let readings = 0;
   context.mock.method(performance, "now", () => 10 * readings++);
@@ -99,7 +99,7 @@ test("a node has the votes, another one does not, and its end is noticed at once
   await askUntil(b, options, 3, /^(wait|refused): view 2@a \(a\) has the votes/, "b");
 });
 
-test("a wrong key, a cluster that is not served and a witness that is not there: each question has its answer", async (context) => {
+test("a request fails for a wrong key, an unknown cluster or an unreachable witness", async (context) => {
   const { options, lines } = await witness(context);
   const wrong = await client(context, "a", randomBytes(32)).ask(options, question("a"));
   assert.equal(wrong.kind, "failed");
@@ -111,7 +111,7 @@ test("a wrong key, a cluster that is not served and a witness that is not there:
   assert.match(inWords(nobody), /ECONNREFUSED/);
 });
 
-test("a witness that says nothing is given up after a third of the lease, and all that was asked fails with it", async (context) => {
+test("all pending requests fail if the witness is silent for a third of the lease", async (context) => {
   const silent = createServer(() => undefined);
   await new Promise<void>((resolve) => silent.listen(0, "127.0.0.1", resolve));
   context.after(() => silent.close());
@@ -123,7 +123,7 @@ test("a witness that says nothing is given up after a third of the lease, and al
   assert.match(inWords(await asked.ask(options, question("a"))), /no answer within/);
 });
 
-test("the witness is started anew: the client finds it again by itself", async (context) => {
+test("the client reconnects after the witness restarts", async (context) => {
   const first = await witness(context);
   const a = client(context, "a");
   await askUntil(a, first.options, 2, /^granted/, "a");
@@ -133,7 +133,7 @@ test("the witness is started anew: the client finds it again by itself", async (
   await askUntil(a, first.options, 2, /^granted/, "a");
 });
 
-test("a second connection of a node takes the place of the first", async (context) => {
+test("a node's second connection replaces its first", async (context) => {
   const { options, lines } = await witness(context);
   const [one, other] = [client(context, "a"), client(context, "a")];
   assert.equal(inWords(await one.ask(options, question("a"))), "noted");
@@ -141,11 +141,11 @@ test("a second connection of a node takes the place of the first", async (contex
   assert.equal(inWords(await one.ask(options, question("a"))), "noted", "it connects again");
   const said = [await lines.take()];
   while (lines.size > 0) said.push(await lines.take());
-  assert.ok(!said.some(({ msg }) => msg.includes("is gone")), "nobody has gone");
+  assert.ok(!said.some(({ msg }) => msg.includes("is gone")), "no disconnect is logged");
 });
 
 const garbage: readonly [string, Buffer, RegExp][] = [
-  ["no frame of ours", frame(Buffer.from([1, 2, 3])), /unreadable frame/],
+  ["an invalid frame", frame(Buffer.from([1, 2, 3])), /unreadable frame/],
   ["a frame that is too large", Buffer.from([0x7f, 0xff, 0xff, 0xff]), /over the limit/],
   [
     "an answer",
@@ -159,7 +159,7 @@ const garbage: readonly [string, Buffer, RegExp][] = [
   ],
 ];
 for (const [what, bytes, why] of garbage) {
-  test(`a node with the key that sends ${what} is hung up on, and nobody else notices`, async (context) => {
+  test(`an authenticated node that sends ${what} is disconnected without affecting others`, async (context) => {
     const { options, lines } = await witness(context);
     const b = client(context, "b");
     assert.equal(inWords(await b.ask(options, question("b"))), "noted");
@@ -176,7 +176,7 @@ for (const [what, bytes, why] of garbage) {
   });
 }
 
-test("strangers that never finish a handshake do not keep nodes away", async (context) => {
+test("unfinished handshakes do not lock out nodes", async (context) => {
   const { options } = await witness(context);
   const sockets = Array.from({ length: 300 }, () => connectPlain(options.port, options.address));
   for (const socket of sockets) socket.on("error", () => undefined);
@@ -192,7 +192,7 @@ test("strangers that never finish a handshake do not keep nodes away", async (co
   }
 });
 
-/** Passes on what a client says, and keeps it. */
+/** A proxy that records what the client sends. */
 async function eavesdropper(context: TestContext, port: number) {
   const heard: Buffer[] = [];
   const between = createServer((near) => {
@@ -212,7 +212,7 @@ async function eavesdropper(context: TestContext, port: number) {
   return { heard, port: (between.address() as { port: number }).port };
 }
 
-test("what was recorded of a node's questions is of no use later", async (context) => {
+test("replaying a recorded connection fails", async (context) => {
   const { options, lines } = await witness(context);
   const { heard, port } = await eavesdropper(context, options.port);
   const a = client(context, "a");
@@ -228,7 +228,7 @@ test("what was recorded of a node's questions is of no use later", async (contex
   assert.ok(await askUntil(client(context, "b"), options, 3, /^granted/, "b"));
 });
 
-test("frames at random from a node with the key: the witness stays, and what it keeps is bounded", async (context) => {
+test("the witness survives random frames from an authenticated node", async (context) => {
   const { options } = await witness(context);
   const seeds = fc.sample(fc.tuple(any.witnessFrame, fc.nat(), fc.uint8Array({ minLength: 1, maxLength: 6 })), 200);
   for (const [value, where, bytes] of seeds) {
