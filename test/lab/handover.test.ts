@@ -83,7 +83,7 @@ await inLab(import.meta.url, () => {
     const lost = await holder();
     const heir = cluster.node(other(lost));
     const watch = lab().watchAddress(SITE_ADDRESS, [heir.machine]);
-    const bequest = () => readFileSync(heir.machine.pathInside("/run/quorate/bequests/vip"), "utf8");
+    const bequest = () => readFileSync(heir.machine.pathInside("/run/quorate/handover-data/vip"), "utf8");
     await eventually("the other node knows who is connected", () => bequest().trim().split("\n").length === COUNT);
     await cluster.node(lost).machine.cutPower();
     await eventually("all are reset", () => first.ends.length === COUNT);

@@ -57,7 +57,7 @@ export class StoreProxy {
     void this.worker.use((store) => store.notify("openDecisions", stateDir, runDir));
   }
 
-  /** See `Thinker.think`. */
+  /** See `SchedulerWorker.submit`. */
   think(question: SchedulerJob): Promise<SchedulerResult> {
     return this.worker
       .use((store) => store.call("think", this.session.questions.encode(question)))

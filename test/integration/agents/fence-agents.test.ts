@@ -9,8 +9,8 @@ import { parseCrmText } from "../../../src/formats/crm/parser.js";
 
 const AGENTS = installedAgents().filter((agent) => agent.class === "stonith" && agent.type !== "fence_lab");
 const skip = AGENTS.length > 10 ? false : "the package fence-agents is not installed";
-const AT_ONCE = 6;
-const SLOWEST_MS = 60_000;
+const MAX_CONCURRENT = 6;
+const TIMEOUT_MS = 60_000;
 
 /** Typical device definitions, with both deprecated and current parameter names. */
 const DEVICES = [
@@ -30,35 +30,35 @@ describe("installed fence agents", { skip }, () => {
     const queue = [...AGENTS];
     const work = async () => {
       for (let agent = queue.shift(); agent; agent = queue.shift())
-        known.set(formatAgent(agent), await readAgentMetadata(agent, SLOWEST_MS));
+        known.set(formatAgent(agent), await readAgentMetadata(agent, TIMEOUT_MS));
     };
-    await Promise.all(Array.from({ length: AT_ONCE }, work));
+    await Promise.all(Array.from({ length: MAX_CONCURRENT }, work));
   });
 
   it("have readable metadata", () => {
-    const problems = [...known].flatMap(([name, knowledge]) => {
-      if (knowledge.kind !== "metadata") return `${name}: ${knowledge.kind === "unreadable" ? knowledge.why : "gone"}`;
-      const { parameters, actions } = knowledge.metadata;
+    const problems = [...known].flatMap(([name, result]) => {
+      if (result.kind !== "metadata") return `${name}: ${result.kind === "unreadable" ? result.why : "gone"}`;
+      const { parameters, actions } = result.metadata;
       if (parameters.length === 0) return `${name}: no parameters`;
       return actions.some((action) => action.name === "metadata") ? [] : `${name}: no actions`;
     });
     // Ignore agents that exit with an error because a Python module is missing.
-    const ours = problems.filter((problem) => !/ended with exit status/.test(problem));
-    assert.deepEqual(ours, []);
+    const unexpected = problems.filter((problem) => !/ended with exit status/.test(problem));
+    assert.deepEqual(unexpected, []);
     assert.ok(problems.length < AGENTS.length / 4, problems.join("\n"));
   });
 
-  function issuesOf(device: string): readonly string[] {
+  function checkDevice(device: string): readonly string[] {
     const result = parseCrmText(`primitive power stonith:${device}`, "f", { nodeIds: { lb1: 1, lb2: 2 } });
     assert.ok(result.kind === "ok", JSON.stringify(result));
     return checkAgainstAgents(result.configuration, { known, installed: [] }).map(({ message }) => message);
   }
 
   it("accept typical parameters", () => {
-    for (const device of DEVICES) assert.deepEqual(issuesOf(device), [], device);
+    for (const device of DEVICES) assert.deepEqual(checkDevice(device), [], device);
   });
 
   it("reject unknown parameters", () => {
-    for (const device of DEVICES) assert.match(issuesOf(`${device} adress=1`).join(), /unknown parameter/, device);
+    for (const device of DEVICES) assert.match(checkDevice(`${device} adress=1`).join(), /unknown parameter/, device);
   });
 });

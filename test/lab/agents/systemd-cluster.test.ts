@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { stringify } from "yaml";
 import { activeNode, Cluster } from "../../../lab/cluster.js";
 import type { Machine } from "../../../lab/machine.js";
-import { busObstacle } from "../../unit/agents/systemd/message-bus.js";
+import { busSkipReason } from "../../unit/agents/systemd/message-bus.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
 
@@ -17,7 +17,7 @@ await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
 
   test("a unit that dies is started again at once, and on another node when its node dies", {
-    skip: busObstacle,
+    skip: busSkipReason,
   }, async () => {
     const cluster = await Cluster.start(lab(), { size: 3 });
     const names = cluster.nodes.map((node) => node.name);

@@ -1,6 +1,6 @@
 /** A system bus and the stand-in for systemd, on a machine of the lab: runs inside it, with one unit `web.service` that systemd would restart. */
 import { mkdirSync } from "node:fs";
-import { SystemdStandIn } from "../../unit/agents/systemd/fake-systemd.js";
+import { FakeSystemd } from "../../unit/agents/systemd/fake-systemd.js";
 import { PrivateBus } from "../../unit/agents/systemd/message-bus.js";
 
 const SOCKET = "/run/dbus/system_bus_socket";
@@ -8,6 +8,6 @@ const RUNTIME_UNITS = "/run/systemd/system";
 
 mkdirSync(RUNTIME_UNITS, { recursive: true });
 await PrivateBus.open(SOCKET);
-const units = { "web.service": { restarts: true, hearsAfterMs: 100 } } as const;
-await SystemdStandIn.open({ address: `unix:path=${SOCKET}`, units, runtimeUnits: RUNTIME_UNITS });
+const units = { "web.service": { restarts: true, exitNoticeDelayMs: 100 } } as const;
+await FakeSystemd.open({ address: `unix:path=${SOCKET}`, units, runtimeUnits: RUNTIME_UNITS });
 console.log("ready");

@@ -108,7 +108,7 @@ describe("meta-data", () => {
 });
 
 describe("checkAgainstAgents", () => {
-  async function found(text: string): Promise<string[]> {
+  async function check(text: string): Promise<string[]> {
     const result = parseCrmText(text, "f", { nodeIds: { lb1: 1 } });
     assert.ok(result.kind === "ok", JSON.stringify(result));
     const issues = checkAgainstAgents(result.configuration, await lookUpAgents(result.configuration));
@@ -116,18 +116,18 @@ describe("checkAgainstAgents", () => {
   }
 
   it("accepts valid parameters", async () => {
-    assert.deepEqual(await found("primitive a ocf:test:good ip=1 netmask=2 new=3"), []);
-    assert.deepEqual(await found("primitive a ocf:test:good ip=1 old=3 trace_ra=1 trace_dir=/t"), []);
-    assert.deepEqual(await found("primitive f stonith:fence_lab switch=/x pcmk_host_list=lb1"), []);
+    assert.deepEqual(await check("primitive a ocf:test:good ip=1 netmask=2 new=3"), []);
+    assert.deepEqual(await check("primitive a ocf:test:good ip=1 old=3 trace_ra=1 trace_dir=/t"), []);
+    assert.deepEqual(await check("primitive f stonith:fence_lab switch=/x pcmk_host_list=lb1"), []);
     assert.deepEqual(await lookUpAgents(EMPTY_CONFIGURATION), { known: new Map(), installed: [] });
   });
 
   it("reports unknown and missing parameters with their positions", async () => {
-    assert.deepEqual(await found("primitive p ocf:test:good new=1 \\\n params netmsk=2\ngroup g p"), [
+    assert.deepEqual(await check("primitive p ocf:test:good new=1 \\\n params netmsk=2\ngroup g p"), [
       'error: f:2:9: unknown parameter of ocf:test:good "netmsk" (did you mean "netmask"?)',
       "error: f:1:11: p needs the parameter ip of ocf:test:good",
     ]);
-    assert.deepEqual(await found("primitive f stonith:fence_lab swich=/x"), [
+    assert.deepEqual(await check("primitive f stonith:fence_lab swich=/x"), [
       'error: f:1:31: unknown parameter of stonith:fence_lab "swich" (did you mean "switch"?)',
       "error: f:1:11: f needs the parameter switch of stonith:fence_lab",
     ]);
@@ -135,23 +135,23 @@ describe("checkAgainstAgents", () => {
 
   it("reports an address used by two resources, in any notation", async () => {
     const text = "primitive a ocf:quorate:vip ip=fd00::1\nprimitive b ocf:quorate:vip ip='198.18.0.1 fd00:0::1'";
-    assert.deepEqual(await found(`${text}\nprimitive c ocf:quorate:vip ip=198.18.0.2`), [
+    assert.deepEqual(await check(`${text}\nprimitive c ocf:quorate:vip ip=198.18.0.2`), [
       "error: f:1:29: a and b claim one address: fd00::1",
       "error: f:2:29: b and a claim one address: 198.18.0.1 fd00:0::1",
     ]);
   });
 
   it("reports an agent that is not installed", async () => {
-    assert.deepEqual(await found("primitive a ocf:test:goood"), [
+    assert.deepEqual(await check("primitive a ocf:test:goood"), [
       'error: f:1:13: unknown agent (not installed on this node) "ocf:test:goood" (did you mean "ocf:test:good"?)',
     ]);
-    assert.deepEqual(await found("primitive a vip"), [
+    assert.deepEqual(await check("primitive a vip"), [
       'error: f:1:13: agent ocf:heartbeat:vip is not installed on this node (did you mean "ocf:quorate:vip"?)',
     ]);
   });
 
   it("warns once if an agent's metadata is unreadable", async () => {
-    assert.deepEqual(await found("primitive a ocf:test:fails x=1\nprimitive b ocf:test:fails y=1"), [
+    assert.deepEqual(await check("primitive a ocf:test:fails x=1\nprimitive b ocf:test:fails y=1"), [
       "warning: f:1:13: parameters of ocf:test:fails cannot be checked: meta-data ended with exit status 3",
     ]);
   });

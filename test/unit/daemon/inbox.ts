@@ -15,10 +15,10 @@ export class Inbox<T> {
   }
 
   /** Discards items until one matches, and returns it. */
-  async until(fits: (item: T) => boolean): Promise<T> {
+  async until(matches: (item: T) => boolean): Promise<T> {
     for (;;) {
       const item = await this.take();
-      if (fits(item)) return item;
+      if (matches(item)) return item;
     }
   }
 

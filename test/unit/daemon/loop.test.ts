@@ -22,43 +22,43 @@ interface Write {
   readonly done: (error?: string) => void;
 }
 
-function play(change: Partial<EffectHost> = {}) {
+function setUp(change: Partial<EffectHost> = {}) {
   const writes = new Inbox<Write>();
   const traces = new Inbox<string>();
-  const ends = new Inbox<string>();
-  const nothing = () => undefined;
-  const world: EffectHost = {
-    heartbeat: nothing,
-    send: nothing,
+  const exits = new Inbox<string>();
+  const noop = () => undefined;
+  const host: EffectHost = {
+    heartbeat: noop,
+    send: noop,
     persist: (record) => new Promise((done) => writes.put({ record, done })),
     runOperation: () => Promise.reject(new Error("unexpected operation")),
     runFenceAgent: () => Promise.reject(new Error("unexpected fence agent run")),
     think: (question) => Promise.resolve(runSchedulerJob(question)),
-    reply: nothing,
+    reply: noop,
     keyring: () => undefined,
     updateWitnessKey: async () => false,
     askWitness: () => Promise.reject(new Error("unexpected witness request")),
     layout: () => undefined,
-    route: nothing,
+    route: noop,
     alert: () => undefined,
-    announce: nothing,
-    lease: nothing,
-    bequest: nothing,
-    watchdog: nothing,
-    reboot: nothing,
-    changed: nothing,
+    announce: noop,
+    lease: noop,
+    bequest: noop,
+    watchdog: noop,
+    reboot: noop,
+    changed: noop,
     trace: (event) => traces.put(event.text),
-    exit: (why) => ends.put(`exit: ${why}`),
-    fatal: (error) => ends.put(`fatal: ${(error as Error).message}`),
+    exit: (why) => exits.put(`exit: ${why}`),
+    fatal: (error) => exits.put(`fatal: ${(error as Error).message}`),
     ...change,
   };
   const loop = new Loop(SETTINGS, { epoch: 0, revisions: [] });
-  return { loop, world, writes, traces, ends };
+  return { loop, world: host, writes, traces, ends: exits };
 }
 
 test("the node installs a view only after its epoch is on disk, and exits on request", async () => {
-  const { loop, world, writes, traces, ends } = play();
-  loop.run(world);
+  const { loop, world: host, writes, traces, ends: exits } = setUp();
+  loop.run(host);
   const { record, done } = await writes.take();
   assert.equal(record.kind, "epoch");
   await traces.until((text) => text.startsWith("proposes view 1@lb1"));
@@ -67,25 +67,25 @@ test("the node installs a view only after its epoch is on disk, and exits on req
   await eventually("a view", () => loop.state().view !== undefined);
   assert.deepEqual(loop.state().view?.id, { epoch: 1, node: "lb1", incarnation: 1 });
   loop.input({ kind: "shutdown" });
-  assert.equal(await ends.take(), "exit: stopped as asked");
+  assert.equal(await exits.take(), "exit: stopped as asked");
 });
 
 test("a failed write is reported to the node, which retries", async () => {
-  const { loop, world, writes, ends } = play();
-  loop.run(world);
+  const { loop, world: host, writes, ends: exits } = setUp();
+  loop.run(host);
   (await writes.take()).done("ENOSPC: no space left on device");
   const again = await writes.take();
   again.done();
   await eventually("quorum", () => loop.state().quorate);
-  assert.equal(ends.size, 0);
+  assert.equal(exits.size, 0);
   loop.stop();
 });
 
 test("inputs are queued until the loop runs", async () => {
-  const { loop, world, writes, traces } = play();
+  const { loop, world: host, writes, traces } = setUp();
   loop.input({ kind: "shutdown" });
   assert.equal(traces.size, 0);
-  loop.run(world);
+  loop.run(host);
   await traces.until((text) => text === "stops when everything has moved away");
   (await writes.take()).done();
   loop.stop();
@@ -95,14 +95,14 @@ test("an exception during a step is reported once and stops the loop", async () 
   const broken = () => {
     throw new Error("broken on purpose");
   };
-  const { loop, world, traces, ends } = play({ persist: broken });
-  loop.run(world);
-  assert.equal(await ends.take(), "fatal: broken on purpose");
+  const { loop, world: host, traces, ends: exits } = setUp({ persist: broken });
+  loop.run(host);
+  assert.equal(await exits.take(), "fatal: broken on purpose");
   const before = traces.size;
   loop.input({ kind: "shutdown" });
   await new Promise(setImmediate);
   assert.equal(traces.size, before);
-  assert.equal(ends.size, 0);
+  assert.equal(exits.size, 0);
 });
 
 test("a backlog of inputs is handled in order over several event-loop turns", async (context) => {
@@ -111,9 +111,9 @@ test("a backlog of inputs is handled in order over several event-loop turns", as
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
     replies.put(id);
   };
-  const { loop, world } = play({ reply });
+  const { loop, world: host } = setUp({ reply });
   context.after(() => loop.stop());
-  loop.run(world);
+  loop.run(host);
   const ids = Array.from({ length: 20 }, (_, id) => id);
   for (const id of ids) loop.input({ kind: "request", id, author: "root", request: { kind: "cleanup" } });
   await new Promise(setImmediate);

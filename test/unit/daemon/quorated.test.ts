@@ -18,26 +18,26 @@ import { temporaryDirectory } from "./temporary-directory.js";
 /** Relative to the compiled file in dist/test/unit/daemon. */
 const PROGRAM = fileURLToPath(new URL("../../../../bin/quorated.js", import.meta.url));
 
-interface Ended {
+interface Exit {
   readonly code: number | null;
   readonly output: string;
 }
 
-function quorated(context: TestContext, ...args: string[]): { child: ChildProcess; ended: Promise<Ended> } {
+function quorated(context: TestContext, ...args: string[]): { child: ChildProcess; ended: Promise<Exit> } {
   const child = spawn(process.execPath, [PROGRAM, ...args], { stdio: ["ignore", "pipe", "pipe"] });
   let output = "";
-  for (const stream of [child.stdout, child.stderr]) stream?.on("data", (piece) => (output += piece));
+  for (const stream of [child.stdout, child.stderr]) stream?.on("data", (chunk) => (output += chunk));
   context.after(() => child.kill("SIGKILL"));
   return { child, ended: once(child, "close").then(([code]) => ({ code, output })) };
 }
 
-interface Site {
+interface NodeSetup {
   readonly directory: string;
   readonly config: string;
   readonly socket: string;
 }
 
-async function site(context: TestContext, change: (yaml: string) => string = (yaml) => yaml): Promise<Site> {
+async function setUpNode(context: TestContext, change: (yaml: string) => string = (yaml) => yaml): Promise<NodeSetup> {
   const directory = temporaryDirectory(context);
   const at = (name: string) => join(directory, name);
   writeFileSync(at("key"), `${randomBytes(32).toString("hex")}\n`, { mode: 0o600 });
@@ -57,12 +57,12 @@ async function site(context: TestContext, change: (yaml: string) => string = (ya
 }
 
 /** Starts a daemon and waits for its startup log line, after which its sockets exist. */
-async function started(context: TestContext, at: Site) {
+async function started(context: TestContext, at: NodeSetup) {
   const daemon = quorated(context, "--config", at.config);
   await new Promise<void>((resolve, reject) => {
     let log = "";
-    daemon.child.stderr?.on("data", (piece) => {
-      log += piece;
+    daemon.child.stderr?.on("data", (chunk) => {
+      log += chunk;
       if (log.includes("quorated") && log.includes("starts")) resolve();
     });
     daemon.child.once("exit", (code) => reject(new Error(`quorated exited with ${code}: ${log}`)));
@@ -70,13 +70,13 @@ async function started(context: TestContext, at: Site) {
   return daemon;
 }
 
-async function until(client: ClusterClient, fits: (state: ClusterState) => boolean): Promise<ClusterState> {
-  for await (const state of client.watch()) if (fits(state)) return state;
+async function until(client: ClusterClient, matches: (state: ClusterState) => boolean): Promise<ClusterState> {
+  for await (const state of client.watch()) if (matches(state)) return state;
   throw new Error("the daemon ended the watch");
 }
 
 test("--check confirms a valid configuration and names the local node", async (context) => {
-  const at = await site(context);
+  const at = await setUpNode(context);
   const { code, output } = await quorated(context, "--config", at.config, "--check").ended;
   assert.deepEqual({ code, output }, { code: 0, output: `${at.config}: valid; this machine is lb1\n` });
   assert.equal(existsSync(join(at.directory, "state")), false);
@@ -94,7 +94,7 @@ test("configuration errors are reported with their position", async (context) =>
     ],
   ];
   for (const [change, expected] of cases) {
-    const at = await site(context, change);
+    const at = await setUpNode(context, change);
     const { code, output } = await quorated(context, "--config", at.config).ended;
     assert.match(output, expected);
     assert.equal(code, 78, output);
@@ -110,7 +110,7 @@ test("a malformed or world-readable key is refused", async (context) => {
     ["", 0o600, /has 0 hexadecimal digits/],
   ];
   for (const [text, mode, expected] of cases) {
-    const at = await site(context);
+    const at = await setUpNode(context);
     writeFileSync(join(at.directory, "key"), text);
     chmodSync(join(at.directory, "key"), mode);
     const { code, output } = await quorated(context, "--config", at.config, "--check").ended;
@@ -129,7 +129,7 @@ test("a usage error and a missing file have distinct exit codes", async (context
 });
 
 test("one node forms a cluster, keeps its configuration across a crash, and stops on SIGTERM", async (context) => {
-  const at = await site(context);
+  const at = await setUpNode(context);
   const first = await started(context, at);
   const client = await ClusterClient.open({ socket: at.socket });
   await until(client, (state) => state.quorate);
@@ -152,7 +152,7 @@ test("one node forms a cluster, keeps its configuration across a crash, and stop
 });
 
 test("a second daemon for the same node exits and names the first", async (context) => {
-  const at = await site(context);
+  const at = await setUpNode(context);
   const first = await started(context, at);
   const { code, output } = await quorated(context, "--config", at.config).ended;
   assert.equal(code, 100);
@@ -163,23 +163,23 @@ test("a second daemon for the same node exits and names the first", async (conte
 });
 
 test("startup fails and releases the lock if the address is in use or not local", async (context) => {
-  const at = await site(context);
+  const at = await setUpNode(context);
   await started(context, at);
-  const other = await site(context, (yaml) =>
+  const other = await setUpNode(context, (yaml) =>
     yaml.replace(/port: .*/, readFileSync(at.config, "utf8").match(/port: .*/)?.[0] ?? ""),
   );
   const taken = await quorated(context, "--config", other.config).ended;
   assert.equal(taken.code, 71);
   assert.match(taken.output, /does another program use port \d+\?/);
   assert.deepEqual(readdirSync(join(other.directory, "state")).includes("lock"), false);
-  const elsewhere = await site(context, (yaml) => yaml.replace("127.0.0.1", "198.18.0.9"));
+  const elsewhere = await setUpNode(context, (yaml) => yaml.replace("127.0.0.1", "198.18.0.9"));
   const absent = await quorated(context, "--config", elsewhere.config).ended;
   assert.equal(absent.code, 71);
   assert.match(absent.output, /not one of this machine's/);
 });
 
 test("a resource receives its secret parameters, and is stopped before the daemon exits", async (context) => {
-  const at = await site(context);
+  const at = await setUpNode(context);
   const daemon = await started(context, at);
   const client = await ClusterClient.open({ socket: at.socket });
   await until(client, (state) => state.quorate);
@@ -230,12 +230,12 @@ test("three daemons form a cluster; one crashes and rejoins, and one leaves clea
           .replace(/port: .*/, `port: ${port}`)
           .replace("token: 1s", "token: 2s")
           .replace(/ {2}- .*/, nodes);
-      const at = await site(context, adapt);
+      const at = await setUpNode(context, adapt);
       writeFileSync(join(at.directory, "key"), key);
       return at;
     }),
   );
-  const [one, two, three] = sites as [Site, Site, Site];
+  const [one, two, three] = sites as [NodeSetup, NodeSetup, NodeSetup];
   const daemons = await Promise.all(sites.map((at) => started(context, at)));
   const client = await ClusterClient.open({ socket: two.socket });
   const members = (names: string) => (state: ClusterState) =>
@@ -254,7 +254,7 @@ test("three daemons form a cluster; one crashes and rejoins, and one leaves clea
 });
 
 test("the daemon survives losing its children, run directory and log while out of file descriptors", async (context) => {
-  const at = await site(context);
+  const at = await setUpNode(context);
   const { child } = await started(context, at);
   const setRole = async (role: string, operation: string) => {
     const client = await ClusterClient.open({ socket: at.socket });

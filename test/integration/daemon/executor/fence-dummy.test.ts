@@ -7,7 +7,7 @@ import type { OperationSpec } from "../../../../src/core/cib/operation-spec.js";
 import type { FenceAgentSpec } from "../../../../src/core/fencing/agent-call.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { runFenceAgent } from "../../../../src/daemon/executor/fence-agent.js";
-import { NO_NEWS, places } from "../../../unit/daemon/executor/executor-fixture.js";
+import { NO_CALLBACKS, testPaths } from "../../../unit/daemon/executor/executor-fixture.js";
 import { temporaryDirectory } from "../../../unit/daemon/temporary-directory.js";
 
 const skip = existsSync("/usr/sbin/fence_dummy") ? false : "the package fence-agents is not installed";
@@ -31,7 +31,7 @@ test("status reports off after a node is powered off", { skip }, async (context)
 
 test("a fence device is active between start and stop", { skip }, async (context) => {
   const run = temporaryDirectory(context);
-  const executor = new Executor(places(run), NO_NEWS);
+  const executor = new Executor(testPaths(run), NO_CALLBACKS);
   context.after(() => executor.close());
   const params = { type: "file", status_file: join(run, "power"), pcmk_host_list: "lb1", CRM_meta_timeout: "20000" };
   const operate = async (operation: string, more: Partial<OperationSpec> = {}) => {

@@ -8,25 +8,25 @@ import { type Method, SystemdBus } from "../../../../src/agents/systemd/systemd-
 import type { AgentClass } from "../../../../src/core/cib/configuration.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { eventually } from "../../../lab/support/eventually.js";
-import { SystemdStandIn, type UnitPlan } from "../../../unit/agents/systemd/fake-systemd.js";
-import { busObstacle, PrivateBus } from "../../../unit/agents/systemd/message-bus.js";
-import { NO_NEWS, places } from "../../../unit/daemon/executor/executor-fixture.js";
+import { FakeSystemd, type UnitPlan } from "../../../unit/agents/systemd/fake-systemd.js";
+import { busSkipReason, PrivateBus } from "../../../unit/agents/systemd/message-bus.js";
+import { NO_CALLBACKS, testPaths } from "../../../unit/daemon/executor/executor-fixture.js";
 import { temporaryDirectory } from "../../../unit/daemon/temporary-directory.js";
 
-const skip = busObstacle;
+const skip = busSkipReason;
 
-interface World {
+interface Fixture {
   bus: PrivateBus;
-  standIn: SystemdStandIn;
+  systemd: FakeSystemd;
   readonly gone: string[];
   readonly runtimeUnits: string;
   readonly run: (operation: string, type?: string, more?: { timeoutMs?: number; name?: AgentClass }) => Promise<string>;
   /** Restart the bus or the fake systemd after it has exited. */
   readonly openBus: () => Promise<void>;
-  readonly openStandIn: () => Promise<void>;
+  readonly openSystemd: () => Promise<void>;
 }
 
-async function world(context: TestContext, units: Readonly<Record<string, UnitPlan>>): Promise<World> {
+async function setUp(context: TestContext, units: Readonly<Record<string, UnitPlan>>): Promise<Fixture> {
   const directory = temporaryDirectory(context);
   const [socket, runtimeUnits] = [join(directory, "bus"), join(directory, "units")];
   mkdirSync(runtimeUnits);
@@ -37,20 +37,20 @@ async function world(context: TestContext, units: Readonly<Record<string, UnitPl
     QUORATE_INIT_D: directory,
   });
   const gone: string[] = [];
-  const executor = new Executor(places(join(directory, "run")), {
-    ...NO_NEWS,
+  const executor = new Executor(testPaths(join(directory, "run")), {
+    ...NO_CALLBACKS,
     processGone: (resource) => gone.push(resource),
   });
   const openBus = async () => {
-    made.bus = await PrivateBus.open(socket);
+    fixture.bus = await PrivateBus.open(socket);
   };
-  const openStandIn = async () => {
-    made.standIn = await SystemdStandIn.open({ address, units, runtimeUnits });
+  const openSystemd = async () => {
+    fixture.systemd = await FakeSystemd.open({ address, units, runtimeUnits });
   };
-  const made: World = {
+  const fixture: Fixture = {
     bus: await PrivateBus.open(socket),
-    standIn: await SystemdStandIn.open({ address, units, runtimeUnits }),
-    ...{ gone, runtimeUnits, openBus, openStandIn },
+    systemd: await FakeSystemd.open({ address, units, runtimeUnits }),
+    ...{ gone, runtimeUnits, openBus, openSystemd },
     run: async (operation, type = "web", { timeoutMs = 60_000, name = "systemd" } = {}) => {
       const spec = { resource: type, agent: { class: name, type }, operation, interval: 0, timeoutMs, params: {} };
       const { kind, rc, exitReason } = await executor.runOperation(spec);
@@ -59,10 +59,10 @@ async function world(context: TestContext, units: Readonly<Record<string, UnitPl
   };
   context.after(async () => {
     executor.close();
-    await made.standIn.close();
-    await made.bus.kill();
+    await fixture.systemd.close();
+    await fixture.bus.kill();
   });
-  return made;
+  return fixture;
 }
 
 /** Time spent on bus calls then does not count against an operation's timeout; only waiting for the unit does. */
@@ -88,7 +88,7 @@ function setVariables(context: TestContext, variables: Readonly<Record<string, s
 test("starts, monitors and stops a unit given by short name, full name or instance name", {
   skip,
 }, async (context) => {
-  const { run } = await world(context, { "web.service": {}, "web@one.service": {}, "web.socket": {} });
+  const { run } = await setUp(context, { "web.service": {}, "web@one.service": {}, "web.socket": {} });
   for (const type of ["web", "web.service", "web@one", "web.socket"]) {
     const seen: string[] = [];
     for (const operation of ["monitor", "start", "monitor", "stop", "stop", "monitor"])
@@ -98,24 +98,24 @@ test("starts, monitors and stops a unit given by short name, full name or instan
 });
 
 test("class service uses a unit if no init script has that name", { skip }, async (context) => {
-  const { run } = await world(context, { "web.service": {} });
+  const { run } = await setUp(context, { "web.service": {} });
   assert.equal(await run("start", "web", { name: "service" }), "exited 0");
   assert.equal(await run("start", "other", { name: "service" }), "not-run 5: there is no unit other.service");
 });
 
 test("a missing unit is not installed, but stopping it succeeds", { skip }, async (context) => {
-  const { run, standIn } = await world(context, {});
+  const { run, systemd } = await setUp(context, {});
   assert.equal(await run("monitor"), "not-run 5: there is no unit web.service");
   assert.equal(await run("start"), "not-run 5: there is no unit web.service");
   assert.equal(await run("stop"), "exited 0");
   assert.equal(await run("start", "web@"), "exited 1: web@.service: web@.service has no instance name");
   assert.equal(await run("start", "../web"), 'not-run 1: "../web" cannot be the name of a unit');
   assert.equal(await run("promote"), "exited 3: a unit of systemd has no promote");
-  assert.deepEqual(standIn.calls, []);
+  assert.deepEqual(systemd.calls, []);
 });
 
 test("a start that fails or leaves the unit inactive is an error with a reason", { skip }, async (context) => {
-  const { run } = await world(context, {
+  const { run } = await setUp(context, {
     "web.service": { start: "fails" },
     "once.service": { start: "runs-nothing" },
   });
@@ -131,23 +131,23 @@ test("a start that fails or leaves the unit inactive is an error with a reason",
 test("a hanging start times out, monitors wait for it, and a stop replaces it", {
   skip,
 }, async (context) => {
-  const { run, standIn } = await world(context, { "web.service": { start: "never-done" } });
+  const { run, systemd } = await setUp(context, { "web.service": { start: "never-done" } });
   freezeClock(context);
-  const overTime = "timed-out 1: web.service is still activating (start), its job goes on";
-  assert.equal(await run("start", "web", { timeoutMs: 900 }), overTime);
-  assert.equal(await run("monitor", "web", { timeoutMs: 900 }), overTime);
+  const timedOut = "timed-out 1: web.service is still activating (start), its job goes on";
+  assert.equal(await run("start", "web", { timeoutMs: 900 }), timedOut);
+  assert.equal(await run("monitor", "web", { timeoutMs: 900 }), timedOut);
   assert.equal(await run("stop"), "exited 0");
-  assert.deepEqual(standIn.calls, ["reload", "start web.service", "stop web.service", "reload"]);
-  assert.equal(standIn.unit("web.service").ActiveState, "inactive");
+  assert.deepEqual(systemd.calls, ["reload", "start web.service", "stop web.service", "reload"]);
+  assert.equal(systemd.unit("web.service").ActiveState, "inactive");
 
   const started = run("start");
-  await eventually("the unit is activating", () => standIn.unit("web.service").ActiveState === "activating");
-  standIn.unit("web.service").startsAtLast();
+  await eventually("the unit is activating", () => systemd.unit("web.service").ActiveState === "activating");
+  systemd.unit("web.service").finishStart();
   assert.equal(await started, "exited 0");
 });
 
 test("a hanging stop times out", { skip }, async (context) => {
-  const { run } = await world(context, { "web.service": { stop: "never-done" } });
+  const { run } = await setUp(context, { "web.service": { stop: "never-done" } });
   await run("start");
   freezeClock(context);
   assert.match(await run("stop", "web", { timeoutMs: 900 }), /^timed-out 1: web\.service is still deactivating/);
@@ -156,18 +156,18 @@ test("a hanging stop times out", { skip }, async (context) => {
 test("a crashed unit is detected immediately, is not restarted by systemd, and can be started again", {
   skip,
 }, async (context) => {
-  const { run, standIn, gone } = await world(context, { "web.service": { restarts: true } });
+  const { run, systemd, gone } = await setUp(context, { "web.service": { restarts: true } });
   assert.equal(await run("start"), "exited 0");
-  standIn.unit("web.service").kill("SIGKILL");
+  systemd.unit("web.service").kill("SIGKILL");
   await eventually("the exit is reported", () => gone.length === 1);
   assert.equal(await run("monitor"), "exited 7: web.service is failed (signal)");
   assert.equal(await run("start"), "exited 0");
 });
 
 test("a monitor reports a crash that systemd has not noticed yet", { skip }, async (context) => {
-  const { run, standIn, gone } = await world(context, { "web.service": { hearsAfterMs: 300 } });
+  const { run, systemd, gone } = await setUp(context, { "web.service": { exitNoticeDelayMs: 300 } });
   await run("start");
-  standIn.unit("web.service").kill("SIGKILL");
+  systemd.unit("web.service").kill("SIGKILL");
   await eventually("the exit is reported", () => gone.length === 1);
   assert.equal(await run("monitor"), "exited 7: web.service is failed (signal)");
 });
@@ -175,72 +175,72 @@ test("a monitor reports a crash that systemd has not noticed yet", { skip }, asy
 test("start installs and loads the Restart=no drop-in, and stop removes it", {
   skip,
 }, async (context) => {
-  const { run, standIn, runtimeUnits } = await world(context, { "web.service": {}, "web.socket": {} });
+  const { run, systemd, runtimeUnits } = await setUp(context, { "web.service": {}, "web.socket": {} });
   const dropIn = join(runtimeUnits, "web.service.d/50-quorate.conf");
   await run("start");
   assert.ok(existsSync(dropIn));
   await run("start");
-  assert.deepEqual(standIn.calls, ["reload", "start web.service", "start web.service"]);
+  assert.deepEqual(systemd.calls, ["reload", "start web.service", "start web.service"]);
   await run("stop");
   assert.deepEqual(readdirSync(runtimeUnits), []);
-  assert.equal(standIn.calls.at(-1), "reload");
+  assert.equal(systemd.calls.at(-1), "reload");
   await run("start", "web.socket");
   assert.deepEqual(readdirSync(runtimeUnits), []);
 });
 
 test("concurrent starts share reloads", { skip }, async (context) => {
   const types = Array.from({ length: 20 }, (_, index) => `web@${index}`);
-  const { run, standIn } = await world(context, Object.fromEntries(types.map((type) => [`${type}.service`, {}])));
+  const { run, systemd } = await setUp(context, Object.fromEntries(types.map((type) => [`${type}.service`, {}])));
   const seen = await Promise.all(types.map((type) => run("start", type)));
   assert.deepEqual(new Set(seen), new Set(["exited 0"]));
-  const reloads = standIn.calls.filter((call) => call === "reload").length;
+  const reloads = systemd.calls.filter((call) => call === "reload").length;
   assert.ok(reloads < types.length / 2, `${reloads} reloads`);
 });
 
 test("losing the bus fails running operations, and later ones reconnect", {
   skip,
 }, async (context) => {
-  const made = await world(context, { "web.service": { start: "never-done" }, "db.service": {} });
-  const { run, bus, openBus, openStandIn } = made;
+  const fixture = await setUp(context, { "web.service": { start: "never-done" }, "db.service": {} });
+  const { run, bus, openBus, openSystemd } = fixture;
   const started = run("start");
-  await eventually("the unit is activating", () => made.standIn.unit("web.service").ActiveState === "activating");
+  await eventually("the unit is activating", () => fixture.systemd.unit("web.service").ActiveState === "activating");
   await bus.kill();
   for (const result of await Promise.all([started, run("monitor", "db")])) {
     assert.match(result, /^exited 1: (web|db)\.service: systemd cannot be reached over the system bus: /);
   }
   await openBus();
-  await openStandIn();
+  await openSystemd();
   assert.equal(await run("start", "db"), "exited 0");
 });
 
 test("an operation survives a quick restart of the bus or of systemd", { skip }, async (context) => {
-  const made = await world(context, { "web.service": {} });
-  const { run, bus, openBus, openStandIn } = made;
+  const fixture = await setUp(context, { "web.service": {} });
+  const { run, bus, openBus, openSystemd } = fixture;
   await run("monitor");
   await bus.kill();
-  const looked = run("monitor");
+  const monitored = run("monitor");
   await openBus();
-  await openStandIn();
-  assert.equal(await looked, "exited 7");
+  await openSystemd();
+  assert.equal(await monitored, "exited 7");
 
-  await made.standIn.leave();
-  const lookedAgain = run("monitor");
-  await openStandIn();
-  assert.equal(await lookedAgain, "exited 7");
+  await fixture.systemd.leave();
+  const monitoredAgain = run("monitor");
+  await openSystemd();
+  assert.equal(await monitoredAgain, "exited 7");
 });
 
 test("an operation times out if the bus hangs", { skip }, async (context) => {
-  const { run, bus } = await world(context, { "web.service": {} });
+  const { run, bus } = await setUp(context, { "web.service": {} });
   await run("start");
   bus.signal("SIGSTOP");
-  const silent = "timed-out 1: web.service: systemd, or the system bus, does not answer, for 300 ms";
-  assert.equal(await run("monitor", "web", { timeoutMs: 300 }), silent);
+  const timedOut = "timed-out 1: web.service: systemd, or the system bus, does not answer, for 300 ms";
+  assert.equal(await run("monitor", "web", { timeoutMs: 300 }), timedOut);
   bus.signal("SIGCONT");
   assert.equal(await run("monitor"), "exited 0");
 });
 
 test("an operation times out if the bus hangs while connecting", { skip }, async (context) => {
-  const { run, bus } = await world(context, { "web.service": {} });
+  const { run, bus } = await setUp(context, { "web.service": {} });
   bus.signal("SIGSTOP");
   assert.match(await run("monitor", "web", { timeoutMs: 300 }), /^timed-out 1: .* does not answer, for 300 ms$/);
   bus.signal("SIGCONT");
@@ -248,15 +248,15 @@ test("an operation times out if the bus hangs while connecting", { skip }, async
 });
 
 test("an invalid bus address fails the operation", { skip }, async (context) => {
-  const { run } = await world(context, { "web.service": {} });
+  const { run } = await setUp(context, { "web.service": {} });
   setVariables(context, { DBUS_SYSTEM_BUS_ADDRESS: "pigeon:loft=1" });
   assert.match(await run("start"), /^exited 1: web\.service: systemd cannot be reached .*pigeon/);
 });
 
 test("units are not installed if systemd is not running", async (context) => {
   setVariables(context, { QUORATE_SYSTEMD_RUN: join(temporaryDirectory(context), "none") });
-  const executor = new Executor(places(temporaryDirectory(context)), {
-    ...NO_NEWS,
+  const executor = new Executor(testPaths(temporaryDirectory(context)), {
+    ...NO_CALLBACKS,
     processGone: () => undefined,
   });
   context.after(() => executor.close());
@@ -267,20 +267,20 @@ test("units are not installed if systemd is not running", async (context) => {
     timeoutMs: 1000,
     params: {},
   };
-  const looked = await executor.runOperation({ ...spec, operation: "monitor" });
-  assert.deepEqual([looked.rc, looked.exitReason], [5, "systemd does not run on this machine"]);
+  const monitored = await executor.runOperation({ ...spec, operation: "monitor" });
+  assert.deepEqual([monitored.rc, monitored.exitReason], [5, "systemd does not run on this machine"]);
   assert.equal((await executor.runOperation({ ...spec, operation: "stop" })).rc, 0);
 });
 
 test("a unit's metadata has its description and no parameters", { skip }, async (context) => {
-  const made = await world(context, { "web.service": {} });
-  const knowledge = await readAgentMetadata({ class: "systemd", type: "web" });
-  assert.ok(knowledge.kind === "metadata");
-  assert.equal(knowledge.metadata.shortDescription, "The unit web.service");
-  assert.deepEqual(knowledge.metadata.parameters, []);
+  const fixture = await setUp(context, { "web.service": {} });
+  const result = await readAgentMetadata({ class: "systemd", type: "web" });
+  assert.ok(result.kind === "metadata");
+  assert.equal(result.metadata.shortDescription, "The unit web.service");
+  assert.deepEqual(result.metadata.parameters, []);
   assert.equal((await readAgentMetadata({ class: "systemd", type: "other" })).kind, "not-installed");
   assert.equal((await readAgentMetadata({ class: "service", type: "other" })).kind, "not-installed");
-  await made.bus.kill();
+  await fixture.bus.kill();
   const unreadable = await readAgentMetadata({ class: "systemd", type: "web" });
   assert.ok(unreadable.kind === "unreadable");
   assert.match(unreadable.why, /^systemd cannot be reached over the system bus: /);

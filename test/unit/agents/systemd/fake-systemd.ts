@@ -17,43 +17,43 @@ export interface UnitPlan {
   readonly start?: "fails" | "never-done" | "runs-nothing";
   readonly stop?: "never-done";
   /** Delay before the fake notices that the process has exited. */
-  readonly hearsAfterMs?: number;
+  readonly exitNoticeDelayMs?: number;
   /** Like `Restart=always`. */
   readonly restarts?: true;
 }
 
-interface StandInOptions {
+interface FakeSystemdOptions {
   readonly address: string;
   readonly units: Readonly<Record<string, UnitPlan>>;
   /** The directory of runtime drop-ins. */
   readonly runtimeUnits: string;
 }
 
-export class SystemdStandIn {
+export class FakeSystemd {
   /** `start web.service`, `stop web.service`, `reload`, in order. */
   readonly calls: string[] = [];
-  private readonly units = new Map<string, StandInUnit>();
+  private readonly units = new Map<string, FakeUnit>();
   private lastJob = 0;
 
   private constructor(
     private readonly bus: MessageBus,
-    private readonly options: StandInOptions,
+    private readonly options: FakeSystemdOptions,
   ) {}
 
-  static async open(options: StandInOptions): Promise<SystemdStandIn> {
+  static async open(options: FakeSystemdOptions): Promise<FakeSystemd> {
     const bus = createClient({ busAddress: options.address, authMethods: ["EXTERNAL"] });
     // Some tests kill the bus on purpose.
     bus.connection.on("error", () => undefined);
-    const standIn = new SystemdStandIn(bus, options);
-    standIn.exportManager();
+    const systemd = new FakeSystemd(bus, options);
+    systemd.exportManager();
     await bus.requestName(SYSTEMD, 0);
-    return standIn;
+    return systemd;
   }
 
-  unit(name: string): StandInUnit {
+  unit(name: string): FakeUnit {
     const known = this.units.get(name);
     if (known) return known;
-    const unit = new StandInUnit(name, this.options.units[name], this.options.runtimeUnits, (job, result) => {
+    const unit = new FakeUnit(name, this.options.units[name], this.options.runtimeUnits, (job, result) => {
       this.bus.sendSignal(MANAGER_PATH, `${SYSTEMD}.Manager`, "JobRemoved", "uoss", [job, jobPath(job), name, result]);
     });
     this.units.set(name, unit);
@@ -75,7 +75,7 @@ export class SystemdStandIn {
     const manager = {
       LoadUnit: (name: string) => {
         if (name.includes("@."))
-          throw refusal("org.freedesktop.DBus.Error.InvalidArgs", `${name} has no instance name`);
+          throw dbusError("org.freedesktop.DBus.Error.InvalidArgs", `${name} has no instance name`);
         return this.unit(name).path;
       },
       StartUnit: (name: string) => this.queue("start", name),
@@ -92,7 +92,7 @@ export class SystemdStandIn {
     this.bus.exportInterface(manager, MANAGER_PATH, { name: `${SYSTEMD}.Manager`, methods } as never);
   }
 
-  private exportUnit(unit: StandInUnit): void {
+  private exportUnit(unit: FakeUnit): void {
     const texts = { Description: "s", LoadState: "s", ActiveState: "s", SubState: "s" };
     const properties = { ...texts, Job: "(uo)", NeedDaemonReload: "b" };
     this.bus.exportInterface(unit, unit.path, { name: `${SYSTEMD}.Unit`, properties } as never);
@@ -100,24 +100,24 @@ export class SystemdStandIn {
     this.bus.exportInterface(unit, unit.path, { name: `${SYSTEMD}.Service`, properties: service } as never);
   }
 
-  private queue(what: "start" | "stop", name: string): string {
-    this.calls.push(`${what} ${name}`);
-    if (!this.options.units[name]) throw refusal(`${SYSTEMD}.NoSuchUnit`, `Unit ${name} not found.`);
+  private queue(action: "start" | "stop", name: string): string {
+    this.calls.push(`${action} ${name}`);
+    if (!this.options.units[name]) throw dbusError(`${SYSTEMD}.NoSuchUnit`, `Unit ${name} not found.`);
     const id = ++this.lastJob;
-    this.unit(name).begin(what, id);
+    this.unit(name).begin(action, id);
     return jobPath(id);
   }
 }
 
 /** Property names are systemd's. */
-class StandInUnit {
+class FakeUnit {
   readonly path: string;
   ActiveState = "inactive";
   SubState = "dead";
   Result = "success";
   private job = 0;
   private process: ChildProcess | undefined;
-  private wasRead = "";
+  private loadedDropIn = "";
 
   constructor(
     private readonly name: string,
@@ -142,7 +142,7 @@ class StandInUnit {
   }
 
   get NeedDaemonReload(): boolean {
-    return this.onDisk() !== this.wasRead;
+    return this.onDisk() !== this.loadedDropIn;
   }
 
   get MainPID(): number {
@@ -150,13 +150,13 @@ class StandInUnit {
   }
 
   read(): void {
-    this.wasRead = this.onDisk();
+    this.loadedDropIn = this.onDisk();
   }
 
-  begin(what: "start" | "stop", job: number): void {
-    if (this.job !== 0) this.jobEnds("canceled");
+  begin(action: "start" | "stop", job: number): void {
+    if (this.job !== 0) this.finishJob("canceled");
     this.job = job;
-    if (what === "start") this.start();
+    if (action === "start") this.start();
     else this.stop();
   }
 
@@ -171,58 +171,58 @@ class StandInUnit {
   }
 
   /** Completes a start that was planned to hang. */
-  startsAtLast(): void {
+  finishStart(): void {
     this.run();
-    this.jobEnds("done");
+    this.finishJob("done");
   }
 
   private start(): void {
-    if (this.ActiveState === "active") this.jobEnds("done");
+    if (this.ActiveState === "active") this.finishJob("done");
     else this.activate();
   }
 
   private activate(): void {
-    this.become("activating", "start");
+    this.setState("activating", "start");
     if (this.plan?.start === "never-done") return;
     // The client may see the job finish before or after the reply.
     setImmediate(() => {
-      if (this.plan?.start === "fails") this.become("failed", "failed", "exit-code");
-      else if (this.plan?.start === "runs-nothing") this.become("inactive", "dead");
+      if (this.plan?.start === "fails") this.setState("failed", "failed", "exit-code");
+      else if (this.plan?.start === "runs-nothing") this.setState("inactive", "dead");
       else this.run();
-      this.jobEnds(this.plan?.start === "fails" ? "failed" : "done");
+      this.finishJob(this.plan?.start === "fails" ? "failed" : "done");
     });
   }
 
   private stop(): void {
     if (this.process) {
-      this.become("deactivating", "stop-sigterm");
+      this.setState("deactivating", "stop-sigterm");
       if (this.plan?.stop !== "never-done") this.kill("SIGTERM");
     } else {
-      this.become("inactive", "dead");
-      this.jobEnds("done");
+      this.setState("inactive", "dead");
+      this.finishJob("done");
     }
   }
 
   private run(): void {
     this.process = spawn("sleep", ["infinity"], { stdio: "ignore" });
-    this.process.once("exit", () => setTimeout(() => this.died(), this.plan?.hearsAfterMs ?? 0));
-    this.become("active", "running");
+    this.process.once("exit", () => setTimeout(() => this.died(), this.plan?.exitNoticeDelayMs ?? 0));
+    this.setState("active", "running");
   }
 
   private died(): void {
     this.process = undefined;
     if (this.ActiveState === "deactivating") {
-      this.become("inactive", "dead");
-      this.jobEnds("done");
-    } else if (this.plan?.restarts && !this.wasRead.includes("Restart=no")) this.run();
-    else this.become("failed", "failed", "signal");
+      this.setState("inactive", "dead");
+      this.finishJob("done");
+    } else if (this.plan?.restarts && !this.loadedDropIn.includes("Restart=no")) this.run();
+    else this.setState("failed", "failed", "signal");
   }
 
-  private become(active: string, sub: string, result = "success"): void {
+  private setState(active: string, sub: string, result = "success"): void {
     [this.ActiveState, this.SubState, this.Result] = [active, sub, result];
   }
 
-  private jobEnds(result: string): void {
+  private finishJob(result: string): void {
     const { job } = this;
     this.job = 0;
     if (job !== 0) this.jobRemoved(job, result);
@@ -241,6 +241,6 @@ function jobPath(job: number): string {
   return `${MANAGER_PATH}/job/${job}`;
 }
 
-function refusal(dbusName: string, message: string): Error {
+function dbusError(dbusName: string, message: string): Error {
   return Object.assign(new Error(message), { dbusName });
 }

@@ -7,7 +7,7 @@ import { dirname } from "node:path";
 const noBus = spawnSync("dbus-daemon", ["--version"]).error !== undefined;
 
 /** The reason to skip tests that need a bus, or false. */
-export const busObstacle = noBus && "the package dbus is not installed";
+export const busSkipReason = noBus && "the package dbus is not installed";
 
 export class PrivateBus {
   private constructor(private readonly daemon: ChildProcess) {}

@@ -11,10 +11,10 @@ import { logLines } from "../log-lines.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
 /** Applies a series of membership configurations and returns the file's final content. */
-async function after(
+async function syncFile(
   context: TestContext,
   written: MembershipConfig,
-  inForce: MembershipConfig,
+  committed: MembershipConfig,
   ...later: MembershipConfig[]
 ) {
   const directory = temporaryDirectory(context);
@@ -23,7 +23,7 @@ async function after(
   writeFileSync(join(directory, "real.yaml"), printQuorateYaml(config), { mode: 0o640 });
   symlinkSync("real.yaml", path);
   const { logger, lines } = logLines();
-  const file = new MembershipFileSync(path, written, inForce, logger);
+  const file = new MembershipFileSync(path, written, committed, logger);
   for (const layout of later) file.update(layout);
   await file.close();
   const parsed = parseQuorateYaml(readFileSync(join(directory, "real.yaml"), "utf8"), path);
@@ -34,12 +34,12 @@ async function after(
 
 test("a file that matched the cluster is kept up to date", async (context) => {
   const grown = [membershipConfig("lb1 lb2", { twoNode: true, waitForAll: true }), membershipConfig("lb1 lb2 lb3")];
-  const { layout } = await after(context, membershipConfig("lb1"), membershipConfig("lb1"), ...grown);
+  const { layout } = await syncFile(context, membershipConfig("lb1"), membershipConfig("lb1"), ...grown);
   assert.deepEqual(layout, membershipConfig("lb1 lb2 lb3"));
 });
 
 test("a file that differed from the cluster is left unchanged, with a warning", async (context) => {
-  const { layout, lines } = await after(
+  const { layout, lines } = await syncFile(
     context,
     membershipConfig("lb1 lb9"),
     membershipConfig("lb1"),

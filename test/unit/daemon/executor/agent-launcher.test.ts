@@ -12,12 +12,12 @@ import { eventually } from "../../../lab/support/eventually.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
 const environment = { PATH: "/usr/bin:/bin" };
-const rest = { environment, input: "", timeoutMs: 20_000 };
+const defaults = { environment, input: "", timeoutMs: 20_000 };
 
 test("agents are killed when the launcher dies, and the next agent gets a new launcher", async (context) => {
   const file = join(temporaryDirectory(context), "pid");
-  const { stdout: parent } = exited(await runAgent({ path: "/bin/sh", args: ["-c", "echo $PPID"], ...rest }));
-  const hanging = runAgent({ path: "/bin/sh", args: ["-c", 'echo $$ >"$0"; exec sleep 20', file], ...rest });
+  const { stdout: parent } = exited(await runAgent({ path: "/bin/sh", args: ["-c", "echo $PPID"], ...defaults }));
+  const hanging = runAgent({ path: "/bin/sh", args: ["-c", 'echo $$ >"$0"; exec sleep 20', file], ...defaults });
   const launcher = Number(parent);
   assert.match(readFileSync(`/proc/${launcher}/cmdline`, "latin1"), /agent-launcher/);
   await eventually("the agent runs", () => existsSync(file) && readFileSync(file, "utf8").endsWith("\n"));
@@ -26,7 +26,7 @@ test("agents are killed when the launcher dies, and the next agent gets a new la
   assert.equal(end.kind === "signalled" && end.signal, "SIGKILL");
   const agent = Number(readFileSync(file, "utf8"));
   await eventually("the agent is gone", () => processStartTime(agent) === undefined);
-  const next = exited(await runAgent({ path: "/bin/sh", args: ["-c", "echo $PPID"], ...rest }));
+  const next = exited(await runAgent({ path: "/bin/sh", args: ["-c", "echo $PPID"], ...defaults }));
   assert.notEqual(next.stdout, parent);
 });
 
@@ -50,7 +50,7 @@ test("killing the daemon kills running agents, but not the servers that agents s
 /** A minimal daemon. Its first agent starts a server, and its second agent hangs. */
 const DAEMON = `
 import { runAgent } from ${JSON.stringify(new URL("../../../../src/daemon/executor/agent-process.js", import.meta.url))};
-const shell = (script, file) => runAgent({ path: "/bin/sh", args: ["-c", script, file], ...${JSON.stringify(rest)} });
+const shell = (script, file) => runAgent({ path: "/bin/sh", args: ["-c", script, file], ...${JSON.stringify(defaults)} });
 async function run(agent, server) {
   await shell('sleep 1000 >/dev/null 2>&1 & echo $! >"$0"', server);
   await shell('echo $$ >"$0"; exec sleep 1000', agent);
@@ -58,23 +58,23 @@ async function run(agent, server) {
 
 test("a new daemon's agents wait until the killed daemon's agents have cleaned up", async (context) => {
   const directory = temporaryDirectory(context);
-  const [lock, ready, tidied] = ["lock", "ready", "tidied"].map((name) => join(directory, name));
-  const first = agentOf(
+  const [lock, ready, cleanedUp] = ["lock", "ready", "tidied"].map((name) => join(directory, name));
+  const first = spawnWithAgent(
     lock,
-    `trap 'sleep 0.7; echo tidied >"${tidied}"; exit' TERM; : >"${ready}"; while :; do sleep 0.05; done`,
+    `trap 'sleep 0.7; echo tidied >"${cleanedUp}"; exit' TERM; : >"${ready}"; while :; do sleep 0.05; done`,
   );
   await eventually("the first agent runs", () => existsSync(ready ?? ""));
   first.kill("SIGKILL");
-  const second = agentOf(lock, `cat "${tidied}"`);
+  const second = spawnWithAgent(lock, `cat "${cleanedUp}"`);
   assert.equal(await text(second.stdout), "tidied\n");
 });
 
 /** Spawns a process that runs one agent and prints its output. */
-function agentOf(lock = "", script = "") {
+function spawnWithAgent(lock = "", script = "") {
   const modules = ["agent-launcher", "agent-process"].map((name) => {
     return JSON.stringify(new URL(`../../../../src/daemon/executor/${name}.js`, import.meta.url));
   });
-  const run = JSON.stringify({ path: "/bin/sh", args: ["-c", script], ...rest });
+  const run = JSON.stringify({ path: "/bin/sh", args: ["-c", script], ...defaults });
   const program = `import { setLauncherLockFile } from ${modules[0]};
 import { runAgent } from ${modules[1]};
 setLauncherLockFile(${JSON.stringify(lock)});
@@ -90,21 +90,21 @@ function exited(end: Awaited<ReturnType<typeof runAgent>>) {
 
 test("watchProcess reports an exit or a missing process, and nothing after it is cancelled", async () => {
   const [dies, stays] = [sleeper(), sleeper()];
-  const told: string[] = [];
-  const news = (name: string) => ({
-    exited: () => told.push(`${name} ended`),
-    failed: () => told.push(`${name} failed`),
+  const events: string[] = [];
+  const recorder = (name: string) => ({
+    exited: () => events.push(`${name} ended`),
+    failed: () => events.push(`${name} failed`),
   });
-  const stop = watchProcess(stays.pid, news("stays"));
-  watchProcess(dies.pid, news("dies"));
-  watchProcess(2 ** 22 + 1, news("missing"));
-  await eventually("there is no such process", () => told.includes("missing failed"));
+  const stop = watchProcess(stays.pid, recorder("stays"));
+  watchProcess(dies.pid, recorder("dies"));
+  watchProcess(2 ** 22 + 1, recorder("missing"));
+  await eventually("there is no such process", () => events.includes("missing failed"));
   dies.kill("SIGKILL");
-  await eventually("the exit is reported", () => told.includes("dies ended"));
+  await eventually("the exit is reported", () => events.includes("dies ended"));
   stop();
   stays.kill("SIGKILL");
-  await runAgent({ path: "/bin/true", args: [], ...rest });
-  assert.deepEqual(told, ["missing failed", "dies ended"]);
+  await runAgent({ path: "/bin/true", args: [], ...defaults });
+  assert.deepEqual(events, ["missing failed", "dies ended"]);
 });
 
 function sleeper(): ChildProcess & { readonly pid: number } {
@@ -114,7 +114,7 @@ function sleeper(): ChildProcess & { readonly pid: number } {
 test("a stop is repeated if its launcher dies", async (context) => {
   const path = join(temporaryDirectory(context), "agent");
   writeFileSync(path, '#!/bin/sh\n[ -e "$0.ran" ] && exit 0\n: >"$0.ran"; kill -9 $PPID; exit 1\n', { mode: 0o755 });
-  exited(await runAgent({ path, args: ["stop"], ...rest }));
+  exited(await runAgent({ path, args: ["stop"], ...defaults }));
 });
 
 test("an agent is run once a shortage of descriptors has passed", async () => {

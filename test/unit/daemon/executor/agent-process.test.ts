@@ -24,38 +24,38 @@ function run(name: string, { args = [], input = "", timeoutMs = 20_000 }: Option
   return runAgent({ path: agentFixture(name), args, environment, input, timeoutMs });
 }
 
-function said(end: AgentResult): string {
-  const { kind, rc } = toOutcome(end);
-  return `${kind} ${rc}: ${exitReason(end, 300)}`;
+function summarize(result: AgentResult): string {
+  const { kind, rc } = toOutcome(result);
+  return `${kind} ${rc}: ${exitReason(result, 300)}`;
 }
 
-function stdout(end: AgentResult): string {
-  return end.kind === "not-run" ? "" : end.stdout;
+function stdout(result: AgentResult): string {
+  return result.kind === "not-run" ? "" : result.stdout;
 }
 
 test("exit codes and exit reasons are reported", async () => {
-  assert.equal(said(await run("exits", { args: ["0"] })), "exited 0: asked to exit with 0");
-  assert.equal(said(await run("exits", { args: ["7"] })), "exited 7: asked to exit with 7");
-  assert.equal(said(await run("exits", { args: ["255"] })), "exited 255: asked to exit with 255");
+  assert.equal(summarize(await run("exits", { args: ["0"] })), "exited 0: asked to exit with 0");
+  assert.equal(summarize(await run("exits", { args: ["7"] })), "exited 7: asked to exit with 7");
+  assert.equal(summarize(await run("exits", { args: ["255"] })), "exited 255: asked to exit with 255");
 });
 
 test("a death by signal is an error that names the signal", async () => {
-  assert.equal(said(await run("kills-itself")), "exited 1: killed by SIGSEGV");
+  assert.equal(summarize(await run("kills-itself")), "exited 1: killed by SIGSEGV");
 });
 
 test("a missing or non-executable agent is reported as not run", async () => {
-  assert.match(said(await run("no-such-agent")), /^not-run 5: .*ENOENT/);
-  assert.match(said(await run("../../fixtures/agents")), /^not-run 4: .*EACCES/);
+  assert.match(summarize(await run("no-such-agent")), /^not-run 5: .*ENOENT/);
+  assert.match(summarize(await run("../../fixtures/agents")), /^not-run 4: .*EACCES/);
 });
 
 test("a hanging agent times out and is killed with its children", async (context) => {
   const expire = holdTimeout(context, 300);
   for (const name of ["never-ends", "ignores-term"]) {
     const pidFile = join(temporaryDirectory(context), "pid");
-    const end = run(name, { args: [pidFile], timeoutMs: 300 });
+    const result = run(name, { args: [pidFile], timeoutMs: 300 });
     await lineWritten(pidFile);
     await expire();
-    assert.equal(said(await end), "timed-out 1: killed after 300 ms");
+    assert.equal(summarize(await result), "timed-out 1: killed after 300 ms");
     const child = Number(readFileSync(pidFile, "utf8"));
     assert.ok(child > 1);
     await eventually(`${name}: child ${child} is gone`, () => processStartTime(child) === undefined);
@@ -63,17 +63,17 @@ test("a hanging agent times out and is killed with its children", async (context
 });
 
 test("excessive output is read completely and truncated", async () => {
-  const end = await run("floods");
-  assert.equal(said(end), "exited 1: the last error");
-  assert.ok(stdout(end).startsWith("first\n"));
-  assert.ok(stdout(end).endsWith("last\n"));
-  assert.ok(stdout(end).length < HEAD_BYTES + TAIL_BYTES + 100);
+  const result = await run("floods");
+  assert.equal(summarize(result), "exited 1: the last error");
+  assert.ok(stdout(result).startsWith("first\n"));
+  assert.ok(stdout(result).endsWith("last\n"));
+  assert.ok(stdout(result).length < HEAD_BYTES + TAIL_BYTES + 100);
 });
 
 test("a server that inherits the pipes keeps running and does not delay the result", async () => {
-  const end = await run("leaves-a-server");
-  assert.equal(said(end), "exited 0: ");
-  const server = Number(stdout(end));
+  const result = await run("leaves-a-server");
+  assert.equal(summarize(result), "exited 0: ");
+  const server = Number(stdout(result));
   assert.notEqual(processStartTime(server), undefined);
   process.kill(server, "SIGKILL");
 });
@@ -88,8 +88,8 @@ test("an agent gets its input and its own process group, but not the daemon's en
 });
 
 test("an agent may ignore a large input", async () => {
-  const end = await run("exits", { args: ["0"], input: "x".repeat(1_000_000) });
-  assert.equal(toOutcome(end).rc, 0);
+  const result = await run("exits", { args: ["0"], input: "x".repeat(1_000_000) });
+  assert.equal(toOutcome(result).rc, 0);
 });
 
 test("truncation keeps the start and end of the output for any chunk size", () => {
@@ -104,13 +104,13 @@ test("truncation keeps the start and end of the output for any chunk size", () =
 });
 
 test("a reason is one line, bounded, without control characters", () => {
-  const end: AgentResult = {
+  const result: AgentResult = {
     kind: "exited",
     rc: 1,
     stdout: "",
     stderr: `a\nbad \u001b[31m${"x".repeat(999)}\t\u202e\n`,
   };
-  const reason = exitReason(end, 0);
+  const reason = exitReason(result, 0);
   assert.equal(reason.length, 300);
   assert.ok(reason.startsWith("bad [31mxxx"));
 });

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import type { ExecutorCallbacks, ExecutorPaths } from "../../../../src/daemon/executor/executor.js";
 
 /** Puts all of the executor's paths under one directory. */
-export function places(directory: string): ExecutorPaths {
+export function testPaths(directory: string): ExecutorPaths {
   return {
     runDirectory: directory,
     stateDirectory: join(directory, "state"),
@@ -10,7 +10,7 @@ export function places(directory: string): ExecutorPaths {
   };
 }
 
-export const NO_NEWS: ExecutorCallbacks = {
+export const NO_CALLBACKS: ExecutorCallbacks = {
   processGone: () => undefined,
   addressGone: () => undefined,
   handoverData: () => undefined,

@@ -11,7 +11,7 @@ import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { ocfEnvironment } from "../../../../src/daemon/executor/ocf-environment.js";
 import { Inbox } from "../inbox.js";
 import { temporaryDirectory } from "../temporary-directory.js";
-import { places } from "./executor-fixture.js";
+import { testPaths } from "./executor-fixture.js";
 
 const DUMMY: AgentName = { class: "ocf", provider: "quorate", type: "Dummy" };
 const PROCESS: AgentName = { class: "ocf", provider: "quorate", type: "process" };
@@ -20,8 +20,8 @@ const HEARTBEAT_DUMMY: AgentName = { class: "ocf", provider: "heartbeat", type: 
 function executor(context: TestContext) {
   const run = temporaryDirectory(context);
   const gone = new Inbox<string>();
-  const news = { processGone: gone.put, addressGone: gone.put, handoverData: gone.put, warn: gone.put };
-  const subject = new Executor(places(run), news);
+  const callbacks = { processGone: gone.put, addressGone: gone.put, handoverData: gone.put, warn: gone.put };
+  const subject = new Executor(testPaths(run), callbacks);
   context.after(() => subject.close());
   const operate = async (agent: AgentName, operation: string, change: Partial<OperationSpec> = {}) => {
     const common = { resource: "web", agent, operation, interval: 0, timeoutMs: 20_000, params: {} };
@@ -30,31 +30,31 @@ function executor(context: TestContext) {
   return { subject, gone, run, operate };
 }
 
-function said({ kind, rc, exitReason }: OperationResult): string {
+function summarize({ kind, rc, exitReason }: OperationResult): string {
   return `${kind} ${rc}${exitReason ? `: ${exitReason}` : ""}`;
 }
 
 test("Dummy starts, is monitored and stops", async (context) => {
   const { operate } = executor(context);
   const expected = { monitor: "exited 7", start: "exited 0", stop: "exited 0" };
-  assert.equal(said(await operate(DUMMY, "monitor")), expected.monitor);
-  assert.equal(said(await operate(DUMMY, "start")), expected.start);
-  assert.equal(said(await operate(DUMMY, "monitor", { interval: 10_000 })), "exited 0");
-  assert.equal(said(await operate(DUMMY, "stop")), expected.stop);
-  assert.equal(said(await operate(DUMMY, "monitor")), expected.monitor);
+  assert.equal(summarize(await operate(DUMMY, "monitor")), expected.monitor);
+  assert.equal(summarize(await operate(DUMMY, "start")), expected.start);
+  assert.equal(summarize(await operate(DUMMY, "monitor", { interval: 10_000 })), "exited 0");
+  assert.equal(summarize(await operate(DUMMY, "stop")), expected.stop);
+  assert.equal(summarize(await operate(DUMMY, "monitor")), expected.monitor);
 });
 
 test("a process crash is reported immediately, and a stop is not", async (context) => {
   const { operate, gone, run } = executor(context);
   const params = { command: "sleep 1000" };
-  assert.equal(said(await operate(PROCESS, "start", { params })), "exited 0");
+  assert.equal(summarize(await operate(PROCESS, "start", { params })), "exited 0");
   const [pid] = readFileSync(join(run, "watch", "web"), "utf8")
     .split(/\s/)
     .map(Number);
   process.kill(pid as number, "SIGKILL");
   assert.equal(await gone.take(), "web");
-  assert.equal(said(await operate(PROCESS, "start", { params, resource: "other" })), "exited 0");
-  assert.equal(said(await operate(PROCESS, "stop", { params, resource: "other" })), "exited 0");
+  assert.equal(summarize(await operate(PROCESS, "start", { params, resource: "other" })), "exited 0");
+  assert.equal(summarize(await operate(PROCESS, "stop", { params, resource: "other" })), "exited 0");
   assert.equal(existsSync(join(run, "watch", "other")), false);
   assert.equal(gone.size, 0);
 });
@@ -65,7 +65,7 @@ test("operations are serialised per resource only", async (context) => {
   const params = { command: "sleep 1000" };
   const check = `until [ -e ${gate} ]; do sleep 0.05; done`;
   const order: string[] = [];
-  const noted = async (name: string, operation: Promise<OperationResult>) => {
+  const record = async (name: string, operation: Promise<OperationResult>) => {
     const result = await operation;
     order.push(name);
     return result;
@@ -73,12 +73,12 @@ test("operations are serialised per resource only", async (context) => {
   await operate(PROCESS, "start", { params });
   // The monitor cannot end before the other resource's operation has.
   const results = await Promise.all([
-    noted("web monitor", operate(PROCESS, "monitor", { params: { ...params, check } })),
-    noted("web stop", operate(PROCESS, "stop", { params })),
-    noted("other", operate(DUMMY, "monitor", { resource: "other" })).finally(() => writeFileSync(gate, "")),
+    record("web monitor", operate(PROCESS, "monitor", { params: { ...params, check } })),
+    record("web stop", operate(PROCESS, "stop", { params })),
+    record("other", operate(DUMMY, "monitor", { resource: "other" })).finally(() => writeFileSync(gate, "")),
   ]);
   assert.deepEqual(order, ["other", "web monitor", "web stop"]);
-  assert.deepEqual(results.map(said), ["exited 0", "exited 0", "exited 7"]);
+  assert.deepEqual(results.map(summarize), ["exited 0", "exited 0", "exited 7"]);
   assert.ok(results[1].queueMs > 0);
 });
 
@@ -92,7 +92,8 @@ test("an operation that cannot run has an exit reason", async (context) => {
     [DUMMY, { params: { "a b": "c" } }, /^not-run 1: parameter "a b" cannot be handed to an agent$/],
     [DUMMY, { params: { name: "nul\0" } }, /^not-run 1: parameter "name" cannot be handed to an agent$/],
   ];
-  for (const [agent, change, expected] of cases) assert.match(said(await operate(agent, "monitor", change)), expected);
+  for (const [agent, change, expected] of cases)
+    assert.match(summarize(await operate(agent, "monitor", change)), expected);
 });
 
 test("the environment of an agent", () => {
@@ -135,11 +136,11 @@ test("the environment of an agent", () => {
 
 test("the result for an active resource lists the parameters that need a restart", async (context) => {
   const { operate } = executor(context);
-  const named = async (agent: AgentName, operation: string) => (await operate(agent, operation)).restartNames;
-  assert.equal(await named(DUMMY, "monitor"), undefined);
-  assert.deepEqual(await named(DUMMY, "start"), ["state", "fail_start"]);
-  assert.deepEqual(await named(DUMMY, "monitor"), ["state", "fail_start"]);
-  assert.deepEqual(await named(DUMMY, "reload-agent"), ["state", "fail_start"]);
-  assert.equal(await named(DUMMY, "stop"), undefined);
-  assert.equal(await named(PROCESS, "monitor"), undefined);
+  const restartNames = async (agent: AgentName, operation: string) => (await operate(agent, operation)).restartNames;
+  assert.equal(await restartNames(DUMMY, "monitor"), undefined);
+  assert.deepEqual(await restartNames(DUMMY, "start"), ["state", "fail_start"]);
+  assert.deepEqual(await restartNames(DUMMY, "monitor"), ["state", "fail_start"]);
+  assert.deepEqual(await restartNames(DUMMY, "reload-agent"), ["state", "fail_start"]);
+  assert.equal(await restartNames(DUMMY, "stop"), undefined);
+  assert.equal(await restartNames(PROCESS, "monitor"), undefined);
 });

@@ -12,7 +12,7 @@ import { runFenceAgent, runFenceProgram } from "../../../../src/daemon/executor/
 import { holdTimeout } from "../../../hold-timeout.js";
 import { lineWritten } from "../../../lab/support/eventually.js";
 import { temporaryDirectory } from "../temporary-directory.js";
-import { NO_NEWS, places } from "./executor-fixture.js";
+import { NO_CALLBACKS, testPaths } from "./executor-fixture.js";
 
 function spec(change: Partial<FenceAgentSpec>): FenceAgentSpec {
   return { device: "fence-all", agent: "fence_dummy", action: "status", timeoutMs: 20_000, params: {}, ...change };
@@ -30,8 +30,11 @@ test("a fence agent that cannot run has an exit reason", async () => {
   assert.deepEqual([missing.kind, missing.rc], ["not-run", 5]);
   const path = await runFenceAgent(spec({ agent: "../bin/true" }));
   assert.match(path.exitReason, /cannot be the name of a fence agent/);
-  const trick = await runFenceAgent(spec({ params: { port: "lb1\naction=on" } }));
-  assert.deepEqual([trick.kind, trick.exitReason], ["not-run", "a parameter of fence_dummy contains a line end"]);
+  const injection = await runFenceAgent(spec({ params: { port: "lb1\naction=on" } }));
+  assert.deepEqual(
+    [injection.kind, injection.exitReason],
+    ["not-run", "a parameter of fence_dummy contains a line end"],
+  );
 });
 
 describe("a misbehaving fence agent", () => {
@@ -79,10 +82,10 @@ describe("a misbehaving fence agent", () => {
 
 test("starting a busy device makes up to pcmk_monitor_retries attempts", async (context) => {
   const directory = temporaryDirectory(context);
-  const executor = new Executor(places(directory), NO_NEWS);
+  const executor = new Executor(testPaths(directory), NO_CALLBACKS);
   context.after(() => executor.close());
   const started = async (failures: number, retries: string) => {
-    const power = switchThatFails(context, failures);
+    const power = flakySwitch(context, failures);
     const params = { switch: power.directory, pcmk_monitor_retries: retries };
     const agent = { class: "stonith", type: "fence_lab" } as const;
     const common = { resource: "power", agent, operation: "start", interval: 0, timeoutMs: 20_000, params };
@@ -97,7 +100,7 @@ test("starting a busy device makes up to pcmk_monitor_retries attempts", async (
 });
 
 /** A power switch for `fence_lab` (lab/power-switch.ts) whose first replies are errors. */
-function switchThatFails(context: TestContext, failures: number) {
+function flakySwitch(context: TestContext, failures: number) {
   const directory = temporaryDirectory(context);
   const fifo = join(directory, "requests");
   execFileSync("mkfifo", [fifo]);

@@ -7,7 +7,7 @@ import { readAgentMetadata } from "../../../../src/agents/metadata-run.js";
 import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { agentFixture } from "../fixture.js";
 import { temporaryDirectory } from "../temporary-directory.js";
-import { NO_NEWS, places } from "./executor-fixture.js";
+import { NO_CALLBACKS, testPaths } from "./executor-fixture.js";
 
 function scripts(context: TestContext) {
   const directory = temporaryDirectory(context);
@@ -18,7 +18,7 @@ function scripts(context: TestContext) {
     if (before === undefined) delete process.env.QUORATE_INIT_D;
     else process.env.QUORATE_INIT_D = before;
   });
-  const subject = new Executor(places(temporaryDirectory(context)), NO_NEWS);
+  const subject = new Executor(testPaths(temporaryDirectory(context)), NO_CALLBACKS);
   context.after(() => subject.close());
   const run = async (operation: string, type = "web", name: "lsb" | "service" = "lsb") => {
     const agent = { class: name, type };
@@ -40,9 +40,9 @@ test("starts, monitors and stops a script as class lsb and as class service", as
   const { run, stoppedWith } = scripts(context);
   stoppedWith(3);
   for (const name of ["lsb", "service"] as const) {
-    const story = ["monitor", "start", "monitor", "stop", "monitor"];
+    const operations = ["monitor", "start", "monitor", "stop", "monitor"];
     const seen: string[] = [];
-    for (const operation of story) seen.push(await run(operation, "web", name));
+    for (const operation of operations) seen.push(await run(operation, "web", name));
     assert.deepEqual(seen, ["exited 7", "exited 0", "exited 0", "exited 0", "exited 7"]);
   }
 });
@@ -66,8 +66,8 @@ test("a missing script, an invalid name and an unsupported action have exit reas
 
 test("an init script's metadata has no parameters", async (context) => {
   scripts(context);
-  const knowledge = await readAgentMetadata({ class: "lsb", type: "web" });
-  assert.ok(knowledge.kind === "metadata");
-  assert.deepEqual(knowledge.metadata.parameters, []);
+  const result = await readAgentMetadata({ class: "lsb", type: "web" });
+  assert.ok(result.kind === "metadata");
+  assert.deepEqual(result.metadata.parameters, []);
   assert.equal((await readAgentMetadata({ class: "lsb", type: "other" })).kind, "not-installed");
 });

@@ -5,27 +5,27 @@ import { AgentThrottle } from "../../../../src/daemon/executor/throttle.js";
 test("concurrency is limited, actions run before monitors, and a hung agent loses its slot", async () => {
   mock.timers.enable({ apis: ["setTimeout"] });
   try {
-    const turns = new AgentThrottle(2);
-    const begun: string[] = [];
+    const throttle = new AgentThrottle(2);
+    const started: string[] = [];
     const take = (name: string, kind: "actions" | "monitors") =>
-      turns.acquire(kind).then((end) => {
-        begun.push(name);
+      throttle.acquire(kind).then((end) => {
+        started.push(name);
         return end;
       });
     const first = await take("first", "monitors");
     await take("hangs", "actions");
     const others = [take("monitor", "monitors"), take("action", "actions"), take("another monitor", "monitors")];
     await Promise.resolve();
-    assert.deepEqual(begun, ["first", "hangs"]);
+    assert.deepEqual(started, ["first", "hangs"]);
 
     first();
     first();
     await others[1];
-    assert.deepEqual(begun, ["first", "hangs", "action"]);
+    assert.deepEqual(started, ["first", "hangs", "action"]);
 
     mock.timers.tick(200);
     await Promise.all(others);
-    assert.deepEqual(begun, ["first", "hangs", "action", "monitor", "another monitor"]);
+    assert.deepEqual(started, ["first", "hangs", "action", "monitor", "another monitor"]);
   } finally {
     mock.timers.reset();
   }

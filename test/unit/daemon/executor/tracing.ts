@@ -7,18 +7,18 @@ import { Executor } from "../../../../src/daemon/executor/executor.js";
 import { eventually } from "../../../lab/support/eventually.js";
 import { Inbox } from "../inbox.js";
 import { temporaryDirectory } from "../temporary-directory.js";
-import { NO_NEWS, places } from "./executor-fixture.js";
+import { NO_CALLBACKS, testPaths } from "./executor-fixture.js";
 
 export function tracing(context: TestContext) {
   const directory = temporaryDirectory(context);
-  const complaints = new Inbox<string>();
-  const subject = new Executor(places(directory), { ...NO_NEWS, warn: complaints.put });
+  const warnings = new Inbox<string>();
+  const subject = new Executor(testPaths(directory), { ...NO_CALLBACKS, warn: warnings.put });
   context.after(() => subject.close());
   const run = (agent: AgentName, change: Partial<OperationRun> = {}) => {
     const common = { resource: "vip", agent, operation: "start", interval: 0, timeoutMs: 20_000, params: {} };
     return subject.runOperation({ ...common, trace: {}, ...change });
   };
-  return { run, complaints, traces: join(directory, "state", "trace", "vip") };
+  return { run, complaints: warnings, traces: join(directory, "state", "trace", "vip") };
 }
 
 /** Waits for a trace whose file name starts with `name`, and returns the newest one. */

@@ -7,7 +7,7 @@ import { AccessControl } from "../../../../src/daemon/ipc/access-control.js";
 import { CONFIGURATION, clusterState, HAPROXY, VIP, WEB } from "../../tui/cluster-states.js";
 
 const SECRET = { ...VIP, params: { ip: "192.0.2.1", password: "secret" } };
-const LISTED: Configuration = {
+const WITH_ACLS: Configuration = {
   ...CONFIGURATION,
   properties: { "stonith-enabled": "true", "enable-acl": "true" },
   resources: [
@@ -28,27 +28,27 @@ const LISTED: Configuration = {
     { id: "liz", roles: ["almost-all"] },
   ],
 };
-const STATE: ClusterState = clusterState({ configuration: LISTED });
+const STATE: ClusterState = clusterState({ configuration: WITH_ACLS });
 const access = new AccessControl(() => STATE);
 const joe = { name: "joe", isProven: true };
 
-function judged(request: Request, caller = joe): string {
-  const judgement = access.authorize(caller, request);
-  return judgement.kind === "allowed" ? judgement.request.kind : judgement.message;
+function authorize(request: Request, caller = joe): string {
+  const decision = access.authorize(caller, request);
+  return decision.kind === "allowed" ? decision.request.kind : decision.message;
 }
 
 const meta = (resource: string) =>
   ({ kind: "resource-meta", resource, set: { "target-role": "Stopped" }, remove: [] }) as const;
 
 test("a request is allowed by the user's roles, or denied with the missing permission", () => {
-  const edit = (resource: string) => judged({ kind: "edit", edit: meta(resource), comment: "" });
+  const edit = (resource: string) => authorize({ kind: "edit", edit: meta(resource), comment: "" });
   assert.equal(edit("g-web"), "replace-configuration");
   assert.equal(
     edit("vip"),
     "joe may not change nvpair target-role: none of his roles has `write meta:vip:target-role`",
   );
-  assert.equal(judged({ kind: "move", resource: "g-web", to: "lb2" }), "move");
-  assert.equal(judged({ kind: "restart", resource: "g-web" }), "restart");
+  assert.equal(authorize({ kind: "move", resource: "g-web", to: "lb2" }), "move");
+  assert.equal(authorize({ kind: "restart", resource: "g-web" }), "restart");
   const refused: readonly (readonly [Request, string])[] = [
     [{ kind: "move", resource: "fence-lb1", to: "lb2" }, "write location:fence-lb1"],
     [{ kind: "restart", resource: "haproxy" }, "write meta:haproxy:target-role"],
@@ -56,14 +56,14 @@ test("a request is allowed by the user's roles, or denied with the missing permi
     [{ kind: "fence", node: "lb2" }, "write cib"],
     [{ kind: "change-secret", resource: "vip", name: "ip", change: "stash", comment: "" }, "write params:vip:ip"],
   ];
-  for (const [request, permission] of refused) assert.match(judged(request), new RegExp(`none.*\`${permission}\``));
+  for (const [request, permission] of refused) assert.match(authorize(request), new RegExp(`none.*\`${permission}\``));
   assert.match(access.authorizeInvite(joe)?.message ?? "", /write cib/);
 });
 
 test("an edit is forwarded as the complete checked configuration with its base revision", () => {
-  const judgement = access.authorize(joe, { kind: "edit", edit: meta("g-web"), comment: "stop" });
-  assert.ok(judgement.kind === "allowed" && judgement.request.kind === "replace-configuration");
-  const { base, configuration, comment } = judgement.request;
+  const decision = access.authorize(joe, { kind: "edit", edit: meta("g-web"), comment: "stop" });
+  assert.ok(decision.kind === "allowed" && decision.request.kind === "replace-configuration");
+  const { base, configuration, comment } = decision.request;
   assert.deepEqual([base, comment], [STATE.revision.version, "stop"]);
   const changed = configuration.resources.find(({ id }) => id === "g-web");
   assert.deepEqual(changed?.meta, { "target-role": "Stopped" });
@@ -90,19 +90,16 @@ test("hidden objects are left out of responses and preserved on write-back", () 
     each.id === "g-web" ? { ...each, meta: { "target-role": "Stopped" } } : each,
   );
   const request = { kind: "replace-configuration", configuration: { ...shown, resources }, comment: "" } as const;
-  const judgement = access.authorize(joe, request);
-  assert.ok(
-    judgement.kind === "allowed" && judgement.request.kind === "replace-configuration",
-    JSON.stringify(judgement),
-  );
-  const { configuration } = judgement.request;
-  assert.deepEqual(configuration.constraints, LISTED.constraints);
+  const decision = access.authorize(joe, request);
+  assert.ok(decision.kind === "allowed" && decision.request.kind === "replace-configuration", JSON.stringify(decision));
+  const { configuration } = decision.request;
+  assert.deepEqual(configuration.constraints, WITH_ACLS.constraints);
   assert.match(JSON.stringify(configuration), /secret/);
   const without = { ...request, configuration: { ...shown, resources: shown.resources.slice(1) } };
-  assert.match(judged(without), /may not change primitive fence-lb1.*`write ref:fence-lb1`/);
-  assert.match(judged({ ...request, configuration: { ...shown, resources: [] } }), /may not change primitive/);
+  assert.match(authorize(without), /may not change primitive fence-lb1.*`write ref:fence-lb1`/);
+  assert.match(authorize({ ...request, configuration: { ...shown, resources: [] } }), /may not change primitive/);
   const older = { epoch: 1, number: 3 };
-  assert.match(judged({ ...request, base: older }), /has changed since/);
+  assert.match(authorize({ ...request, base: older }), /has changed since/);
 });
 
 test("a user can delete a writable object without affecting hidden ones", () => {
@@ -110,9 +107,9 @@ test("a user can delete a writable object without affecting hidden ones", () => 
   assert.doesNotMatch(JSON.stringify([shown.resources, shown.constraints]), /cl-api/);
   const configuration = { ...shown, resources: shown.resources.slice(1) };
   const caller = { name: "liz", isProven: true };
-  const judgement = access.authorize(caller, { kind: "replace-configuration", configuration, comment: "" });
-  assert.ok(judgement.kind === "allowed" && judgement.request.kind === "replace-configuration");
-  assert.deepEqual(judgement.request.configuration, { ...LISTED, resources: LISTED.resources.slice(1) });
+  const decision = access.authorize(caller, { kind: "replace-configuration", configuration, comment: "" });
+  assert.ok(decision.kind === "allowed" && decision.request.kind === "replace-configuration");
+  assert.deepEqual(decision.request.configuration, { ...WITH_ACLS, resources: WITH_ACLS.resources.slice(1) });
 });
 
 test("reading needs access to the status, and every request needs an authenticated user", () => {
@@ -124,16 +121,16 @@ test("reading needs access to the status, and every request needs an authenticat
   );
   const ann = { name: "ann", isProven: true };
   assert.equal(answer(ann).kind, "refused");
-  assert.match(judged({ kind: "cleanup" }, ann), /ann may not change the status/);
-  const nobody = { name: "root (not proven)", isProven: false };
-  assert.equal(answer(nobody).kind, "refused");
-  assert.match(judged({ kind: "cleanup" }, nobody), /enable-acl/);
-  assert.equal(judged({ kind: "cleanup" }, { name: "root", isProven: true }), "cleanup");
+  assert.match(authorize({ kind: "cleanup" }, ann), /ann may not change the status/);
+  const unverified = { name: "root (not proven)", isProven: false };
+  assert.equal(answer(unverified).kind, "refused");
+  assert.match(authorize({ kind: "cleanup" }, unverified), /enable-acl/);
+  assert.equal(authorize({ kind: "cleanup" }, { name: "root", isProven: true }), "cleanup");
 });
 
 test("nodeattr: covers the first attribute of a node", () => {
   const aclRoles = [{ id: "mover", permissions: ["read cib", "write nodeattr:standby"] }];
-  const state = clusterState({ configuration: { ...LISTED, nodes: {}, aclRoles } });
+  const state = clusterState({ configuration: { ...WITH_ACLS, nodes: {}, aclRoles } });
   const set = (name: string) => {
     const edit = { kind: "node-attribute", node: "lb2", set: { [name]: "on" }, remove: [] } as const;
     return new AccessControl(() => state).authorize(joe, { kind: "edit", edit, comment: "" }).kind;

@@ -30,8 +30,8 @@ function withRole(...permissions: string[]) {
   };
   const access = new AccessControl(() => state);
   const ask = (request: Request) => {
-    const judgement = access.authorize(ALICE, request);
-    return judgement.kind === "refused" ? judgement.message : "allowed";
+    const decision = access.authorize(ALICE, request);
+    return decision.kind === "refused" ? decision.message : "allowed";
   };
   const replace = (change: Partial<Configuration>) =>
     ask({ kind: "replace-configuration", configuration: { ...configuration, ...change }, comment: "" });

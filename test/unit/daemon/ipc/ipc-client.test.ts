@@ -13,15 +13,15 @@ test("a state update that was delayed by a pending response is sent afterwards",
   const seen = new FrameReader();
   const socket = new Duplex({
     read: () => undefined,
-    write: (piece, _encoding, done) => {
-      seen.push(piece);
+    write: (chunk, _encoding, done) => {
+      seen.push(chunk);
       written.push(done);
     },
   });
   new IpcClient(socket, false, {
     authenticate: ({ user }) => ({ name: user, isProven: true }),
     onRefused: () => undefined,
-    onRequest: (asking, id) => asking.answer(id, { kind: "done", message: "" }),
+    onRequest: (client, id) => client.answer(id, { kind: "done", message: "" }),
     onInvite: () => undefined,
     stateFor: () => clusterState(),
     schedule: (job) => job(),

@@ -9,14 +9,14 @@ import { Inbox } from "../inbox.js";
 import { logLines } from "../log-lines.js";
 import { freePort } from "../loopback.js";
 
-const places: NodeAddresses = {
+const nodes: NodeAddresses = {
   lb1: { id: 1, addresses: ["127.0.0.1", "127.0.1.1"] },
   lb2: { id: 2, addresses: ["127.0.0.2", "127.0.1.2"] },
 };
 const clusterKey = randomBytes(32);
 
 function settings(self: string, port: number): HeartbeatLinksSettings {
-  return { cluster: "web", clusterKey, self, incarnation: 7, nodes: places, port };
+  return { cluster: "web", clusterKey, self, incarnation: 7, nodes: nodes, port };
 }
 
 function heartbeat(number: number): Heartbeat {
@@ -34,14 +34,14 @@ function heartbeat(number: number): Heartbeat {
   };
 }
 
-async function node(context: TestContext, of: HeartbeatLinksSettings) {
+async function node(context: TestContext, options: HeartbeatLinksSettings) {
   const { logger, lines } = logLines();
-  const heard = new Inbox<string>();
-  const links = await HeartbeatLinks.open(of, logger, (from, link, { number }) => {
-    heard.put(`${from} ${number} on ${link}`);
+  const received = new Inbox<string>();
+  const links = await HeartbeatLinks.open(options, logger, (from, link, { number }) => {
+    received.put(`${from} ${number} on ${link}`);
   });
   context.after(() => links.close());
-  return { links, heard, lines };
+  return { links, heard: received, lines };
 }
 
 async function pair(context: TestContext) {
@@ -77,7 +77,7 @@ test("logging of a garbage flood is rate-limited", async (context) => {
     await new Promise((resolve) => stranger.send("noise", port, "127.0.0.2", resolve));
   }
   lb1.links.send(["lb2"], heartbeat(5));
-  assert.match(await lb2.heard.until((said) => said.endsWith("on 0")), /^lb1 5/);
+  assert.match(await lb2.heard.until((entry) => entry.endsWith("on 0")), /^lb1 5/);
   assert.equal(lb2.links.dropped(0).get("not a heartbeat"), 50);
   assert.ok(lb2.lines.size < 10, `${lb2.lines.size} lines`);
 });
@@ -85,7 +85,7 @@ test("logging of a garbage flood is rate-limited", async (context) => {
 test("an unreachable address is logged and does not affect the other link", async (context) => {
   const port = await freePort();
   const lb2 = await node(context, settings("lb2", port));
-  const unreachable = { ...places, lb2: { id: 2, addresses: ["198.18.0.1", "127.0.1.2"] } };
+  const unreachable = { ...nodes, lb2: { id: 2, addresses: ["198.18.0.1", "127.0.1.2"] } };
   const lb1 = await node(context, { ...settings("lb1", port), nodes: unreachable });
   lb1.links.send(["lb2"], heartbeat(1));
   assert.equal((await lb1.lines.take()).msg, "a heartbeat cannot be sent to lb2 over link 0");
@@ -97,12 +97,12 @@ test("an unreachable address is logged and does not affect the other link", asyn
 test("a missing local address disables only its link, until it can be bound", async (context) => {
   const port = await freePort();
   const lb2 = await node(context, settings("lb2", port));
-  const early = { ...places, lb1: { id: 1, addresses: ["198.18.0.1", "127.0.1.1"] } };
+  const early = { ...nodes, lb1: { id: 1, addresses: ["198.18.0.1", "127.0.1.1"] } };
   const lb1 = await node(context, { ...settings("lb1", port), nodes: early });
   assert.match((await lb1.lines.take()).msg, /link 0: 198.18.0.1 is not on this machine yet: no heartbeats there/);
   lb1.links.send(["lb2"], heartbeat(1));
   assert.equal(await lb2.heard.take(), "lb1 1 on 1");
-  lb1.links.setNodes(places);
+  lb1.links.setNodes(nodes);
   await lb1.lines.until((line) => line.msg === "link 0: heartbeats on 127.0.0.1 from now on");
   lb1.links.send(["lb2"], heartbeat(2));
   assert.deepEqual((await lb2.heard.takeMany(2)).sort(), ["lb1 2 on 0", "lb1 2 on 1"]);
@@ -110,7 +110,7 @@ test("a missing local address disables only its link, until it can be bound", as
 
 test("heartbeats continue after an address change without being dropped as replays", async (context) => {
   const { lb1, lb2 } = await pair(context);
-  const moved = { ...places, lb2: { id: 2, addresses: ["127.0.0.2", "127.0.1.7"] } };
+  const moved = { ...nodes, lb2: { id: 2, addresses: ["127.0.0.2", "127.0.1.7"] } };
   lb1.links.send(["lb2"], heartbeat(1));
   await lb2.heard.takeMany(2);
   lb1.links.setNodes(moved);
@@ -133,9 +133,9 @@ test("startup fails if an address is in use", async (context) => {
 test("startup fails if none of the node's addresses is local", async () => {
   const { logger } = logLines();
   const elsewhere = { lb1: { id: 1, addresses: ["198.18.0.1", "198.18.1.1"] } };
-  const of = { ...settings("lb1", await freePort()), nodes: elsewhere };
+  const options = { ...settings("lb1", await freePort()), nodes: elsewhere };
   await assert.rejects(
-    HeartbeatLinks.open(of, logger, () => undefined),
+    HeartbeatLinks.open(options, logger, () => undefined),
     { code: "EADDRNOTAVAIL" },
   );
 });

@@ -15,15 +15,15 @@ function opener(): HeartbeatOpener {
   return new HeartbeatOpener(settings("lb2"), 0);
 }
 
-function verdict(on: HeartbeatOpener, datagram: Buffer): string {
-  const opened = on.open(datagram);
+function open(receiver: HeartbeatOpener, datagram: Buffer): string {
+  const opened = receiver.open(datagram);
   return opened.ok ? `${opened.from} ${opened.incarnation}: ${opened.payload}` : opened.reason;
 }
 
 const payload = Buffer.from("alive");
 
 test("a peer decrypts a heartbeat and identifies its sender", () => {
-  assert.equal(verdict(opener(), new HeartbeatSealer(settings("lb1"), 0).seal(payload)), "lb1 1000: alive");
+  assert.equal(open(opener(), new HeartbeatSealer(settings("lb1"), 0).seal(payload)), "lb1 1000: alive");
 });
 
 test("invalid datagrams are rejected with a reason", () => {
@@ -47,14 +47,14 @@ test("invalid datagrams are rejected with a reason", () => {
     ["a datagram from another link", new HeartbeatSealer(settings("lb1"), 1).seal(payload), "a wrong key"],
     ["a truncated datagram", genuine.subarray(0, -1), "a wrong key"],
   ];
-  for (const [what, datagram, why] of cases) assert.equal(verdict(opener(), datagram), why, what);
+  for (const [name, datagram, reason] of cases) assert.equal(open(opener(), datagram), reason, name);
 });
 
 test("another major version is rejected", () => {
   const genuine = new HeartbeatSealer(settings("lb1"), 0).seal(payload);
   const major = Buffer.from(genuine);
   major.writeUInt8(99, 2);
-  assert.equal(verdict(opener(), major), "another protocol version");
+  assert.equal(open(opener(), major), "another protocol version");
 });
 
 test("any single changed byte is refused", () => {
@@ -73,12 +73,12 @@ test("each datagram is accepted once, in any order within a window of 64", () =>
       const sealer = new HeartbeatSealer(settings("lb1"), 0);
       const sent = Array.from({ length: 100 }, () => sealer.seal(payload));
       const receiver = opener();
-      const heard = new Set<number>();
+      const accepted = new Set<number>();
       let highest = -1;
       for (const pick of picks) {
-        const expected = !heard.has(pick) && pick > highest - 64;
-        assert.equal(receiver.open(sent[pick] as Buffer).ok, expected, `${pick} after ${[...heard]}`);
-        if (expected) heard.add(pick);
+        const expected = !accepted.has(pick) && pick > highest - 64;
+        assert.equal(receiver.open(sent[pick] as Buffer).ok, expected, `${pick} after ${[...accepted]}`);
+        if (expected) accepted.add(pick);
         highest = Math.max(highest, pick);
       }
     }),
@@ -89,10 +89,10 @@ test("a restarted sender is accepted, and its earlier incarnation is rejected", 
   const receiver = opener();
   const before = new HeartbeatSealer(settings("lb1"), 0);
   const recorded = [before.seal(payload), before.seal(payload)];
-  assert.equal(verdict(receiver, recorded[0] as Buffer), "lb1 1000: alive");
+  assert.equal(open(receiver, recorded[0] as Buffer), "lb1 1000: alive");
   const after = new HeartbeatSealer(settings("lb1", { incarnation: 1001 }), 0);
-  assert.equal(verdict(receiver, after.seal(payload)), "lb1 1001: alive");
-  assert.equal(verdict(receiver, recorded[1] as Buffer), "an old incarnation");
+  assert.equal(open(receiver, after.seal(payload)), "lb1 1001: alive");
+  assert.equal(open(receiver, recorded[1] as Buffer), "an old incarnation");
 });
 
 test("a refused datagram does not move the window", () => {
@@ -101,20 +101,20 @@ test("a refused datagram does not move the window", () => {
   const [first, second] = [sealer.seal(payload), sealer.seal(payload)];
   const forged = Buffer.from(second);
   forged.writeUIntBE(1_000_000, 12, 6);
-  assert.equal(verdict(receiver, first), "lb1 1000: alive");
-  assert.equal(verdict(receiver, forged), "a wrong key");
-  assert.equal(verdict(receiver, second), "lb1 1000: alive");
+  assert.equal(open(receiver, first), "lb1 1000: alive");
+  assert.equal(open(receiver, forged), "a wrong key");
+  assert.equal(open(receiver, second), "lb1 1000: alive");
 });
 
 test("changing the node list accepts new nodes, rejects removed ones and keeps replay windows", () => {
   const receiver = opener();
-  const said = new HeartbeatSealer(settings("lb1"), 0).seal(payload);
-  assert.equal(verdict(receiver, said), "lb1 1000: alive");
+  const datagram = new HeartbeatSealer(settings("lb1"), 0).seal(payload);
+  assert.equal(open(receiver, datagram), "lb1 1000: alive");
   receiver.setNodeIds({ lb1: 1, lb2: 2, lb4: 4 });
   const lb4 = new HeartbeatSealer(settings("lb4", { nodeIds: { lb4: 4 } }), 0);
-  assert.equal(verdict(receiver, lb4.seal(payload)), "lb4 1000: alive");
-  assert.equal(verdict(receiver, new HeartbeatSealer(settings("lb3"), 0).seal(payload)), "an unknown node");
-  assert.equal(verdict(receiver, said), "a replay");
+  assert.equal(open(receiver, lb4.seal(payload)), "lb4 1000: alive");
+  assert.equal(open(receiver, new HeartbeatSealer(settings("lb3"), 0).seal(payload)), "an unknown node");
+  assert.equal(open(receiver, datagram), "a replay");
 });
 
 test("two starts with the same incarnation share no key stream, and cannot reset each other's replay window", () => {
@@ -122,28 +122,28 @@ test("two starts with the same incarnation share no key stream, and cannot reset
   const first = one.seal(payload);
   assert.notDeepEqual(first.subarray(40, -16), other.seal(payload).subarray(40, -16));
   const receiver = opener();
-  assert.equal(verdict(receiver, first), "lb1 1000: alive");
-  assert.equal(verdict(receiver, other.seal(payload)), "an old incarnation");
-  assert.equal(verdict(receiver, first), "a replay");
+  assert.equal(open(receiver, first), "lb1 1000: alive");
+  assert.equal(open(receiver, other.seal(payload)), "an old incarnation");
+  assert.equal(open(receiver, first), "a replay");
 });
 
 test("a very old recording is refused like any other replay", () => {
   const [sealer, receiver] = [new HeartbeatSealer(settings("lb1"), 0), opener()];
   const recorded = sealer.seal(payload);
   Object.assign(sealer, { counter: 2 ** 31 });
-  assert.equal(verdict(receiver, sealer.seal(payload)), "lb1 1000: alive");
-  assert.equal(verdict(receiver, recorded), "a replay");
+  assert.equal(open(receiver, sealer.seal(payload)), "lb1 1000: alive");
+  assert.equal(open(receiver, recorded), "a replay");
 });
 
 test("both keys are accepted during a rotation, and only the new one afterwards", () => {
   const [sealer, receiver] = [new HeartbeatSealer(settings("lb1"), 0), opener()];
   const next = randomBytes(32);
-  const [heard, delayed, tooLate] = [sealer.seal(payload), sealer.seal(payload), sealer.seal(payload)];
-  assert.equal(verdict(receiver, heard), "lb1 1000: alive");
+  const [accepted, delayed, tooLate] = [sealer.seal(payload), sealer.seal(payload), sealer.seal(payload)];
+  assert.equal(open(receiver, accepted), "lb1 1000: alive");
   receiver.setKeys({ clusterKey, alternateKey: next });
   sealer.setKeys({ clusterKey: next });
-  assert.equal(verdict(receiver, heard), "a replay");
-  for (const datagram of [sealer.seal(payload), delayed]) assert.equal(verdict(receiver, datagram), "lb1 1000: alive");
+  assert.equal(open(receiver, accepted), "a replay");
+  for (const datagram of [sealer.seal(payload), delayed]) assert.equal(open(receiver, datagram), "lb1 1000: alive");
   receiver.setKeys({ clusterKey: next });
-  assert.equal(verdict(receiver, tooLate), "a wrong key");
+  assert.equal(open(receiver, tooLate), "a wrong key");
 });

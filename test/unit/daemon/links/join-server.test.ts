@@ -129,7 +129,7 @@ test("a token round-trips through text, and corrupted text is rejected", () => {
   assert.match(text, /^[\w-]+$/);
   const read = readJoinToken(text);
   assert.deepEqual({ ...read, secret: Buffer.from(read?.secret ?? []) }, token);
-  const bent = [
+  const corrupted = [
     text.slice(1),
     text.slice(0, -2),
     text.replace(/.{3}$/, "AAA"),
@@ -140,5 +140,5 @@ test("a token round-trips through text, and corrupted text is rejected", () => {
     "\0",
     "a".repeat(1e6),
   ];
-  for (const wrong of bent) assert.equal(readJoinToken(wrong), undefined, wrong.slice(0, 80));
+  for (const wrong of corrupted) assert.equal(readJoinToken(wrong), undefined, wrong.slice(0, 80));
 });

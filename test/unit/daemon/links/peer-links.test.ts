@@ -23,27 +23,29 @@ const direct = { lb1: "127.0.0.1", lb2: "127.0.0.2" };
 /** lb1 dials lb2 through a relay. */
 const relayed = { lb1: "127.0.0.1", lb2: "127.0.0.3" };
 
-function on(addresses: Readonly<Record<string, string | readonly string[]>>): NodeAddresses {
-  const placed = Object.entries(addresses).map(([name, address], index) => [
+function nodesAt(addresses: Readonly<Record<string, string | readonly string[]>>): NodeAddresses {
+  const entries = Object.entries(addresses).map(([name, address], index) => [
     name,
     { id: index + 1, addresses: [address].flat() },
   ]);
-  return Object.fromEntries(placed);
+  return Object.fromEntries(entries);
 }
 
 function settings(self: string, port: number, change: Partial<PeerLinksSettings> = {}): PeerLinksSettings {
   const common = { cluster: "web", clusterKey, incarnation: 1, tokenMs: 1000, mode: "passive" } as const;
-  return { ...common, self, port, nodes: on(direct), ...change };
+  return { ...common, self, port, nodes: nodesAt(direct), ...change };
 }
 
-async function node(of: PeerLinksSettings) {
+async function node(options: PeerLinksSettings) {
   const { logger, lines } = logLines();
   const inbox = new Inbox<string>();
   const ended = new Inbox<string>();
   const deliver: DeliverMessage = (from, incarnation, message) => {
     inbox.put(`${from}#${incarnation} ${describe(message)}`);
   };
-  const links = await PeerLinks.open(of, logger, deliver, (peer, incarnation) => ended.put(`${peer}#${incarnation}`));
+  const links = await PeerLinks.open(options, logger, deliver, (peer, incarnation) =>
+    ended.put(`${peer}#${incarnation}`),
+  );
   return { links, inbox, lines, ended };
 }
 
@@ -62,7 +64,7 @@ class Relay {
   private readonly sockets = new Set<Socket>();
   breaks = 0;
   /** Silently drops all data, like a firewall. */
-  swallows = false;
+  dropsAll = false;
   /** A larger chunk is dropped, along with all later data in that direction. */
   mtu = Number.POSITIVE_INFINITY;
   /** Applies to new connections. */
@@ -78,7 +80,7 @@ class Relay {
   private carry(from: Socket): void {
     const to = connect(this.port, direct.lb2);
     let left = this.breakAfterBytes;
-    const tear = () => {
+    const disconnect = () => {
       from.end();
       to.end();
     };
@@ -88,17 +90,17 @@ class Relay {
     ] as const) {
       this.sockets.add(source);
       let stalled = false;
-      source.on("error", tear);
-      source.on("close", tear);
-      source.on("data", (piece: Buffer) => {
+      source.on("error", disconnect);
+      source.on("close", disconnect);
+      source.on("data", (chunk: Buffer) => {
         // Data after the break is discarded.
-        stalled ||= piece.length > this.mtu;
-        if (left <= 0 || this.swallows || stalled) return;
-        target.write(piece.subarray(0, left));
-        left -= piece.length;
+        stalled ||= chunk.length > this.mtu;
+        if (left <= 0 || this.dropsAll || stalled) return;
+        target.write(chunk.subarray(0, left));
+        left -= chunk.length;
         if (left > 0) return;
         this.breaks += 1;
-        tear();
+        disconnect();
       });
     }
   }
@@ -133,7 +135,7 @@ test("messages arrive exactly once and in order across repeated disconnects", as
   relay.breakAfterBytes = 100_000;
   await relay.listen(port);
   const lb2 = await node(settings("lb2", port));
-  const lb1 = await node(settings("lb1", port, { nodes: on(relayed) }));
+  const lb1 = await node(settings("lb1", port, { nodes: nodesAt(relayed) }));
   const numbers = Array.from({ length: 300 }, (_, index) => index + 1);
   for (const number of numbers) {
     lb1.links.send(["lb2"], numbered(number));
@@ -192,29 +194,31 @@ test("a wrong key is refused, and the log names the address", async () => {
 });
 
 /** A client with the right key that sends raw bytes. */
-async function dial(port: number): Promise<{ say: (bytes: Uint8Array) => void; hear: Inbox<string>; end: () => void }> {
+async function dial(
+  port: number,
+): Promise<{ send: (bytes: Uint8Array) => void; received: Inbox<string>; end: () => void }> {
   const identity = { cluster: "web", clusterKey, self: "lb1" };
   const socket = tlsConnect({ ...clientOptions(identity), host: direct.lb2, port });
-  const hear = new Inbox<string>();
+  const received = new Inbox<string>();
   const reader = new FrameReader();
-  socket.on("data", (piece: Buffer) => {
-    reader.push(piece);
+  socket.on("data", (chunk: Buffer) => {
+    reader.push(chunk);
     for (let bytes = reader.next(); bytes; bytes = reader.next()) {
       const decoded = peerFrameCodec.decode(bytes);
       if (decoded.ok && decoded.value.kind !== "received")
-        hear.put(decoded.value.kind === "goodbye" ? decoded.value.reason : decoded.value.kind);
+        received.put(decoded.value.kind === "goodbye" ? decoded.value.reason : decoded.value.kind);
     }
   });
   socket.on("error", () => undefined);
-  socket.on("close", () => hear.put("closed"));
+  socket.on("close", () => received.put("closed"));
   await new Promise<void>((resolve) => socket.once("secureConnect", resolve));
-  return { say: (bytes) => socket.write(bytes), hear, end: () => socket.destroy() };
+  return { send: (bytes) => socket.write(bytes), received, end: () => socket.destroy() };
 }
 
 function hello(change: Partial<PeerHello>): Uint8Array {
-  const memory = { incarnation: 1, stream: 1, peerIncarnation: 0, peerStream: 0, received: 0 };
+  const position = { incarnation: 1, stream: 1, peerIncarnation: 0, peerStream: 0, received: 0 };
   return frame(
-    peerFrameCodec.encode({ kind: "hello", ...PROTOCOL, cluster: "web", node: "lb1", ...memory, ...change }),
+    peerFrameCodec.encode({ kind: "hello", ...PROTOCOL, cluster: "web", node: "lb1", ...position, ...change }),
   );
 }
 
@@ -237,9 +241,9 @@ test("invalid hellos are refused with a reason", async () => {
   ];
   for (const [change, reason] of cases) {
     const dialer = await dial(port);
-    dialer.say(hello(change));
-    assert.match(await dialer.hear.take(), reason);
-    assert.equal(await dialer.hear.take(), "closed");
+    dialer.send(hello(change));
+    assert.match(await dialer.received.take(), reason);
+    assert.equal(await dialer.received.take(), "closed");
   }
   await lb2.links.close();
 });
@@ -250,8 +254,8 @@ test("garbage closes only the connection that sent it", async () => {
   const garbage = [frame(randomBytes(40)), Buffer.from([0xff, 0xff, 0xff, 0xff]), frame(Buffer.alloc(0))];
   for (const bytes of garbage) {
     const dialer = await dial(port);
-    dialer.say(bytes);
-    assert.equal(await dialer.hear.take(), "closed");
+    dialer.send(bytes);
+    assert.equal(await dialer.received.take(), "closed");
   }
   const lb1 = await node(settings("lb1", port));
   lb1.links.send(["lb2"], numbered(1));
@@ -263,8 +267,8 @@ test("the stream restarts when a peer that stops acknowledging fills its buffer"
   const port = await freePort();
   const lb2 = await node(settings("lb2", port, { sessionBytes: 50_000 }));
   const dialer = await dial(port);
-  dialer.say(hello({}));
-  assert.equal(await dialer.hear.take(), "hello");
+  dialer.send(hello({}));
+  assert.equal(await dialer.received.take(), "hello");
   // It never acknowledges, so everything stays in the buffer until that overflows.
   for (let sent = 0; sent < 500; sent++) lb2.links.send(["lb1"], numbered(sent));
   const line = await lb2.lines.until((one) => one.level === "warn");
@@ -281,7 +285,7 @@ test("a silent peer is disconnected", async () => {
   const port = await freePort();
   const lb2 = await node(settings("lb2", port, { tokenMs: 50 }));
   const dialer = await dial(port);
-  dialer.say(hello({}));
+  dialer.send(hello({}));
   const line = await lb2.lines.until((one) => /lost/.test(one.msg));
   assert.match(line.msg, /the peer is silent/);
   assert.equal(lb2.ended.size, 0, "its machine may be dead as well");
@@ -306,11 +310,11 @@ test("a peer that closes its last connection without a goodbye is reported as ex
   const port = await freePort();
   const lb2 = await node(settings("lb2", port));
   const first = await dial(port);
-  first.say(hello({ incarnation: 7 }));
-  assert.equal(await first.hear.take(), "hello");
+  first.send(hello({ incarnation: 7 }));
+  assert.equal(await first.received.take(), "hello");
   const second = await dial(port);
-  second.say(hello({ incarnation: 7 }));
-  assert.equal(await first.hear.take(), "closed");
+  second.send(hello({ incarnation: 7 }));
+  assert.equal(await first.received.take(), "closed");
   assert.equal(lb2.ended.size, 0, "the newer connection has replaced the first one");
   second.end();
   assert.equal(await lb2.ended.take(), "lb1#7");
@@ -353,8 +357,8 @@ async function twoLinkPair(mode: "passive" | "active") {
   await relay.listen(port);
   // With several links, the dial timeout follows the token. A short one would expire on a busy machine.
   const tokenMs = 20_000;
-  const lb2 = await node(settings("lb2", port, { mode, tokenMs, nodes: on(twoLinks) }));
-  const lb1 = await node(settings("lb1", port, { mode, tokenMs, nodes: on(twoLinksRelayed) }));
+  const lb2 = await node(settings("lb2", port, { mode, tokenMs, nodes: nodesAt(twoLinks) }));
+  const lb1 = await node(settings("lb1", port, { mode, tokenMs, nodes: nodesAt(twoLinksRelayed) }));
   const close = async () => {
     relay.close();
     await Promise.all([lb1.links.close(), lb2.links.close()]);
@@ -367,14 +371,14 @@ test("passive: messages lost on a dead link are resent over the next one, once a
   await lb1.lines.until((line) => line.msg === "connected with lb2 over link 0");
   lb1.links.send(["lb2"], numbered(1));
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
-  relay.swallows = true;
+  relay.dropsAll = true;
   for (const number of [2, 3]) lb1.links.send(["lb2"], numbered(number));
   lb2.links.send(["lb1"], numbered(9));
   lb1.links.route("lb2", [1]);
   lb1.links.send(["lb2"], numbered(4));
   assert.deepEqual(await lb2.inbox.takeMany(3), ["lb1#1 2", "lb1#1 3", "lb1#1 4"]);
   assert.equal(await lb1.inbox.take(), "lb2#1 9");
-  relay.swallows = false;
+  relay.dropsAll = false;
   lb1.links.route("lb2", [0, 1]);
   await lb1.lines.until((line) => line.msg === "connected with lb2 over link 0");
   lb2.links.send(["lb1"], numbered(10));
@@ -385,10 +389,10 @@ test("passive: messages lost on a dead link are resent over the next one, once a
 test("passive: the dialer moves on from an unresponsive link", async () => {
   const port = await freePort();
   const relay = new Relay();
-  relay.swallows = true;
+  relay.dropsAll = true;
   await relay.listen(port);
-  const lb2 = await node(settings("lb2", port, { nodes: on(twoLinks) }));
-  const lb1 = await node(settings("lb1", port, { nodes: on(twoLinksRelayed) }));
+  const lb2 = await node(settings("lb2", port, { nodes: nodesAt(twoLinks) }));
+  const lb1 = await node(settings("lb1", port, { nodes: nodesAt(twoLinksRelayed) }));
   lb1.links.send(["lb2"], numbered(1));
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
   assert.equal((await lb1.lines.until((line) => /connected/.test(line.msg))).link, 1);
@@ -407,7 +411,7 @@ test("active: a dead link delays nothing, and each message is delivered once", a
   );
   const numbers = Array.from({ length: 50 }, (_, index) => index + 1);
   for (const number of numbers) {
-    if (number === 25) relay.swallows = true;
+    if (number === 25) relay.dropsAll = true;
     lb1.links.send(["lb2"], numbered(number));
   }
   assert.deepEqual(
@@ -435,16 +439,16 @@ test("a restarted daemon gets no messages meant for its predecessor, on any link
 
 test("nodes can be added and removed at run time", async () => {
   const port = await freePort();
-  const alone = on({ lb1: "127.0.0.1" });
+  const alone = nodesAt({ lb1: "127.0.0.1" });
   const lb1 = await node(settings("lb1", port, { nodes: alone }));
   const lb2 = await node(settings("lb2", port));
-  lb1.links.setNodes(on(direct));
+  lb1.links.setNodes(nodesAt(direct));
   lb1.links.send(["lb2"], numbered(1));
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
   lb1.links.setNodes(alone);
   assert.match((await lb2.lines.until((line) => /lost/.test(line.msg))).msg, /lb2 is no longer in the node list/);
   lb1.links.send(["lb2"], numbered(2));
-  lb1.links.setNodes(on(direct));
+  lb1.links.setNodes(nodesAt(direct));
   lb1.links.send(["lb2"], numbered(3));
   assert.equal(await lb2.inbox.take(), "lb1#1 3");
   await Promise.all([lb1.links.close(), lb2.links.close()]);
@@ -453,10 +457,10 @@ test("nodes can be added and removed at run time", async () => {
 test("a peer is dialled at its new address", async () => {
   const port = await freePort();
   const lb2 = await node(settings("lb2", port));
-  const lb1 = await node(settings("lb1", port, { nodes: on({ ...direct, lb2: "127.0.0.8" }) }));
+  const lb1 = await node(settings("lb1", port, { nodes: nodesAt({ ...direct, lb2: "127.0.0.8" }) }));
   lb1.links.send(["lb2"], numbered(1));
   await lb1.lines.until((line) => /no connection to lb2/.test(line.msg));
-  lb1.links.setNodes(on(direct));
+  lb1.links.setNodes(nodesAt(direct));
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
   await Promise.all([lb1.links.close(), lb2.links.close()]);
 });
@@ -468,7 +472,7 @@ test("a path that drops large packets shows no progress at either end until it i
   await relay.listen(port);
   t.after(() => relay.close());
   const lb2 = await node(settings("lb2", port, { tokenMs: 100 }));
-  const lb1 = await node(settings("lb1", port, { tokenMs: 100, nodes: on(relayed) }));
+  const lb1 = await node(settings("lb1", port, { tokenMs: 100, nodes: nodesAt(relayed) }));
   t.after(() => Promise.all([lb1.links.close(), lb2.links.close()]));
   const received = () => [lb1.links.sample("lb2")?.receivedBytes, lb2.links.sample("lb1")?.receivedBytes];
   const hasFailedOnce = () => JSON.stringify(lb1.lines).includes("a connection was not used");
@@ -498,7 +502,7 @@ test("a key rotation loses no message, and closes the connections that used the 
       assert.equal(await lb2.inbox.take(), `lb1#1 ${sent}`);
     }
   }
-  assert.equal(await intruder.hear.take(), "the cluster key was rotated");
+  assert.equal(await intruder.received.take(), "the cluster key was rotated");
   assert.deepEqual([lb1.ended.size, lb2.ended.size], [0, 0]);
   const stale = tlsConnect({ ...clientOptions({ cluster: "web", clusterKey, self: "lb1" }), host: direct.lb2, port });
   await assert.rejects(once(stale, "secureConnect"));

@@ -7,13 +7,13 @@ const HELLO = Buffer.from("hello");
 
 /** Exchanges hellos. The dialer sends first, without knowing which incarnation will answer. */
 function connect(dialer: PeerSession, acceptor: PeerSession): readonly (string | undefined)[] {
-  const { stream, ...memory } = dialer.position();
-  const there = acceptor.resume({ stream, ...memory }, acceptor.outgoing.stream);
-  return [there, there === undefined ? dialer.resume(acceptor.position(), stream) : undefined];
+  const { stream, ...position } = dialer.position();
+  const acceptorError = acceptor.resume({ stream, ...position }, acceptor.outgoing.stream);
+  return [acceptorError, acceptorError === undefined ? dialer.resume(acceptor.position(), stream) : undefined];
 }
 
 /** Delivers and acknowledges all pending messages. */
-function carry(from: PeerSession, to: PeerSession): readonly string[] {
+function deliver(from: PeerSession, to: PeerSession): readonly string[] {
   const arrivals: string[] = [];
   for (let next = from.outgoing.after(0); next; next = from.outgoing.after(next.number)) {
     arrivals.push(to.recordArrival(next.number));
@@ -27,17 +27,21 @@ test("a connection is refused if a peer restart invalidates the announced stream
   const first = new PeerSession(200);
   assert.deepEqual(connect(dialer, first), [undefined, undefined]);
   dialer.outgoing.push(HELLO);
-  assert.deepEqual(carry(dialer, first), ["new"]);
+  assert.deepEqual(deliver(dialer, first), ["new"]);
 
   const second = new PeerSession(300);
   assert.deepEqual(connect(dialer, second), [undefined, "another stream was announced"]);
   assert.deepEqual(connect(dialer, second), [undefined, undefined]);
   dialer.outgoing.push(HELLO);
-  assert.deepEqual(carry(dialer, second), ["new"]);
+  assert.deepEqual(deliver(dialer, second), ["new"]);
 
   assert.deepEqual(connect(dialer, second), [undefined, undefined]);
   dialer.outgoing.push(HELLO);
-  assert.deepEqual(carry(dialer, second), ["a new connection resumes where the last one stopped"], "a further connection goes on where the last one ended");
+  assert.deepEqual(
+    deliver(dialer, second),
+    ["a new connection resumes where the last one stopped"],
+    "a further connection goes on where the last one ended",
+  );
 });
 
 test("a delayed hello does not revive an old stream", () => {

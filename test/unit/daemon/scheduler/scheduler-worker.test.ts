@@ -9,7 +9,7 @@ import { SchedulerWorker } from "../../../../src/daemon/scheduler/scheduler-work
 
 const NODES = ["lb1", "lb2", "lb3"];
 
-function question(resources: number): SchedulerJob {
+function job(resources: number): SchedulerJob {
   const agent = { class: "ocf", provider: "heartbeat", type: "Dummy" } as const;
   const primitives = Array.from({ length: resources }, (_, index): Primitive => {
     return { kind: "primitive", id: `rsc${index}`, agent, params: {}, meta: {}, operations: [] };
@@ -31,12 +31,12 @@ function question(resources: number): SchedulerJob {
 const logger = pino({ level: "silent" });
 
 test("jobs complete in order, also after an exception", async (t) => {
-  const thinker = new SchedulerWorker(logger);
-  t.after(() => thinker.close());
-  const [first, failed, last] = await Promise.all([3, 10_001, 4].map((size) => thinker.submit(question(size))));
-  assert.deepEqual(first, runSchedulerJob(question(3)));
+  const worker = new SchedulerWorker(logger);
+  t.after(() => worker.close());
+  const [first, failed, last] = await Promise.all([3, 10_001, 4].map((size) => worker.submit(job(size))));
+  assert.deepEqual(first, runSchedulerJob(job(3)));
   assert.deepEqual(failed, { kind: "failed", error: "too many resource instances: 10001, and the limit is 10000" });
-  assert.deepEqual(last, runSchedulerJob(question(4)));
+  assert.deepEqual(last, runSchedulerJob(job(4)));
 });
 
 for (const [name, fault, error] of [
@@ -52,11 +52,11 @@ for (const [name, fault, error] of [
         parentPort.postMessage({ answer: { kind: "move-judged" } });
       });`;
     const script = new URL(`data:text/javascript,${encodeURIComponent(source)}`);
-    const thinker = new SchedulerWorker(logger, { script, heapMiB: 32 });
+    const worker = new SchedulerWorker(logger, { script, heapMiB: 32 });
     const keepAlive = setInterval(() => undefined, 1000);
-    t.after(() => thinker.close().then(() => clearInterval(keepAlive)));
-    await thinker.submit(question(0));
-    const [bad, good] = [thinker.submit(question(1)), thinker.submit(question(0))];
+    t.after(() => worker.close().then(() => clearInterval(keepAlive)));
+    await worker.submit(job(0));
+    const [bad, good] = [worker.submit(job(1)), worker.submit(job(0))];
     if (name === "hangs") t.mock.timers.tick(30_000);
     assert.match(JSON.stringify(await bad), error);
     assert.deepEqual(await good, { kind: "move-judged" });

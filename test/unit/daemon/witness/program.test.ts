@@ -16,13 +16,13 @@ const BIN = fileURLToPath(new URL("../../../../../bin", import.meta.url));
 function start(context: TestContext, program: string, ...args: string[]) {
   const child = spawn(process.execPath, [join(BIN, program), ...args], { stdio: ["ignore", "pipe", "pipe"] });
   let output = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (piece) => (output += piece));
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => (output += chunk));
   context.after(() => child.kill("SIGKILL"));
   const ended = once(child, "close").then(([code]) => ({ code, output }));
-  return { child, ended, said: (words: string) => output.includes(words) };
+  return { child, ended, said: (text: string) => output.includes(text) };
 }
 
-async function site(context: TestContext) {
+async function setUp(context: TestContext) {
   const directory = temporaryDirectory(context);
   const at = (name: string) => join(directory, name);
   const config = at("witness.yaml");
@@ -34,7 +34,7 @@ async function site(context: TestContext) {
 }
 
 test("--check confirms a valid configuration and reports errors", async (context) => {
-  const { at, config, key } = await site(context);
+  const { at, config, key } = await setUp(context);
   assert.deepEqual(await start(context, "quorate-witness.js", "--config", config, "--check").ended, {
     code: 0,
     output: `${config}: valid; a witness for web\n`,
@@ -49,7 +49,7 @@ test("--check confirms a valid configuration and reports errors", async (context
 });
 
 test("the witness starts, keeps a second one off its port, and stops on SIGTERM", async (context) => {
-  const { config } = await site(context);
+  const { config } = await setUp(context);
   const first = start(context, "quorate-witness.js", "--config", config);
   while (!first.said("starts")) await once(first.child.stderr, "data");
   const second = await start(context, "quorate-witness.js", "--config", config).ended;
@@ -62,7 +62,7 @@ test("the witness starts, keeps a second one off its port, and stops on SIGTERM"
 });
 
 test("--witness-key prints a derived key, not the cluster key", async (context) => {
-  const { at } = await site(context);
+  const { at } = await setUp(context);
   const clusterKey = "cd".repeat(32);
   writeFileSync(at("key"), `${clusterKey}\n`, { mode: 0o600 });
   const node = "nodes: [{ name: lb1, id: 1, address: 127.0.0.1 }]";

@@ -48,9 +48,9 @@ async function witness(context: TestContext, port?: number, directory = temporar
 
 function client(context: TestContext, node: string, key = KEY, cluster = "web"): WitnessClient {
   const { logger } = logLines();
-  const made = new WitnessClient({ cluster, node }, key, logger);
-  context.after(() => made.close());
-  return made;
+  const created = new WitnessClient({ cluster, node }, key, logger);
+  context.after(() => created.close());
+  return created;
 }
 
 function question(node: string, epoch?: number): WitnessQuestion {
@@ -70,18 +70,18 @@ function question(node: string, epoch?: number): WitnessQuestion {
   };
 }
 
-function inWords(outcome: AskOutcome): string {
+function formatOutcome(outcome: AskOutcome): string {
   if (outcome.kind === "failed") return `failed: ${outcome.why}`;
   const { verdict, why } = outcome.answer;
   return why ? `${verdict}: ${why}` : verdict;
 }
 
 /** Repeats a request until the response matches. A witness grants no votes in its first second. */
-async function askUntil(client: WitnessClient, options: WitnessOptions, epoch: number, wanted: RegExp, node: string) {
+async function askUntil(client: WitnessClient, options: WitnessOptions, epoch: number, expected: RegExp, node: string) {
   for (;;) {
-    const words = inWords(await client.ask(options, question(node, epoch)));
-    if (wanted.test(words)) return words;
-    assert.match(words, /just started|waits for it|is preferred|has the votes|failed/);
+    const text = formatOutcome(await client.ask(options, question(node, epoch)));
+    if (expected.test(text)) return text;
+    assert.match(text, /just started|waits for it|is preferred|has the votes|failed/);
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
 }
@@ -92,9 +92,9 @@ test("one node gets the votes, and keeps its lease after disconnecting", async (
   context.mock.method(performance, "now", () => 10 * readings++);
   const { options } = await witness(context);
   const [a, b] = [client(context, "a"), client(context, "b")];
-  assert.equal(inWords(await b.ask(options, question("b"))), "noted");
+  assert.equal(formatOutcome(await b.ask(options, question("b"))), "noted");
   await askUntil(a, options, 2, /^granted/, "a");
-  assert.match(inWords(await b.ask(options, question("b", 2))), /^refused: view 2@a \(a\) is preferred/);
+  assert.match(formatOutcome(await b.ask(options, question("b", 2))), /^refused: view 2@a \(a\) is preferred/);
   a.close();
   await askUntil(b, options, 3, /^(wait|refused): view 2@a \(a\) has the votes/, "b");
 });
@@ -107,8 +107,8 @@ test("a request fails for a wrong key, an unknown cluster or an unreachable witn
   assert.equal(stranger.kind, "failed");
   const line = await lines.take();
   assert.match(line.msg, /refused a connection from 127.0.0.1/);
-  const nobody = await client(context, "a").ask({ ...options, port: await freePort() }, question("a"));
-  assert.match(inWords(nobody), /ECONNREFUSED/);
+  const unreachable = await client(context, "a").ask({ ...options, port: await freePort() }, question("a"));
+  assert.match(formatOutcome(unreachable), /ECONNREFUSED/);
 });
 
 test("all pending requests fail if the witness is silent for a third of the lease", async (context) => {
@@ -116,11 +116,11 @@ test("all pending requests fail if the witness is silent for a third of the leas
   await new Promise<void>((resolve) => silent.listen(0, "127.0.0.1", resolve));
   context.after(() => silent.close());
   const { port } = silent.address() as { port: number };
-  const asked = client(context, "a");
+  const node = client(context, "a");
   const options = { address: "127.0.0.1", port, algorithm: "lms", tieBreaker: { kind: "lowest" } } as const;
-  const outcomes = await Promise.all([asked.ask(options, question("a")), asked.ask(options, question("a", 1))]);
-  assert.deepEqual(outcomes.map(inWords), Array(2).fill("failed: no answer within 333 ms"));
-  assert.match(inWords(await asked.ask(options, question("a"))), /no answer within/);
+  const outcomes = await Promise.all([node.ask(options, question("a")), node.ask(options, question("a", 1))]);
+  assert.deepEqual(outcomes.map(formatOutcome), Array(2).fill("failed: no answer within 333 ms"));
+  assert.match(formatOutcome(await node.ask(options, question("a"))), /no answer within/);
 });
 
 test("the client reconnects after the witness restarts", async (context) => {
@@ -136,12 +136,12 @@ test("the client reconnects after the witness restarts", async (context) => {
 test("a node's second connection replaces its first", async (context) => {
   const { options, lines } = await witness(context);
   const [one, other] = [client(context, "a"), client(context, "a")];
-  assert.equal(inWords(await one.ask(options, question("a"))), "noted");
-  assert.equal(inWords(await other.ask(options, question("a"))), "noted");
-  assert.equal(inWords(await one.ask(options, question("a"))), "noted", "it connects again");
-  const said = [await lines.take()];
-  while (lines.size > 0) said.push(await lines.take());
-  assert.ok(!said.some(({ msg }) => msg.includes("is gone")), "no disconnect is logged");
+  assert.equal(formatOutcome(await one.ask(options, question("a"))), "noted");
+  assert.equal(formatOutcome(await other.ask(options, question("a"))), "noted");
+  assert.equal(formatOutcome(await one.ask(options, question("a"))), "noted", "it connects again");
+  const logged = [await lines.take()];
+  while (lines.size > 0) logged.push(await lines.take());
+  assert.ok(!logged.some(({ msg }) => msg.includes("is gone")), "no disconnect is logged");
 });
 
 const garbage: readonly [string, Buffer, RegExp][] = [
@@ -158,11 +158,11 @@ const garbage: readonly [string, Buffer, RegExp][] = [
     /cannot talk with/,
   ],
 ];
-for (const [what, bytes, why] of garbage) {
-  test(`an authenticated node that sends ${what} is disconnected without affecting others`, async (context) => {
+for (const [name, bytes, why] of garbage) {
+  test(`an authenticated node that sends ${name} is disconnected without affecting others`, async (context) => {
     const { options, lines } = await witness(context);
     const b = client(context, "b");
-    assert.equal(inWords(await b.ask(options, question("b"))), "noted");
+    assert.equal(formatOutcome(await b.ask(options, question("b"))), "noted");
     const socket = connect({
       ...clientOptions({ cluster: "web", node: "a" }, KEY),
       host: options.address,
@@ -172,7 +172,7 @@ for (const [what, bytes, why] of garbage) {
     socket.once("secureConnect", () => socket.write(bytes));
     await new Promise((resolve) => socket.once("close", resolve).resume());
     for (let line = await lines.take(); !why.test(line.msg); line = await lines.take()) assert.ok(line);
-    assert.equal(inWords(await b.ask(options, question("b"))), "noted");
+    assert.equal(formatOutcome(await b.ask(options, question("b"))), "noted");
   });
 }
 
@@ -186,7 +186,7 @@ test("unfinished handshakes do not lock out nodes", async (context) => {
   const a = client(context, "a");
   for (;;) {
     const outcome = await a.ask(options, question("a"));
-    if (inWords(outcome) === "noted") break;
+    if (formatOutcome(outcome) === "noted") break;
     assert.equal(outcome.kind, "failed");
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
@@ -194,27 +194,27 @@ test("unfinished handshakes do not lock out nodes", async (context) => {
 
 /** A proxy that records what the client sends. */
 async function eavesdropper(context: TestContext, port: number) {
-  const heard: Buffer[] = [];
-  const between = createServer((near) => {
+  const recorded: Buffer[] = [];
+  const proxy = createServer((near) => {
     const far = connectPlain(port, "127.0.0.1");
-    near.on("data", (piece: Buffer) => {
-      heard.push(piece);
-      far.write(piece);
+    near.on("data", (chunk: Buffer) => {
+      recorded.push(chunk);
+      far.write(chunk);
     });
-    far.on("data", (piece: Buffer) => near.write(piece));
+    far.on("data", (chunk: Buffer) => near.write(chunk));
     for (const [one, other] of [[near, far] as const, [far, near] as const]) {
       one.on("error", () => other.destroy());
       one.on("close", () => other.destroy());
     }
   });
-  await new Promise<void>((resolve) => between.listen(0, "127.0.0.1", resolve));
-  context.after(() => between.close());
-  return { heard, port: (between.address() as { port: number }).port };
+  await new Promise<void>((resolve) => proxy.listen(0, "127.0.0.1", resolve));
+  context.after(() => proxy.close());
+  return { heard: recorded, port: (proxy.address() as { port: number }).port };
 }
 
 test("replaying a recorded connection fails", async (context) => {
   const { options, lines } = await witness(context);
-  const { heard, port } = await eavesdropper(context, options.port);
+  const { heard: recorded, port } = await eavesdropper(context, options.port);
   const a = client(context, "a");
   await askUntil(a, { ...options, port }, 2, /^granted/, "a");
   a.close();
@@ -222,7 +222,7 @@ test("replaying a recorded connection fails", async (context) => {
 
   const replay = connectPlain(options.port, options.address);
   replay.on("error", () => undefined);
-  for (const piece of heard) replay.write(piece);
+  for (const chunk of recorded) replay.write(chunk);
   await new Promise((resolve) => replay.once("close", resolve).resume());
   await lines.until(({ msg }) => msg.startsWith("refused a connection"));
   assert.ok(await askUntil(client(context, "b"), options, 3, /^granted/, "b"));
@@ -250,7 +250,7 @@ test("a rotated key survives restarts of the witness, until another key file is 
     await server.close();
     ({ server, options } = await witness(context, options.port, directory, configured));
   };
-  const works = async (asker: WitnessClient) => (await asker.ask(options, question("b"))).kind === "answered";
+  const works = async (node: WitnessClient) => (await node.ask(options, question("b"))).kind === "answered";
   const clusterKey = randomBytes(32);
   const next = witnessKey("web", clusterKey);
   const accepted = async () => [await works(client(context, "x")), await works(client(context, "y", next))];
