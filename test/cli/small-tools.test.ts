@@ -1,7 +1,7 @@
 /** The small tools of the field: `crm_failcount`, `crm_standby`, `cibadmin`, `corosync-quorumtool`... */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { readCib } from "../../src/formats/cib-xml/cib-reader.js";
+import { readCib } from "../../src/formats/cib-xml/reader.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { agreeable, WEB_CLUSTER } from "./support/loaded-cluster.js";
 import { runTool } from "./support/run-tool.js";

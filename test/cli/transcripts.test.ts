@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import type { Request, Response } from "../../src/core/protocol/client-api.js";
-import { readCib } from "../../src/formats/cib-xml/cib-reader.js";
+import { readCib } from "../../src/formats/cib-xml/reader.js";
 import { clusterState } from "../unit/tui/cluster-states.js";
 import { type CannedDaemon, cannedDaemon, done } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";

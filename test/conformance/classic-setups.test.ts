@@ -16,7 +16,7 @@ import {
   severalInstances,
 } from "../unit/formats/keepalived/classic-setups.js";
 import { holders } from "../unit/formats/keepalived/holders.js";
-import { imported } from "../unit/formats/keepalived/imported.js";
+import { imported } from "../unit/formats/keepalived/run-import.js";
 
 function configurationOf({ files, scripts }: ClassicSetup): Configuration {
   return imported(files, { scripts }).configuration;

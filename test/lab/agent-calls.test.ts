@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { stringify } from "yaml";
 import { activeNode, Cluster, isMember } from "../../lab/cluster.js";
-import { readCib } from "../../src/formats/cib-xml/cib-reader.js";
+import { readCib } from "../../src/formats/cib-xml/reader.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const AGENT = `#!/bin/sh

@@ -8,7 +8,7 @@
  */
 import type { TransitionGraph } from "../../../src/core/scheduler/graph.js";
 import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
-import { readCib, schedulingOf } from "../../../src/formats/cib-xml/cib-reader.js";
+import { readCib, schedulingOf } from "../../../src/formats/cib-xml/reader.js";
 import { historyXml } from "./history.js";
 
 export interface ClusterSize {

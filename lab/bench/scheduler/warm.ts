@@ -1,7 +1,7 @@
 /** Our scheduler alone, as a daemon has it: no start of a program, no file to be read, and a compiler that knows it already. */
 import { readFileSync } from "node:fs";
 import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
-import { readCib, schedulingOf } from "../../../src/formats/cib-xml/cib-reader.js";
+import { readCib, schedulingOf } from "../../../src/formats/cib-xml/reader.js";
 import { summarize } from "../series.js";
 import { TURNS_MS } from "./turns.js";
 

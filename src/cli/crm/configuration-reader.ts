@@ -79,7 +79,7 @@ async function parse(
       return parseClusterYaml(text, file, context);
     }
     case "xml": {
-      const { parseCibXml } = await import("../../formats/cib-xml/cib-text.js");
+      const { parseCibXml } = await import("../../formats/cib-xml/parser.js");
       return parseCibXml(text, file, context);
     }
     case "crm": {

@@ -217,7 +217,7 @@ async function refresh({ session }: Call): Promise<number> {
 
 /** Only one schema is supported. Older ones are upgraded when they are read. */
 async function schema({ words, session }: Call): Promise<number> {
-  const { SCHEMA } = await import("../../formats/cib-xml/cib-printer.js");
+  const { SCHEMA } = await import("../../formats/cib-xml/printer.js");
   const [name = SCHEMA] = words.filter((word) => word !== "force");
   if (name !== SCHEMA) throw usageError(`cannot switch to schema ${name}: the configuration always uses ${SCHEMA}`);
   session.print([SCHEMA]);

@@ -4,7 +4,7 @@ import { type AttributeSet, allResources, type Values } from "../../core/cib/con
 import { isSecretName, OBSCURED } from "../../core/cib/secrets.js";
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import { confirmation } from "../../core/protocol/client-api.js";
-import { idOf } from "../../formats/cib-xml/cib-names.js";
+import { idOf } from "../../formats/cib-xml/ids.js";
 import { element, textElement } from "../../formats/xml/element.js";
 import { takePicture } from "../../status/model.js";
 import { noSuchObject } from "../common/command-error.js";

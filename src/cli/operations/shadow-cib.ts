@@ -42,7 +42,7 @@ export class Shadow {
 
   /** The running cluster as if this were its configuration, and the status that was kept with it its own. */
   async inPlaceOf(live: ClusterState): Promise<ClusterState> {
-    const { readCib } = await import("../../formats/cib-xml/cib-reader.js");
+    const { readCib } = await import("../../formats/cib-xml/reader.js");
     const { configuration: read, attributes, problems } = readCib(await this.text(), this.path, { notes: false });
     if (problems.length > 0) throw new CommandError(ExitCode.data, problems.map(formatProblem).join("\n"));
     const { xmlNotes } = live.revision.configuration;
@@ -84,7 +84,7 @@ export class Shadow {
 
   /** `from`: the version of the configuration that it was made from. */
   async write(configuration: Configuration, from: RevisionVersion, { layout }: ClusterState): Promise<void> {
-    const { printCib } = await import("../../formats/cib-xml/cib-printer.js");
+    const { printCib } = await import("../../formats/cib-xml/printer.js");
     const text = printCib(configuration, { nodeIds: nodeIdsByName(layout), version: from });
     try {
       await mkdir(directory(), { recursive: true, mode: 0o700 });

@@ -1,7 +1,7 @@
 /** `crm_diff`: what two configurations say differently, in lines for people (crm_diff(8) makes an XML patch of it, which nothing here takes). */
 import type { Configuration } from "../../core/cib/configuration.js";
 import { diffConfigurations } from "../../core/cib/difference.js";
-import { readCib } from "../../formats/cib-xml/cib-reader.js";
+import { readCib } from "../../formats/cib-xml/reader.js";
 import { formatProblem } from "../../formats/common/problem.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import type { ParsedOptions } from "../common/command-line.js";

@@ -81,7 +81,7 @@ async function checkLive(session: Session): Promise<Checked> {
   const ofKind = (kind: "error" | "warning") => issues.filter(({ severity }) => severity === kind).map(issueText);
   const text = async () => {
     const [{ printCib }, { nodeIdsByName: nodeIdsOf }] = await Promise.all([
-      import("../../formats/cib-xml/cib-printer.js"),
+      import("../../formats/cib-xml/printer.js"),
       import("../../core/cib/membership-config.js"),
     ]);
     return printCib(state.revision.configuration, { nodeIds: nodeIdsOf(state.layout) });
@@ -92,8 +92,8 @@ async function checkLive(session: Session): Promise<Checked> {
 /** Its nodes are those that it names. */
 async function checkText(text: string, file: string): Promise<Checked> {
   const [{ readCib }, { parseCibXml }] = await Promise.all([
-    import("../../formats/cib-xml/cib-reader.js"),
-    import("../../formats/cib-xml/cib-text.js"),
+    import("../../formats/cib-xml/reader.js"),
+    import("../../formats/cib-xml/parser.js"),
   ]);
   const { nodes } = readCib(text, file);
   const result = parseCibXml(text, file, {

@@ -29,8 +29,8 @@ import { sameData } from "../../core/model/deep-equal.js";
 import { memoize } from "../../core/model/records.js";
 import type { RefusalCode } from "../../core/model/refusal.js";
 import { type ClusterState, confirmation, type Request, type Response } from "../../core/protocol/client-api.js";
-import { configurationElement } from "../../formats/cib-xml/cib-printer.js";
-import { configurationOf } from "../../formats/cib-xml/cib-reader.js";
+import { configurationElement } from "../../formats/cib-xml/printer.js";
+import { configurationOf } from "../../formats/cib-xml/reader.js";
 import { childOf, element, type XmlElement } from "../../formats/xml/element.js";
 import type { Caller } from "./peer-credentials.js";
 

@@ -7,7 +7,7 @@ import { parseRole } from "../../core/model/role.js";
 import { parseScore, type Score } from "../../core/model/score.js";
 import { quoted } from "../common/problem.js";
 import type { XmlElement } from "../xml/element.js";
-import type { CibProblems } from "./cib-problems.js";
+import type { CibProblems } from "./problems.js";
 
 export function optionalInteger(text: string | undefined): number | undefined {
   return text !== undefined && /^\s*[+-]?\d{1,15}\s*$/.test(text) ? Number(text) : undefined;

@@ -10,8 +10,8 @@ import type {
 import { formatScore } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";
-import { idOf } from "./cib-names.js";
-import { printRule } from "./print-sets.js";
+import { idOf } from "./ids.js";
+import { printRule } from "./print-attribute-sets.js";
 
 export function printConstraint(constraint: Constraint): XmlElement {
   const { kind, id } = constraint;

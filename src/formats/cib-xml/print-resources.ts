@@ -4,8 +4,8 @@ import { OPERATION_ATTRIBUTES } from "../../core/cib/operation-attributes.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";
-import { idOf } from "./cib-names.js";
-import { printSets } from "./print-sets.js";
+import { idOf } from "./ids.js";
+import { printSets } from "./print-attribute-sets.js";
 
 export function printResource(resource: Resource): XmlElement {
   switch (resource.kind) {

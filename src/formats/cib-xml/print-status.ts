@@ -10,7 +10,7 @@ import type {
 import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { printXml } from "../xml/printer.js";
-import { configurationElement } from "./cib-printer.js";
+import { configurationElement } from "./printer.js";
 import { withNotes } from "./xml-notes.js";
 
 export function printQuestion(input: ScheduleInput, attributes: Values): string {

@@ -15,8 +15,8 @@ import type { Path } from "../../core/cib/path.js";
 import { defined } from "../common/defined.js";
 import type { YamlFields } from "../common/yaml-fields.js";
 import type { YamlEntry, YamlItem } from "../common/yaml-item.js";
-import { sections, type Tree } from "../common/yaml-layout.js";
-import { valuesTree } from "./option-trees.js";
+import { sections, type Tree } from "../common/yaml-printer.js";
+import { valuesTree } from "./print-options.js";
 
 const OPTION_KEYS = ["description", "attributes", "meta"] as const;
 const KEYS = ["path", "select", "select-attributes", "recipients", ...OPTION_KEYS] as const;

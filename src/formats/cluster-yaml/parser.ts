@@ -24,7 +24,7 @@ import { type ConfigurationContext, type ConfigurationResult, judged } from "../
 import { defined } from "../common/defined.js";
 import { targetOf } from "../common/fencing-target.js";
 import { type Problem, problemList, quoted, type Report } from "../common/problem.js";
-import { type Source, withSources } from "../common/sources.js";
+import { type Source, withSources } from "../common/source-comments.js";
 import { YamlFields } from "../common/yaml-fields.js";
 import { readYaml, type YamlEntry, type YamlItem } from "../common/yaml-item.js";
 import { readAlert } from "./alerts.js";

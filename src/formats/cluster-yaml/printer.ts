@@ -18,10 +18,10 @@ import {
 import { formatDuration } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { sortedKeys } from "../../core/model/names.js";
-import { layOut, sections, type Tree } from "../common/yaml-layout.js";
+import { layOut, sections, type Tree } from "../common/yaml-printer.js";
 import { alertTree } from "./alerts.js";
-import { constraintTree } from "./constraint-trees.js";
-import { optionsTree, setTree, valuesTree } from "./option-trees.js";
+import { constraintTree } from "./print-constraints.js";
+import { optionsTree, setTree, valuesTree } from "./print-options.js";
 
 export function printClusterYaml(configuration: Configuration): string {
   return layOut(documentOf(configuration));

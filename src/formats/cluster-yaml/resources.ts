@@ -18,8 +18,8 @@ import {
 import type { Path } from "../../core/cib/path.js";
 import { bundleRefusal } from "../../core/cib/unsupported.js";
 import { parseDuration } from "../../core/model/duration.js";
-import { agentComplaint, UNREADABLE_AGENT } from "../common/agent-text.js";
 import { defined } from "../common/defined.js";
+import { agentComplaint, UNREADABLE_AGENT } from "../common/invalid-agent.js";
 import { quoted } from "../common/problem.js";
 import type { YamlFields } from "../common/yaml-fields.js";
 import { readText, type YamlEntry, type YamlItem } from "../common/yaml-item.js";

@@ -10,8 +10,8 @@ import { restoreIds } from "../../core/cib/restored-ids.js";
 import { restoreSecrets } from "../../core/cib/secrets.js";
 import { type Issue, validateChange } from "../../core/cib/validation.js";
 import type { NodeName } from "../../core/model/names.js";
-import type { Places } from "./places.js";
 import { type Position, type Problem, problemList, type Report, sortedProblems } from "./problem.js";
+import type { Places } from "./source-map.js";
 
 export interface ConfigurationContext {
   /** All nodes of the cluster with their numeric ids. */

@@ -9,8 +9,8 @@ import { type Millis, parseDuration } from "../../core/model/duration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { parseRole, type Role } from "../../core/model/role.js";
 import { parseScore, type Score } from "../../core/model/score.js";
-import { Places } from "./places.js";
 import { quoted, type Report } from "./problem.js";
+import { Places } from "./source-map.js";
 import { readList, readMapping, readRecord, readText, type YamlEntry, type YamlItem } from "./yaml-item.js";
 
 const ROLES = ["Started", "Stopped", "Promoted", "Unpromoted"];

@@ -10,7 +10,7 @@ import { readQuorumOptions } from "../../core/cib/quorum-options.js";
 import { parseIpAddress } from "../../core/model/ip-address.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
-import { Places } from "../common/places.js";
+import type { Remark } from "../common/import-notes.js";
 import {
   type Position,
   type Problem,
@@ -20,8 +20,8 @@ import {
   START,
   sortedProblems,
 } from "../common/problem.js";
-import type { Remark } from "../common/remark.js";
-import { withSources } from "../common/sources.js";
+import { withSources } from "../common/source-comments.js";
+import { Places } from "../common/source-map.js";
 import { readYaml, type YamlItem } from "../common/yaml-item.js";
 import { STANDARD_PORT, STANDARD_TOKEN_MS } from "../node-config/quorate-config.js";
 import { parseQuorateYaml } from "../node-config/quorate-yaml.js";

@@ -7,8 +7,8 @@
 import { PERMISSION_KINDS } from "../../core/cib/acl-permission.js";
 import type { AclRole, AclTarget } from "../../core/cib/configuration.js";
 import type { Position, Report } from "../common/problem.js";
+import { printedValue, type Word } from "./lexer.js";
 import { isThere, isWord } from "./pairs.js";
-import { printedValue, type Word } from "./words.js";
 
 /** Also returns the source position of each permission. */
 export function readRole(

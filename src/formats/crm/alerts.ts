@@ -12,11 +12,11 @@ import type { Path } from "../../core/cib/path.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
 import { quoted, type Report } from "../common/problem.js";
-import type { Note } from "./draft.js";
+import type { Note } from "./builder.js";
+import { printedValue, type Word } from "./lexer.js";
 import { notesOf } from "./options.js";
 import { isThere, isWord, type Pair, readPairs, readSections, readValues, sectionsOf } from "./pairs.js";
-import { printedValues } from "./rule-words.js";
-import { printedValue, type Word } from "./words.js";
+import { printedValues } from "./print-options.js";
 
 export interface ReadAlert {
   readonly alert: Alert;

@@ -16,14 +16,14 @@ import { nearestName } from "../../core/model/nearest-name.js";
 import { parseRole, type Role } from "../../core/model/role.js";
 import { parseScore, type Score } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
-import { endingPin } from "../common/ending-pin.js";
-import type { Places } from "../common/places.js";
+import { endingPin } from "../common/expiring-location.js";
 import { type Position, quoted, type Report } from "../common/problem.js";
-import type { CrmDraft } from "./draft.js";
+import type { Places } from "../common/source-map.js";
+import type { CrmDraft } from "./builder.js";
+import type { Word } from "./lexer.js";
 import { isPair, isThere, isWord, type Pair, readPair } from "./pairs.js";
 import { detachBrackets, readSets } from "./resource-sets.js";
 import { readRule } from "./rules.js";
-import type { Word } from "./words.js";
 
 const ORDER_KINDS = ["Mandatory", "Optional", "Serialize"] as const;
 const ORDER_ACTIONS: readonly OrderAction[] = ["start", "stop", "promote", "demote"];

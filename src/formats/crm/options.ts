@@ -9,10 +9,10 @@ import type { Path } from "../../core/cib/path.js";
 import { parseScore } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
 import type { Report } from "../common/problem.js";
-import type { Note } from "./draft.js";
+import type { Note } from "./builder.js";
+import type { Word } from "./lexer.js";
 import { isWord, type Pair, readPair, readValues, type Section, sectionsOf } from "./pairs.js";
 import { readRule } from "./rules.js";
-import type { Word } from "./words.js";
 
 export interface ReadOptions {
   readonly plain: Values;

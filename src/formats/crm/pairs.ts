@@ -1,7 +1,7 @@
 /** NAME=VALUE pairs in crm syntax, and the sections that contain them: `params a=1 b=2 meta c=3`. */
 import type { Values } from "../../core/cib/configuration.js";
 import { type Position, quoted, type Report } from "../common/problem.js";
-import type { Word } from "./words.js";
+import type { Word } from "./lexer.js";
 
 export interface Section {
   readonly keyword: string;

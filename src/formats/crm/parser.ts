@@ -31,17 +31,17 @@ import { parseScore } from "../../core/model/score.js";
 import { type ConfigurationContext, type ConfigurationResult, judged } from "../common/configuration-result.js";
 import { defined } from "../common/defined.js";
 import { targetOf } from "../common/fencing-target.js";
-import { Places } from "../common/places.js";
 import { type Position, type Problem, problemList, quoted, type Report, START } from "../common/problem.js";
+import { Places } from "../common/source-map.js";
 import { readRole, readTarget } from "./access.js";
 import { readAlert } from "./alerts.js";
+import { CrmDraft, type Note } from "./builder.js";
 import { ConstraintReader } from "./constraints.js";
-import { CrmDraft, type Note } from "./draft.js";
+import { type Statement, splitStatements, type Word } from "./lexer.js";
 import { attributeSet, OptionStatements, readOptions, readSet, readUtilization } from "./options.js";
 import { isKeyword, isThere, readSections, sectionsOf } from "./pairs.js";
 import { withoutReferences } from "./references.js";
 import { CrmResources } from "./resources.js";
-import { type Statement, splitStatements, type Word } from "./words.js";
 
 export { printCrmText } from "./printer.js";
 

@@ -23,9 +23,9 @@ import { assertNever } from "../../core/model/invariant.js";
 import { compareNames, type NodeName, sortedNames } from "../../core/model/names.js";
 import { roleLines, targetLines } from "./access.js";
 import { alertLines } from "./alerts.js";
-import { constraintLine } from "./constraint-line.js";
-import { optionSections, printedValues, weightedWords } from "./rule-words.js";
-import { printedValue } from "./words.js";
+import { printedValue } from "./lexer.js";
+import { constraintLine } from "./print-constraints.js";
+import { optionSections, printedValues, weightedWords } from "./print-options.js";
 
 export interface CrmPrintOptions {
   /** Print only the objects with these ids, such as a node name, a resource id or `cib-bootstrap-options`. */

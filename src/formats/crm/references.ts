@@ -9,9 +9,9 @@
 import { type AttributeSet, allResources, type Configuration } from "../../core/cib/configuration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { type Problem, quoted, type Report } from "../common/problem.js";
+import { type Statement, splitStatements, type Word } from "./lexer.js";
 import { isKeyword, isPair } from "./pairs.js";
-import { setWords } from "./rule-words.js";
-import { type Statement, splitStatements, type Word } from "./words.js";
+import { setWords } from "./print-options.js";
 
 /** The sections whose attribute sets can have an id. */
 const SETS = ["params", "meta", "utilization", "attributes"];

@@ -15,8 +15,8 @@ import { parseRole } from "../../core/model/role.js";
 import { parseScore } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
 import { type Position, quoted, type Report } from "../common/problem.js";
+import type { Word } from "./lexer.js";
 import { isPair, type Pair, readPair } from "./pairs.js";
-import type { Word } from "./words.js";
 
 const CLOSING: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}" };
 const ACTIONS: readonly OrderAction[] = ["start", "stop", "promote", "demote"];

@@ -10,14 +10,14 @@ import {
 } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
 import { parseDuration } from "../../core/model/duration.js";
-import { agentComplaint, UNREADABLE_AGENT } from "../common/agent-text.js";
 import { defined } from "../common/defined.js";
-import type { Places } from "../common/places.js";
+import { agentComplaint, UNREADABLE_AGENT } from "../common/invalid-agent.js";
 import { quoted, type Report } from "../common/problem.js";
-import type { CrmDraft, Note, Reference } from "./draft.js";
+import type { Places } from "../common/source-map.js";
+import type { CrmDraft, Note, Reference } from "./builder.js";
+import type { Word } from "./lexer.js";
 import { notesOf, readOptions, readUtilization } from "./options.js";
 import { isKeyword, isThere, readPairs, readSections, readValues, sectionsOf } from "./pairs.js";
-import type { Word } from "./words.js";
 
 const BODY_KEYWORDS = ["params", "meta", "utilization"];
 

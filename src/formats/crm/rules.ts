@@ -21,8 +21,8 @@ import { parseRole, type Role } from "../../core/model/role.js";
 import { parseScore, type Score } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
 import { type Position, quoted, type Report } from "../common/problem.js";
+import type { Word } from "./lexer.js";
 import { isKeyword, isPair, isWord } from "./pairs.js";
-import type { Word } from "./words.js";
 
 const COMPARISONS = ["lt", "gt", "lte", "gte", "eq", "ne"] as const;
 const DEFINITIONS = ["defined", "not_defined"] as const;

@@ -3,7 +3,7 @@
  */
 import type { Primitive } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
-import type { Draft, Member } from "./draft.js";
+import type { Draft, Member } from "./builder.js";
 import { monitor } from "./programs.js";
 import type { Address, Instance } from "./settings.js";
 import type { Statement } from "./statements.js";

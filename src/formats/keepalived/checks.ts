@@ -8,9 +8,9 @@
 import type { AttributeCondition, Constraint, Primitive, Rule } from "../../core/cib/configuration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
-import type { Detail, Draft } from "./draft.js";
+import type { Detail, Draft } from "./builder.js";
 import { checkDetails, monitor, type Program, programPrimitive, type ReadScript } from "./programs.js";
-import { stops } from "./script-text.js";
+import { stops } from "./script-analysis.js";
 import type { Check, Tracked } from "./settings.js";
 import type { Statement } from "./statements.js";
 

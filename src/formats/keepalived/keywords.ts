@@ -4,7 +4,7 @@
  */
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
-import type { Remark } from "../common/remark.js";
+import type { Remark } from "../common/import-notes.js";
 import type { Statement } from "./statements.js";
 
 type Fate = { readonly kind: "used" } | { readonly kind: "lost" | "needless"; readonly message: string };

@@ -6,12 +6,12 @@
 import type { Values } from "../../core/cib/configuration.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { defined } from "../common/defined.js";
-import type { Draft } from "./draft.js";
+import type { Draft } from "./builder.js";
+import type { Unit } from "./failover-units.js";
 import type { Program, ReadScript } from "./programs.js";
-import { startsProgram, stops } from "./script-text.js";
+import { startsProgram, stops } from "./script-analysis.js";
 import { isOn } from "./settings.js";
 import type { Statement } from "./statements.js";
-import type { Unit } from "./units.js";
 
 /** Maps each keyword to the corresponding attribute of alert-agents/notify. */
 const STATES: ReadonlyMap<string, string> = new Map([

@@ -4,10 +4,10 @@
  * Check scripts are inspected to find the service, and whether they restart it (script-analysis.ts).
  */
 import type { OperationConfig, Primitive } from "../../core/cib/configuration.js";
-import type { Detail } from "./draft.js";
-import { isOnlyAsking, programAskedFor, startsProgram } from "./script-text.js";
+import type { Detail } from "./builder.js";
+import type { Unit } from "./failover-units.js";
+import { isOnlyAsking, programAskedFor, startsProgram } from "./script-analysis.js";
 import type { Check } from "./settings.js";
-import type { Unit } from "./units.js";
 
 /** Maps process names to ocf:quorate agents. */
 const AGENTS: ReadonlyMap<string, string> = new Map([

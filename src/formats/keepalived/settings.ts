@@ -6,8 +6,8 @@ import { parseIpAddress } from "../../core/model/ip-address.js";
 import type { NodeName } from "../../core/model/names.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
+import type { Remark } from "../common/import-notes.js";
 import { quoted } from "../common/problem.js";
-import type { Remark } from "../common/remark.js";
 import type { Statement } from "./statements.js";
 
 export interface Settings {

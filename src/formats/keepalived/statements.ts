@@ -11,8 +11,8 @@
  * Parsing continues after an error. keywords.ts and settings.ts interpret the statements.
  */
 import type { NodeName } from "../../core/model/names.js";
+import type { Place } from "../common/import-notes.js";
 import { quoted } from "../common/problem.js";
-import type { Place } from "../common/remark.js";
 
 export interface Statement {
   readonly keyword: string;

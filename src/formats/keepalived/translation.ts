@@ -10,19 +10,19 @@ import { DEFAULT_QUORUM, type MembershipConfig } from "../../core/cib/membership
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
+import type { Remark } from "../common/import-notes.js";
 import type { Problem } from "../common/problem.js";
-import type { Remark } from "../common/remark.js";
-import type { Sources } from "../common/sources.js";
+import type { Sources } from "../common/source-comments.js";
 import { membersOf } from "./addresses.js";
+import { Draft, type Member } from "./builder.js";
 import { Checks, elsewhere } from "./checks.js";
-import { Draft, type Member } from "./draft.js";
 import { type Candidate, type Election, elect } from "./election.js";
+import { trackedOn, type Unit, unitsOf } from "./failover-units.js";
 import { remarksOn } from "./keywords.js";
 import { addAlerts, type Notifying } from "./notifications.js";
 import { checkDetails, isStartedWith, type Program, programOf, programPrimitive } from "./programs.js";
 import { type Instance, readSettings, type Settings, type Tracked } from "./settings.js";
 import { type ReadingContext, readStatements, type Statement, type TextFile } from "./statements.js";
-import { trackedOn, type Unit, unitsOf } from "./units.js";
 
 export interface MachineFile extends TextFile {
   readonly node: NodeName;

@@ -15,7 +15,7 @@ import { parseArgs } from "node:util";
 import { run } from "../../../lab/command.js";
 import { CLUSTER_PROPERTIES } from "../../../src/core/cib/option-tables.js";
 import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
-import { readCib } from "../../../src/formats/cib-xml/cib-reader.js";
+import { readCib } from "../../../src/formats/cib-xml/reader.js";
 import { printXml } from "../../../src/formats/xml/printer.js";
 import { readXml } from "../../../src/formats/xml/reader.js";
 import { Random } from "../../../src/sim/random.js";

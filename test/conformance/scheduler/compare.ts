@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { timeOf } from "../../../src/cli/operations/simulation/time.js";
 import type { ScheduleInput } from "../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
-import { readCib, schedulingOf } from "../../../src/formats/cib-xml/cib-reader.js";
+import { readCib, schedulingOf } from "../../../src/formats/cib-xml/reader.js";
 import { formatProblem } from "../../../src/formats/common/problem.js";
 import { type Case, inputOf, readExpected } from "../suite.js";
 import { ORDERING_EXCEPTIONS } from "./differences.js";

@@ -1,8 +1,8 @@
 /** Describes the differences between two configurations. Constraints and rules are shown in crm syntax. */
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { diffConfigurations } from "../../../core/cib/difference.js";
-import { constraintLine } from "../../../formats/crm/constraint-line.js";
-import { ruleWords } from "../../../formats/crm/rule-words.js";
+import { constraintLine } from "../../../formats/crm/print-constraints.js";
+import { ruleWords } from "../../../formats/crm/print-options.js";
 
 export function changeLines(before: Configuration, after: Configuration): readonly string[] {
   return diffConfigurations(before, after, {

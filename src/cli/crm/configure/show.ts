@@ -62,7 +62,7 @@ async function printed(
   }
   const chosen = ids ? onlyObjects(configuration, ids) : configuration;
   if (form === "yaml") return (await import("../../../formats/cluster-yaml/printer.js")).printClusterYaml(chosen);
-  const { printCib } = await import("../../../formats/cib-xml/cib-printer.js");
+  const { printCib } = await import("../../../formats/cib-xml/printer.js");
   return printCib(chosen, { nodeIds: ids ? {} : nodeIds });
 }
 

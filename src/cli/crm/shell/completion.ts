@@ -7,7 +7,7 @@
 import type { AgentMetadata } from "../../../agents/metadata.js";
 import { allResources, type Configuration } from "../../../core/cib/configuration.js";
 import { sortedNames } from "../../../core/model/names.js";
-import { splitStatements } from "../../../formats/crm/words.js";
+import { splitStatements } from "../../../formats/crm/lexer.js";
 import { CommandError } from "../../common/command-error.js";
 import type { Command } from "../command.js";
 import { findTarget, optionNames, type Target } from "../command-line.js";

@@ -1,7 +1,7 @@
 /** Reads shell input and splits it into words. Quotes, comments and continuation lines follow crm syntax. */
 import { createReadStream } from "node:fs";
 import { createInterface } from "node:readline";
-import { goesOn, splitStatements } from "../../../formats/crm/words.js";
+import { goesOn, splitStatements } from "../../../formats/crm/lexer.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { refuseControlCharacters } from "../command-line.js";

@@ -2,7 +2,7 @@
 import { isAscii } from "node:buffer";
 import { readFileSync } from "node:fs";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";
-import type { CibDocument } from "../../../formats/cib-xml/cib-reader.js";
+import type { CibDocument } from "../../../formats/cib-xml/reader.js";
 import { formatProblem, type Problem } from "../../../formats/common/problem.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -45,7 +45,7 @@ function isXml(text: string): boolean {
 }
 
 async function readXmlSource(text: string, name: string, notes: boolean): Promise<SimulatedSource> {
-  const { readCib, schedulingOf } = await import("../../../formats/cib-xml/cib-reader.js");
+  const { readCib, schedulingOf } = await import("../../../formats/cib-xml/reader.js");
   const document = readCib(text, name, { notes });
   if (document.problems.length > 0) {
     throw invalid(document.problems, document.problemKind === "data" ? ExitCode.data : ExitCode.invalidConfiguration);

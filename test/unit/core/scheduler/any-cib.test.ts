@@ -7,7 +7,7 @@ import { StatusEditor } from "../../../../src/core/planner/status-editor.js";
 import { transitionSummary } from "../../../../src/core/scheduler/explain/summary.js";
 import type { ScheduleInput } from "../../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
-import { readCib, schedulingOf } from "../../../../src/formats/cib-xml/cib-reader.js";
+import { readCib, schedulingOf } from "../../../../src/formats/cib-xml/reader.js";
 import { anyCib } from "./any-cib.js";
 import { assertSettles } from "./settle.js";
 

@@ -1,7 +1,7 @@
 /** Helpers for comparing CIB documents. */
 import assert from "node:assert/strict";
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
-import { readCib } from "../../../../src/formats/cib-xml/cib-reader.js";
+import { readCib } from "../../../../src/formats/cib-xml/reader.js";
 import { childOf, type XmlElement } from "../../../../src/formats/xml/element.js";
 import { readXml } from "../../../../src/formats/xml/reader.js";
 

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { parseClusterYaml, printClusterYaml } from "../../../../src/formats/cluster-yaml/parser.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
-import { configuration, mutated, NODE_IDS } from "../arbitrary-configuration.js";
+import { configuration, mutated, NODE_IDS } from "../common/arbitrary-configuration.js";
 
 const CONTEXT = { nodeIds: { lb1: 1, lb2: 2, lb3: 3 } };
 

@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
 import { parseClusterYaml, printWithSources } from "../../../../src/formats/cluster-yaml/parser.js";
+import { remarkLines } from "../../../../src/formats/common/import-notes.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
-import { remarkLines } from "../../../../src/formats/common/remark.js";
 import type { ImportedCluster } from "../../../../src/formats/keepalived/translation.js";
-import { mutated } from "../arbitrary-configuration.js";
-import { type Given, imported } from "./imported.js";
+import { mutated } from "../common/arbitrary-configuration.js";
+import { type Given, imported } from "./run-import.js";
 
 /** Uses every feature that the import translates. */
 const WHOLE = `global_defs {

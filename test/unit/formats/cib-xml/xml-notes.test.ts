@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration, Values } from "../../../../src/core/cib/configuration.js";
-import { printCib } from "../../../../src/formats/cib-xml/cib-printer.js";
+import { printCib } from "../../../../src/formats/cib-xml/printer.js";
 import { configurationOf, readAll } from "./cib-comparison.js";
 
 /** Replaces the parameters of the first primitive. */

@@ -2,7 +2,7 @@
 import type { AttributeSet, Condition, Rule, Values } from "../../core/cib/configuration.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { formatScore } from "../../core/model/score.js";
-import { sections, type Tree } from "../common/yaml-layout.js";
+import { sections, type Tree } from "../common/yaml-printer.js";
 
 export function valuesTree(values: Values): ReadonlyMap<string, Tree> {
   return new Map(Object.entries(values));

@@ -12,9 +12,9 @@ import type {
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
 import { childrenOf, type XmlElement } from "../xml/element.js";
+import type { SetReader } from "./attribute-sets.js";
 import type { AttributeReader } from "./attribute-values.js";
-import type { CibProblems } from "./cib-problems.js";
-import type { SetReader } from "./cib-sets.js";
+import type { CibProblems } from "./problems.js";
 
 const CLASSES: readonly AgentClass[] = ["ocf", "stonith", "systemd", "lsb", "service"];
 

@@ -4,7 +4,7 @@ import { formatDuration } from "../../core/model/duration.js";
 import { formatScore } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";
-import { idOf } from "./cib-names.js";
+import { idOf } from "./ids.js";
 
 /** Plain values become one set, or none if there are no values. */
 export function printSets(

@@ -10,12 +10,12 @@ import type { NodeName } from "../../core/model/names.js";
 import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { printXml } from "../xml/printer.js";
-import { printAccess } from "./cib-access.js";
-import { printAlert } from "./cib-alerts.js";
-import { idOf } from "./cib-names.js";
+import { printAccess } from "./access.js";
+import { printAlert } from "./alerts.js";
+import { idOf } from "./ids.js";
+import { printSets } from "./print-attribute-sets.js";
 import { printConstraint } from "./print-constraints.js";
 import { printPrimitive, printResource } from "./print-resources.js";
-import { printSets } from "./print-sets.js";
 import { withNotes } from "./xml-notes.js";
 
 export interface PrintContext {

@@ -8,8 +8,8 @@ import type {
 } from "../../core/cib/configuration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { formatScore, type Score } from "../../core/model/score.js";
-import { sections, type Tree } from "../common/yaml-layout.js";
-import { ruleTree } from "./option-trees.js";
+import { sections, type Tree } from "../common/yaml-printer.js";
+import { ruleTree } from "./print-options.js";
 
 export function constraintTree(constraint: Constraint): Tree {
   switch (constraint.kind) {

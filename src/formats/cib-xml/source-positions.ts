@@ -1,9 +1,9 @@
 /** Records the source position of each configuration path (core/cib/path.ts) in a CIB, for validation errors. */
 import type { Path } from "../../core/cib/path.js";
-import type { Places } from "../common/places.js";
+import type { Places } from "../common/source-map.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
-import { nameOf } from "./cib-configuration.js";
-import type { CibProblems } from "./cib-problems.js";
+import { nameOf } from "./configuration.js";
+import type { CibProblems } from "./problems.js";
 
 export function notePlaces(section: XmlElement, places: Places, problems: CibProblems): void {
   new PlaceNotes(places, problems).configuration(section);

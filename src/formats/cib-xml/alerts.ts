@@ -7,11 +7,11 @@
 import { ALERT_SUBJECTS, type Alert, type AlertRecipient, type Values } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
 import { childOf, childrenOf, element, type XmlElement } from "../xml/element.js";
+import type { SetReader } from "./attribute-sets.js";
 import type { AttributeReader } from "./attribute-values.js";
-import { idOf } from "./cib-names.js";
-import type { CibProblems } from "./cib-problems.js";
-import type { SetReader } from "./cib-sets.js";
-import { printSets } from "./print-sets.js";
+import { idOf } from "./ids.js";
+import { printSets } from "./print-attribute-sets.js";
+import type { CibProblems } from "./problems.js";
 
 export class AlertReader {
   constructor(

@@ -1,6 +1,6 @@
 /** fast-check generators of valid three-node configurations, for print-and-parse round trips. */
 import fc from "fast-check";
-import { checkCircles } from "../../../src/core/cib/circle-checks.js";
+import { checkCircles } from "../../../../src/core/cib/circle-checks.js";
 import type {
   Alert,
   AttributeSet,
@@ -17,10 +17,10 @@ import type {
   Rule,
   Template,
   Values,
-} from "../../../src/core/cib/configuration.js";
-import { allResources, EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
-import { knownNames } from "../../../src/core/cib/constraint-checks.js";
-import { Issues } from "../../../src/core/cib/issue.js";
+} from "../../../../src/core/cib/configuration.js";
+import { allResources, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
+import { knownNames } from "../../../../src/core/cib/constraint-checks.js";
+import { Issues } from "../../../../src/core/cib/issue.js";
 
 export const NODE_IDS = { lb1: 1, lb2: 2, "lb-3.example": 3 };
 

@@ -2,13 +2,13 @@
 import type { Configuration, FencingLevel, NodeConfig, Tag } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
+import { AccessReader } from "./access.js";
+import { AlertReader } from "./alerts.js";
+import type { SetReader } from "./attribute-sets.js";
 import { type AttributeReader, optionalInteger } from "./attribute-values.js";
-import { AccessReader } from "./cib-access.js";
-import { AlertReader } from "./cib-alerts.js";
-import { ConstraintReader } from "./cib-constraints.js";
-import type { CibProblems } from "./cib-problems.js";
-import { ResourceReader } from "./cib-resources.js";
-import type { SetReader } from "./cib-sets.js";
+import { ConstraintReader } from "./constraints.js";
+import type { CibProblems } from "./problems.js";
+import { ResourceReader } from "./resources.js";
 
 export class ConfigurationReader {
   constructor(

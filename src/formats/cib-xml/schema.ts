@@ -4,7 +4,7 @@
  */
 import { quoted } from "../common/problem.js";
 import type { XmlElement } from "../xml/element.js";
-import type { CibProblems } from "./cib-problems.js";
+import type { CibProblems } from "./problems.js";
 
 const OPTION_SETS = ["instance_attributes", "meta_attributes"];
 const PAIRS = ["nvpair", "rule"];

@@ -9,8 +9,8 @@ import {
   type Values,
 } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
-import type { Remark } from "../common/remark.js";
-import { Sources } from "../common/sources.js";
+import type { Remark } from "../common/import-notes.js";
+import { Sources } from "../common/source-comments.js";
 import type { Statement } from "./statements.js";
 
 /** A member of the group that holds an address. */

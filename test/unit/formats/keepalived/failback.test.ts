@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { holders } from "./holders.js";
-import { imported } from "./imported.js";
+import { imported } from "./run-import.js";
 
 describe("failback", () => {
   const instance = (lines: string, check = "") => `

@@ -1,8 +1,8 @@
 /** Parses and validates a CIB for `crm configure load` and `crm configure import`. */
 import { type ConfigurationContext, type ConfigurationResult, judged } from "../common/configuration-result.js";
-import { Places } from "../common/places.js";
 import { problemList, type Report, sortedProblems } from "../common/problem.js";
-import { readCib } from "./cib-reader.js";
+import { Places } from "../common/source-map.js";
+import { readCib } from "./reader.js";
 
 export function parseCibXml(text: string, file: string, context: ConfigurationContext): ConfigurationResult {
   const places = new Places();

@@ -8,8 +8,8 @@
 import type { Clone, Configuration, Constraint, Group, Primitive, Resource } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
 import { nearestName } from "../../core/model/nearest-name.js";
-import type { Places } from "../common/places.js";
 import { type Position, quoted, type Report, START } from "../common/problem.js";
+import type { Places } from "../common/source-map.js";
 
 export interface Reference {
   readonly id: string;

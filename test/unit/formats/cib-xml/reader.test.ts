@@ -1,7 +1,7 @@
 /** Parsing of valid and invalid CIBs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readCib, schedulingOf } from "../../../../src/formats/cib-xml/cib-reader.js";
+import { readCib, schedulingOf } from "../../../../src/formats/cib-xml/reader.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 
 function cib(configuration: string, options: { status?: string; attributes?: string } = {}): string {

@@ -11,19 +11,19 @@ import { parseBoolean } from "../../core/model/boolean.js";
 import { parseTime } from "../../core/model/iso8601.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { NodeStateInput, ScheduleInput, TicketState } from "../../core/scheduler/input.js";
-import type { Places } from "../common/places.js";
 import type { Problem, Report } from "../common/problem.js";
+import type { Places } from "../common/source-map.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import { readXml } from "../xml/reader.js";
+import { referenced, SetReader } from "./attribute-sets.js";
 import { AttributeReader } from "./attribute-values.js";
-import { ConfigurationReader, nameOf } from "./cib-configuration.js";
-import { notePlaces } from "./cib-places.js";
-import { configurationElement } from "./cib-printer.js";
-import { CibProblems } from "./cib-problems.js";
-import { checkedIds } from "./cib-schema.js";
-import { referenced, SetReader } from "./cib-sets.js";
-import { type Histories, historyCollector, readNodeStates, readTickets } from "./cib-status.js";
-import { upgraded } from "./cib-upgrade.js";
+import { ConfigurationReader, nameOf } from "./configuration.js";
+import { configurationElement } from "./printer.js";
+import { CibProblems } from "./problems.js";
+import { checkedIds } from "./schema.js";
+import { notePlaces } from "./source-positions.js";
+import { type Histories, historyCollector, readNodeStates, readTickets } from "./status.js";
+import { upgraded } from "./upgrade.js";
 import { learnNotes } from "./xml-notes.js";
 
 export interface CibDocument {

@@ -10,8 +10,8 @@ import type {
   Rule,
 } from "../../core/cib/configuration.js";
 import { assertNever } from "../../core/model/invariant.js";
-import { printedScore, ruleWords } from "./rule-words.js";
-import { printedValue } from "./words.js";
+import { printedValue } from "./lexer.js";
+import { printedScore, ruleWords } from "./print-options.js";
 
 export function constraintLine(constraint: Constraint): string {
   switch (constraint.kind) {

@@ -13,11 +13,11 @@ import type {
   TicketConstraint,
 } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
-import { endingPin } from "../common/ending-pin.js";
+import { endingPin } from "../common/expiring-location.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
+import type { SetReader } from "./attribute-sets.js";
 import type { AttributeReader } from "./attribute-values.js";
-import type { CibProblems } from "./cib-problems.js";
-import type { SetReader } from "./cib-sets.js";
+import type { CibProblems } from "./problems.js";
 
 const ORDER_KINDS = ["Mandatory", "Optional", "Serialize"] as const;
 const ORDER_ACTIONS: readonly OrderAction[] = ["start", "stop", "promote", "demote"];

@@ -1,12 +1,12 @@
 /** Access control lists in crm syntax, cluster YAML and CIB XML. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { printCib } from "../../../src/formats/cib-xml/cib-printer.js";
-import { readCib } from "../../../src/formats/cib-xml/cib-reader.js";
-import { parseClusterYaml, printClusterYaml } from "../../../src/formats/cluster-yaml/parser.js";
-import type { ConfigurationResult } from "../../../src/formats/common/configuration-result.js";
-import { formatProblem } from "../../../src/formats/common/problem.js";
-import { parseCrmText, printCrmText } from "../../../src/formats/crm/parser.js";
+import { printCib } from "../../../../src/formats/cib-xml/printer.js";
+import { readCib } from "../../../../src/formats/cib-xml/reader.js";
+import { parseClusterYaml, printClusterYaml } from "../../../../src/formats/cluster-yaml/parser.js";
+import type { ConfigurationResult } from "../../../../src/formats/common/configuration-result.js";
+import { formatProblem } from "../../../../src/formats/common/problem.js";
+import { parseCrmText, printCrmText } from "../../../../src/formats/crm/parser.js";
 
 const CONTEXT = { nodeIds: {} };
 

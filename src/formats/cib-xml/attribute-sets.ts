@@ -16,7 +16,7 @@ import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
 import { childOf, type XmlElement } from "../xml/element.js";
 import type { AttributeReader } from "./attribute-values.js";
-import type { CibProblems } from "./cib-problems.js";
+import type { CibProblems } from "./problems.js";
 
 /** A single set without a rule is returned as `plain`. Anything else is returned as `sets`. */
 export interface ValuesOrSets {

@@ -8,8 +8,8 @@ import type { AclRole, AclTarget, Configuration } from "../../core/cib/configura
 import { defined } from "../common/defined.js";
 import { childrenOf, element, type XmlElement } from "../xml/element.js";
 import type { AttributeReader } from "./attribute-values.js";
-import { idOf } from "./cib-names.js";
-import type { CibProblems } from "./cib-problems.js";
+import { idOf } from "./ids.js";
+import type { CibProblems } from "./problems.js";
 
 const KNOWN = ["acl_role", "acl_target", "acl_permission", "role"];
 

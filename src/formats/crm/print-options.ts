@@ -2,8 +2,8 @@
 import type { AttributeSet, Condition, DateCondition, Rule, Values } from "../../core/cib/configuration.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
+import { printedValue } from "./lexer.js";
 import { DATE_PARTS } from "./rules.js";
-import { printedValue } from "./words.js";
 
 export function printedScore(score: Score): string {
   if (score >= INFINITY) return "inf";
