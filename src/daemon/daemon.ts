@@ -7,7 +7,7 @@
  */
 
 import type { NodeName } from "../core/model/names.js";
-import type { TraceEvent } from "../core/model/trace.js";
+import { type TraceEvent } from "../core/model/trace.js";
 import type { Request } from "../core/protocol/client-api.js";
 import type { NodeSettings } from "../core/protocol/host-io.js";
 import type { QuorateConfig } from "../formats/node-config/quorate-config.js";
@@ -261,6 +261,6 @@ export class Daemon {
   }
 }
 
-function logTrace(logger: Logger, { level, machine, text }: TraceEvent): void {
-  logger[level]({ machine }, text);
+function logTrace(logger: Logger, { level, name, text }: TraceEvent): void {
+  logger[level]({ machine: name.slice(0, name.indexOf(".")), event: name }, text);
 }

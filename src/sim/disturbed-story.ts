@@ -14,7 +14,7 @@ import type { NodeCore } from "./host.js";
 import { Random } from "./random.js";
 import { parseScenario, type ScenarioStep } from "./scenario.js";
 import { Story } from "./story.js";
-import { formatTrace } from "./trace-log.js";
+import { formatLogLine } from "./trace-log.js";
 import { runVerb } from "./verbs.js";
 import { Violation, violationOf } from "./violation.js";
 import type { World } from "./world.js";
@@ -40,7 +40,7 @@ export function disturbing<State>(text: string, core: NodeCore<State>): (seed: n
     const faults = drawFaults(world, new Random(seed, "disturbed"));
     const story = new Story(core, true);
     const violation = violationOf(() => play(steps, story, faults));
-    return { violation, faults, trace: () => story.world.trace.map((line) => formatTrace(line, 0, NODE_WIDTH)) };
+    return { violation, faults, trace: () => story.world.trace.map((line) => formatLogLine(line, 0, NODE_WIDTH)) };
   };
 }
 

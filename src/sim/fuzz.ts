@@ -13,7 +13,7 @@ import type { NodeCore } from "./host.js";
 import { checkLiveness } from "./liveness.js";
 import { Random } from "./random.js";
 import { coordinators, differingHistories, differingJournals, notTogether, unsettled } from "./settled.js";
-import { formatTrace } from "./trace-log.js";
+import { formatLogLine } from "./trace-log.js";
 import { Violation, violationOf } from "./violation.js";
 import { World } from "./world.js";
 
@@ -88,7 +88,7 @@ function resultOf<State>(
   violation: Violation | undefined,
   plan: readonly PlannedFault[],
 ): FuzzResult {
-  const trace = () => world.trace.map((line) => formatTrace(line, 0, 3));
+  const trace = () => world.trace.map((line) => formatLogLine(line, 0, 3));
   return { violation, plan, simulatedMs: world.now, trace };
 }
 

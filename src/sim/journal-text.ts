@@ -1,75 +1,71 @@
-/** The journal as stories print it: ids, facts and causes, no sentences. */
+/** The journal as scenarios print it: entry ids, kinds and fields. */
 import { formatVersion } from "../core/cib/revision.js";
 import { formatEntryId, type JournalEntry } from "../core/journal/entry.js";
 import type { JournalEvent, OrderedAction } from "../core/journal/event.js";
 import { assertNever } from "../core/model/invariant.js";
+import { storedText, type TraceFields } from "../core/model/trace.js";
+import { changeCode } from "../core/scheduler/graph.js";
+import type { TraceFormatter } from "./trace-log.js";
 
-/** `1@alpha/4  alpha  ordered: start db on gamma  <- 1@alpha/3` */
-export function entryText({ id, node, event, cause }: JournalEntry): string {
-  const belongs = cause ? `  <- ${formatEntryId(cause)}` : "";
-  return `${formatEntryId(id)}  ${node}  ${event.kind}: ${facts(event)}${belongs}`;
+/** Returns `1@alpha/4 alpha ordered actions=start:db@gamma <- 1@alpha/3`; the arrow points to the causing entry. */
+export function formatEntry({ id, node, event, cause }: JournalEntry, formatter: TraceFormatter): string {
+  const link = cause ? ` <- ${formatEntryId(cause)}` : "";
+  return `${formatEntryId(id)} ${node} ${formatter.event(event.kind, eventFields(event))}${link}`;
 }
 
-function facts(event: JournalEvent): string {
+function eventFields(event: JournalEvent): TraceFields {
   switch (event.kind) {
     case "view":
-      return list(event.members, ["joined", event.joined], ["lost", event.lost], ["left", event.left]);
+      return { members: event.members, joined: event.joined, lost: event.lost, left: event.left };
     case "quorum":
-      return `${event.quorate}, ${event.note}`;
+      return { quorate: event.quorate, votes: storedText(event.note) };
     case "decided":
-      return `${event.transition} (${event.why}): ${event.summary
-        .map(({ change, subject, from, to, because }) => {
-          return [change, subject, from && `from ${from}`, to && `to ${to}`, `(${because.join("; ")})`]
-            .filter(Boolean)
-            .join(" ");
-        })
-        .join(", ")}`;
+      return {
+        id: event.transition,
+        cause: storedText(event.why),
+        actions: event.summary.map(changeCode),
+        because: event.summary.flatMap(({ because }) => because.map(storedText)),
+      };
     case "ordered":
-      return event.actions.map(actionText).join(", ");
+      return { actions: event.actions.map(actionCode) };
     case "operation":
-      return `${actionText(event)} ${event.outcome} rc=${event.rc}`;
+      return { action: actionCode(event), outcome: event.outcome, rc: event.rc };
     case "transition-ended":
-      return `${event.transition} ${event.how}${event.why && `, ${event.why}`}; ${event.looks} looks`;
-    case "revision":
-      return `${formatVersion(event.version)} by ${event.author}${event.orphaned ? ", orphaned" : ""}: ${event.comment}`;
-    case "fencing":
-      return `${event.record.action} ${event.record.target} ${event.record.state}, ${event.record.reason}`;
-    case "command":
-      return `${event.author}: ${commandText(event)}`;
+      return { id: event.transition, result: event.how, cause: storedText(event.why), monitors: event.looks };
+    case "revision": {
+      const { version, author, orphaned, comment } = event;
+      return { version: formatVersion(version), author, orphaned: orphaned || undefined, comment: storedText(comment) };
+    }
+    case "fencing": {
+      const { action, target, state, reason } = event.record;
+      return { action, target, state, cause: storedText(reason) };
+    }
+    case "command": {
+      const { request, resource, node, to, from, names } = event.command;
+      return { author: event.author, request, resource, node, to, from, names, refused: event.refused?.code };
+    }
     case "stall":
-      return `${event.lateMs} ms, token ${event.tokenMs}, suggested ${event.suggestedTokenMs}`;
+      return { lateMs: event.lateMs, tokenMs: event.tokenMs, suggestedTokenMs: event.suggestedTokenMs };
     case "disk":
-      return `${event.what} ${event.condition} ${event.detail}`.trimEnd();
+      return { file: event.what, condition: event.condition, detail: event.detail };
     case "link":
-      return `${event.link} to ${event.peer} ${event.up ? "up" : "down"}`;
+      return { link: event.link, peer: event.peer, up: event.up };
     case "fault":
-      return event.message;
+      return { fault: storedText(event.message) };
     case "scheduler":
-      return event.error ?? "works again";
+      return { failed: event.error !== undefined };
     case "awaited":
-      return `${event.peer} for ${(event.forMs / 1000).toFixed(1)} s`;
+      return { peer: event.peer, forMs: event.forMs };
     case "repair":
-      return `${event.resource}: ${event.what}, ${event.how}${event.why && `: ${event.why}`}`;
+      return { resource: event.resource, cause: storedText(event.what), result: event.how, why: storedText(event.why) };
     case "stopping":
-      return "asked to";
+      return {};
     default:
       return assertNever(event);
   }
 }
 
-function list(members: readonly string[], ...more: readonly (readonly [string, readonly string[]])[]): string {
-  const others = more.filter(([, nodes]) => nodes.length > 0).map(([word, nodes]) => `, ${word} ${nodes.join(" ")}`);
-  return `${members.join(" ")}${others.join("")}`;
-}
-
-function actionText({ operation, resource, node, interval }: OrderedAction): string {
-  if (resource === "") return `${operation} ${node}`;
-  return `${operation}${interval > 0 ? `=${interval}` : ""} ${resource} on ${node}`;
-}
-
-function commandText({ command, refused }: Extract<JournalEvent, { kind: "command" }>): string {
-  const { request, resource, node, to, from, names } = command;
-  const words = [request, resource, node, to && `to ${to}`, from && `from ${from}`, ...names];
-  const end = refused ? ` refused (${refused.code})` : "";
-  return `${words.filter(Boolean).join(" ")}${end}`;
+function actionCode({ operation, resource, node, interval }: OrderedAction): string {
+  if (resource === "") return `${operation}:${node}`;
+  return `${operation}${interval > 0 ? `(${interval})` : ""}:${resource}@${node}`;
 }

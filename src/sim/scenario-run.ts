@@ -2,7 +2,7 @@
 import type { NodeCore } from "./host.js";
 import { parseScenario, ScenarioError, type ScenarioStep, withOutput } from "./scenario.js";
 import { Story } from "./story.js";
-import { formatTrace } from "./trace-log.js";
+import { formatLogLine } from "./trace-log.js";
 import { type ParseConfiguration, runVerb } from "./verbs.js";
 import { Violation } from "./violation.js";
 
@@ -35,7 +35,7 @@ function play<State>(story: Story<State>, step: ScenarioStep, parse: ParseConfig
   } catch (error) {
     if (error instanceof RangeError) throw new ScenarioError(step.line, `${step.verb}: ${error.message}`);
     if (!(error instanceof Violation)) throw error;
-    const last = story.world.trace.slice(-LAST_WORDS).map((line) => formatTrace(line, 0, 8));
+    const last = story.world.trace.slice(-LAST_WORDS).map((line) => formatLogLine(line, 0, 8));
     throw new ScenarioError(step.line, `${step.verb}: ${error.message}\n${last.join("\n")}`);
   }
 }

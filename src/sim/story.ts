@@ -7,7 +7,7 @@ import { formatDuration, type Millis, parseDuration } from "../core/model/durati
 import type { NodeName } from "../core/model/names.js";
 import type { NodeCore } from "./host.js";
 import { unsettled } from "./settled.js";
-import { foldTrace, formatTrace } from "./trace-log.js";
+import { foldTrace, formatLine, formatLogLine, TraceFormatter } from "./trace-log.js";
 import { Violation } from "./violation.js";
 import { World, type WorldOptions } from "./world.js";
 
@@ -16,6 +16,7 @@ export class Story<State> {
   #off: readonly NodeName[] = [];
   #begun = false;
   #shown = 0;
+  readonly formatter = new TraceFormatter();
   readonly #entriesShown = new Set<string>();
 
   constructor(
@@ -43,7 +44,8 @@ export class Story<State> {
   /** Every disk holds this configuration from the beginning. */
   preload(configuration: Configuration): void {
     const version = { epoch: 0, number: 1 };
-    const revision = { version, author: "root", time: 0, comment: "the story's configuration", configuration };
+    const comment = this.world.noteCause("", { code: "initial", text: "initial configuration" });
+    const revision = { version, author: "root", time: 0, comment, configuration };
     for (const machine of this.world.machines) machine.disk.preload({ epoch: 0, revisions: [revision] });
     this.world.invariants.given(revision);
   }
@@ -86,9 +88,14 @@ export class Story<State> {
     run();
     const speakers = [...world.options.nodes, ...(world.options.quorum.witness ? ["witness"] : [])];
     const width = Math.max(...speakers.map((name) => name.length));
-    const lines = world.trace.slice(this.#shown).filter((line) => this.debug || line.level !== "debug");
+    const lines = world.trace.slice(this.#shown);
     this.#shown = world.trace.length;
-    return (this.debug ? lines : foldTrace(lines)).map((line) => formatTrace(line, since, width));
+    const events = lines.flatMap((line) => {
+      this.formatter.learn(line);
+      return line.level === "debug" ? [] : { ...line, event: this.formatter.event(line.name, line.fields) };
+    });
+    if (this.debug) return lines.map((line) => formatLogLine(line, since, width));
+    return foldTrace(events).map((line) => formatLine(line, since, width));
   }
 }
 

@@ -49,11 +49,12 @@ import { admit, quorumForSize } from "../core/joining/admission.js";
 import { memberNames } from "../core/membership/view.js";
 import { sameData } from "../core/model/deep-equal.js";
 import { type NodeName, sortedKeys, sortedNames } from "../core/model/names.js";
+import { storedText } from "../core/model/trace.js";
 import { currentView, instanceViews } from "../core/scheduler/current.js";
 import { commandRequest } from "./commands.js";
 import { directions } from "./faults.js";
 import { type Gate, HANGING_PARTS } from "./gate.js";
-import { entryText } from "./journal-text.js";
+import { formatEntry } from "./journal-text.js";
 import { type Link, TCP_CONDITIONS } from "./network.js";
 import type { Misbehaviour } from "./resources.js";
 import { coordinators } from "./settled.js";
@@ -180,7 +181,7 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   fencing: (story, { bare }) => fencing(story, word(bare, 0)),
   holders: (story, { bare }) => {
     const resource = word(bare, 0);
-    return [`${resource}: ${story.world.holders(resource).join(" ") || "nobody"}`];
+    return [`${resource}: ${story.world.holders(resource).join(" ") || "none"}`];
   },
 };
 
@@ -226,7 +227,7 @@ function configure<State>(story: Story<State>, body: readonly string[], parse: P
     const request = {
       kind: "replace-configuration",
       configuration,
-      comment: "the story's next configuration",
+      comment: "load",
     } as const;
     story.world.request(typedOn(story), "crm configure load", request);
   }
@@ -245,8 +246,8 @@ function join<State>(story: Story<State>, node: NodeName, address: string): read
   const [dc] = coordinators(story.world);
   if (!dc) return ["no DC"];
   const admission = admit(dc.layout, { node, addresses: [address] });
-  if (admission.kind === "known") return [`${node} is known`];
-  if (admission.kind === "refused") return [admission.message];
+  if (admission.kind === "known") return ["already a member"];
+  if (admission.kind === "refused") return ["refused"];
   const request = { kind: "change-layout", edits: admission.edits, force: false, comment: `join ${node}` } as const;
   story.world.request(dc.self, `join ${node}`, request);
   return [];
@@ -255,7 +256,7 @@ function join<State>(story: Story<State>, node: NodeName, address: string): read
 function joined<State>(story: Story<State>): readonly string[] {
   const [dc] = coordinators(story.world);
   const set = dc && quorumForSize(dc.layout);
-  if (!set) return ["the quorum is right for so many nodes"];
+  if (!set) return ["quorum options unchanged"];
   const edits = [{ kind: "quorum", set, remove: [] }] as const;
   story.world.request(dc.self, "joined", { kind: "change-layout", edits, force: false, comment: "joined" });
   return [];
@@ -392,7 +393,7 @@ function status<State>(story: Story<State>): readonly string[] {
   const dcs = coordinators(story.world);
   if (dcs.length === 0) return ["no DC"];
   return dcs.flatMap((state) => [
-    `dc ${state.self}, members ${memberNames(state.view).join(" ")}, ${state.quorumNote}`,
+    story.formatter.fields({ dc: state.self, members: memberNames(state.view), votes: storedText(state.quorumNote) }),
     ...sortedKeys(state.status.nodes).map((node) => {
       const { active, promoted } = story.world.machine(node).resources;
       const running = sortedNames(active.keys()).map((resource) => {
@@ -409,8 +410,9 @@ function history<State>(story: Story<State>, node: NodeName): readonly string[] 
   const revisions = historyOf(story.world.machine(node).disk.state.revisions);
   const orphans = orphansOf(revisions).map(({ revision }) => revision);
   const lines = revisions.map((revision) => {
-    const { version, author, comment } = revision;
-    return `${formatVersion(version)} ${author}: ${comment}${orphans.includes(revision) ? " (orphaned)" : ""}`;
+    const { version, author, comment, layoutBefore } = revision;
+    const flags = { joint: layoutBefore && true, orphaned: orphans.includes(revision) || undefined };
+    return story.formatter.event(formatVersion(version), { author, ...flags, comment: storedText(comment) });
   });
   return lines.reverse();
 }
@@ -425,18 +427,15 @@ function journal<State>(story: Story<State>, node: NodeName): readonly string[] 
   const { world } = story;
   const own = world.journalOf(node);
   const same = world.machines.filter(({ daemon, name }) => daemon && sameData(world.journalOf(name), own));
-  const text = same.map(({ name }) => name).join(" ") || "nobody";
-  return [...story.unshown(world.journalOf(node)).map(entryText), `the same at: ${text}`];
+  const text = same.map(({ name }) => name).join(" ") || "none";
+  return [...story.unshown(own).map((entry) => formatEntry(entry, story.formatter)), `identical on: ${text}`];
 }
 
 /** Newest first, as that node knows it. */
 function fencing<State>(story: Story<State>, node: NodeName): readonly string[] {
   const records = (story.world.stateOf(node)?.status.fencing ?? []).map(
-    ({ action, target, delegate, device, state, ...rest }) => {
-      const by = delegate ? ` by ${delegate} with ${device}` : "";
-      const notes = [rest.reason, rest.progress].filter((text) => text !== "").join("; ");
-      return `${action} of ${target}${by}: ${state} (${notes})`;
-    },
+    ({ action, target, delegate, device, state, reason }) =>
+      story.formatter.event(action, { target, by: delegate, device, state, cause: storedText(reason) }),
   );
   return records.reverse();
 }
@@ -454,7 +453,10 @@ function shown<State>(story: Story<State>, node: NodeName): readonly string[] {
   const facts = { configuration: revision.configuration, status, nodeIds: nodeIdsByName(layout), quorate, now: 0 };
   const instances = currentView(facts).resources.flatMap(instanceViews);
   return [
-    ...faults.map(({ message }) => message),
+    // The fault of a node that has gone down since is reported with a prefix.
+    ...faults.map(({ message }) =>
+      story.formatter.fields({ fault: storedText(message), past: !story.formatter.isKnown(message) || undefined }),
+    ),
     ...instances.map(
       ({ id, on }) => `${id}: ${on.map((place) => `${place.role} ${place.node}`).join(", ") || "Stopped"}`,
     ),

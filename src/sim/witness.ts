@@ -6,10 +6,12 @@
  * witness as long as no newer connection of the node has taken its place, but is answered to nobody. A process that is not
  * there refuses at once; a machine without power says nothing. A new process knows nothing of the old one.
  */
+
 import type { WitnessOptions } from "../core/cib/membership-config.js";
 import { memberNames } from "../core/membership/view.js";
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName } from "../core/model/names.js";
+import { type TraceEvent } from "../core/model/trace.js";
 import { formatViewId } from "../core/model/view-id.js";
 import type { AskOutcome } from "../core/protocol/host-io.js";
 import {
@@ -66,7 +68,7 @@ export class Witness {
   constructor(
     private readonly queue: EventQueue,
     nodes: readonly NodeName[],
-    private readonly trace: (text: string) => void,
+    private readonly trace: (event: TraceEvent) => void,
   ) {
     for (const node of nodes) this.#lines.set(node, { cut: false, delayMs: DELAY_MS });
   }
@@ -126,11 +128,10 @@ export class Witness {
 
   /** Who has the votes of each arbiter that was ever asked, in words. */
   describe(): readonly string[] {
-    if (this.state !== "runs") return [this.state === "ended" ? "does not run" : "has no power"];
+    if (this.state !== "runs") return [this.state === "ended" ? "not running" : "powered off"];
     return [...this.#arbiters].map(([address, arbiter]) => {
       const view = holderOf(arbiter, CLUSTER, this.#clock());
-      const holder = view ? `view ${formatViewId(view.id)}: ${memberNames(view).join(" ")}` : "nobody";
-      return `${address} gives its votes to ${holder}`;
+      return `${address} granted=${view ? `${formatViewId(view.id)} members=${memberNames(view)}` : "none"}`;
     });
   }
 
@@ -191,7 +192,7 @@ export class Witness {
     const { state, effects } = stepArbiter(arbiter, input, this.#clock());
     this.#arbiters.set(address, state);
     for (const effect of effects) {
-      if (effect.kind === "trace") this.trace(effect.text);
+      if (effect.kind === "trace") this.trace(effect.event);
       else if (effect.kind === "remember") this.#disk.set(address, effect.oldest);
       else this.#carry(connection.node, () => this.#answer(connection, effect.answer));
     }

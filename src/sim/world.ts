@@ -18,6 +18,7 @@ import { memberNames } from "../core/membership/view.js";
 import type { Millis } from "../core/model/duration.js";
 import { compareNames, type NodeName, type ResourceId } from "../core/model/names.js";
 import type { Now, Step } from "../core/model/step.js";
+import { type Cause, cause, type TraceFields } from "../core/model/trace.js";
 import { sameViewId } from "../core/model/view-id.js";
 import { runSchedulerJob } from "../core/planner/scheduler-job.js";
 import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
@@ -35,7 +36,7 @@ import { Daemon, Machine } from "./machine.js";
 import { Network } from "./network.js";
 import { Random } from "./random.js";
 import { type Misbehaviour, Resources } from "./resources.js";
-import type { TraceLine } from "./trace-log.js";
+import { quoteIfNeeded, type TraceLine } from "./trace-log.js";
 import { Violation } from "./violation.js";
 import { Watchdog } from "./watchdog.js";
 import { transmit, transmitResponse } from "./wire.js";
@@ -112,7 +113,7 @@ export class World<State> {
       lie: (node, device) => this.#lie(node, device),
       switchOn: (node) => this.#powerOnLater(this.machine(node), 0),
     });
-    this.witness = new Witness(this.queue, nodes, (text) => this.#note("witness", "world", "info", text));
+    this.witness = new Witness(this.queue, nodes, (event) => this.#record("witness", event));
     for (const node of nodes) this.#machines.set(node, this.#newMachine(node));
     this.invariants = new Invariants({
       nodes,
@@ -326,7 +327,11 @@ export class World<State> {
     const input: NodeInput =
       how === "process"
         ? { kind: "process-gone", resource }
-        : { kind: "address-gone", resource, what: "its address was taken away" };
+        : {
+            kind: "address-gone",
+            resource,
+            what: this.noteCause(node, cause("address-removed", [], "its address was taken away")),
+          };
     this.queue.after(LIVENESS_MS, () => this.#hand(daemon, input));
   }
 
@@ -334,6 +339,7 @@ export class World<State> {
 
   /** A client on that node asks; the answer appears in the trace under this label. */
   request(node: NodeName, label: string, request: Request): void {
+    if ("comment" in request) this.noteCause(node, { code: quoteIfNeeded(request.comment), text: request.comment });
     const finish = (result: AttemptResult, wasInDoubt = false) => this.#finish(node, label, result, wasInDoubt);
     if (!this.clientsRetry) {
       this.#send(node, request, finish);
@@ -348,10 +354,16 @@ export class World<State> {
 
   #finish(node: NodeName, label: string, result: AttemptResult, wasInDoubt: boolean): void {
     if (result.kind === "not-sent" || result.kind === "no-answer") {
-      this.#note(node, "command", "warn", `${label}: ${result.message}`);
+      const text = `${label}: ${result.message}`;
+      this.#record(node, { name: `command.${result.kind}`, level: "warn", fields: { command: label }, text });
       return;
     }
-    this.#note(node, "command", "info", `${label}: ${inWords(result)}`);
+    this.#note(
+      node,
+      `command.${result.kind}`,
+      { command: label, ...resultFields(result) },
+      `${label}: ${inWords(result)}`,
+    );
     if (!label.startsWith(MARK_PREFIX)) return;
     if (result.kind === "done") this.invariants.acknowledges(node, label, wasInDoubt);
     if (result.kind === "refused" && result.code !== "outcome-unknown") this.invariants.refuses(label);
@@ -373,7 +385,11 @@ export class World<State> {
   #ranOut(node: NodeName, resource: ResourceId, wasHere: boolean): void {
     this.invariants.leaseEnded(node, resource);
     const { daemon } = this.machine(node);
-    const input: NodeInput = { kind: "address-gone", resource, what: "its lease has run out" };
+    const input: NodeInput = {
+      kind: "address-gone",
+      resource,
+      what: this.noteCause(node, cause("address-expired", [], "its lease has run out")),
+    };
     if (daemon && wasHere) this.#hand(daemon, input);
   }
 
@@ -615,7 +631,7 @@ export class World<State> {
         machine.resources.lease(effect.resource, effect.seconds);
         return;
       case "reboot":
-        this.#shoot(daemon.node, "reboot", "itself");
+        this.#shoot(daemon.node, "reboot", "self");
         return;
       case "alert":
       case "keyring":
@@ -624,10 +640,10 @@ export class World<State> {
       case "bequest":
         return;
       case "trace":
-        this.#note(daemon.node, effect.event.machine, effect.event.level, effect.event.text);
+        this.#record(daemon.node, effect.event);
         return;
       case "exit":
-        this.#exit(machine, daemon, effect.why, effect.final ?? false);
+        this.#exit(machine, daemon, effect);
         return;
     }
   }
@@ -711,8 +727,12 @@ export class World<State> {
     onResult(transmitResponse(response));
   }
 
-  #exit(machine: Machine<State>, daemon: Daemon<State>, why: string, final: boolean): void {
-    this.#note(daemon.node, "world", "info", `daemon ended: ${why}`);
+  #exit(
+    machine: Machine<State>,
+    daemon: Daemon<State>,
+    { code, why, final }: Extract<NodeEffect, { kind: "exit" }>,
+  ): void {
+    this.#note(daemon.node, "world.daemon-exited", { cause: code }, `daemon ended: ${why}`);
     this.#endDaemon(machine, "exited");
     this.#cutShort(machine);
     if (daemon.leaving || final) return;
@@ -751,13 +771,13 @@ export class World<State> {
   /** Of a machine without power nobody sees it, but that time is over, too. */
   #watchdogExpired({ name, powered, watchdog }: Machine<State>): void {
     if (!powered) this.invariants.knownEmpty(name);
-    else if (watchdog?.broken) this.#lie(name, "its watchdog");
-    else this.#shoot(name, "reboot", "its watchdog");
+    else if (watchdog?.broken) this.#lie(name, "watchdog");
+    else this.#shoot(name, "reboot", "watchdog");
   }
 
   #shoot(node: NodeName, action: "reboot" | "off", device: string): void {
     const machine = this.machine(node);
-    this.#note(node, "world", "info", `power cut by ${device} (${action})`);
+    this.#note(node, "world.power-cut", { by: device, action }, `power cut by ${device} (${action})`);
     this.crash(node);
     this.invariants.knownEmpty(node);
     if (action === "reboot" && this.options.bootMs !== Number.POSITIVE_INFINITY) {
@@ -766,14 +786,14 @@ export class World<State> {
   }
 
   #lie(node: NodeName, device: string): void {
-    this.#note(node, "world", "info", `nothing happens, whatever ${device} says`);
+    this.#note(node, "world.fencing-ineffective", { by: device }, `${device} has no effect`);
     this.invariants.liedAbout(node);
   }
 
   #powerOnLater(machine: Machine<State>, delay: Millis): void {
     this.#later(machine, delay, () => {
       if (machine.powered) return;
-      this.#note(machine.name, "world", "info", "power is back");
+      this.#note(machine.name, "world.power-on", {}, "power is back");
       this.boot(machine.name);
     });
   }
@@ -788,9 +808,19 @@ export class World<State> {
     });
   }
 
-  #note(node: NodeName, machine: TraceLine["machine"], level: TraceLine["level"], text: string): void {
+  #note(node: NodeName, name: TraceLine["name"], fields: TraceFields, text: string): void {
+    this.#record(node, { name, level: "info", fields, text });
+  }
+
+  /** Tells the trace formatter the code of a text that the simulator hands to a core, and returns the text. */
+  noteCause(node: NodeName, cause: Cause): string {
+    this.#record(node, { name: "world.cause", level: "debug", fields: { cause }, text: cause.text });
+    return cause.text;
+  }
+
+  #record(node: NodeName, { name, level, fields, text }: Omit<TraceLine, "at" | "node">): void {
     if (level !== "debug") this.#stir();
-    this.trace.push({ at: this.queue.now, node, machine, level, text });
+    this.trace.push({ at: this.queue.now, node, name, level, fields, text });
   }
 
   #stir(): void {
@@ -828,6 +858,12 @@ function threw(node: NodeName, error: unknown): Violation {
   if (error instanceof Violation) return error;
   const stack = error instanceof Error ? error.stack : undefined;
   return new Violation("a core never throws", { node, error: String(error), stack });
+}
+
+function resultFields(response: Response): TraceFields {
+  if (response.kind === "refused") return { code: response.code };
+  if (response.kind === "ran") return response.timedOut ? { timedOut: true } : { rc: response.rc };
+  return {};
 }
 
 function inWords(response: Response): string {

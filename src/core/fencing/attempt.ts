@@ -12,6 +12,7 @@ import { formatDuration } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { nextChance } from "../model/prng.js";
 import type { Now } from "../model/step.js";
+import { type Cause, cause, causeCode, joinCauses } from "../model/trace.js";
 import type { FenceAgentResult } from "./agent-call.js";
 import { deviceDelay } from "./delay.js";
 import { deviceTries, type FenceDevice, fenceDevices } from "./device.js";
@@ -69,13 +70,23 @@ function next(state: FencerState, attempt: Attempt, world: FencerWorld, now: Now
   const [shot] = level.shots;
   if (!shot) return attempt.settled ? finished(state, attempt) : succeed(state, attempt, now);
   const device = fenceDevices(world.configuration).find(({ id }) => id === shot.device);
-  if (!device) return giveUpLevel(state, attempt, `device ${shot.device} is not available`, world, now);
+  if (!device)
+    return giveUpLevel(
+      state,
+      attempt,
+      cause("device-unavailable", [shot.device], `device ${shot.device} is not available`),
+      world,
+      now,
+    );
   return delay(state, attempt, device, world, now) ?? fire(state, attempt, { kind: "shot", ...shot }, world, now);
 }
 
 function finished(state: FencerState, { request: { target } }: Attempt): FencerStep {
   const { [target]: _done, ...attempts } = state.attempts;
-  return { state: { ...state, attempts }, effects: [trace("info", `${target} is switched on again`)] };
+  return {
+    state: { ...state, attempts },
+    effects: [trace("info", "fencing.powered-on", { target }, `${target} is switched on again`)],
+  };
 }
 
 /** Every device that says by its parameters whom it fences has failed, or there is none: the others are asked. */
@@ -90,15 +101,15 @@ function ask(state: FencerState, attempt: Attempt, world: FencerWorld, now: Now)
   return beginCount(state, attempt, world, now) ?? fail(state, attempt, whyNone(attempt, world), world, now);
 }
 
-function whyNone(attempt: Attempt, world: FencerWorld): string {
-  const devices = attempt.failures.join("; ") || noDevice(attempt, world);
+function whyNone(attempt: Attempt, world: FencerWorld): Cause {
+  const devices = attempt.failures.length > 0 ? attempt.failures : [noDevice(attempt, world)];
   const watchdog = whyNotCounted(attempt, world);
-  return watchdog === undefined ? devices : `${devices}; ${watchdog}`;
+  return joinCauses(watchdog === undefined ? devices : [...devices, watchdog]);
 }
 
-function noDevice({ request: { target } }: Attempt, world: FencerWorld): string {
-  if (fenceDevices(world.configuration).length === 0) return "there is no fence device";
-  return `no fence device is there for ${target}`;
+function noDevice({ request: { target } }: Attempt, world: FencerWorld): Cause {
+  if (fenceDevices(world.configuration).length === 0) return cause("no-devices", [], "there is no fence device");
+  return cause("no-device-for", [target], `no fence device is there for ${target}`);
 }
 
 // --- delays ---------------------------------------------------------------------------------------------------------
@@ -120,13 +131,24 @@ function delay(
   const { value, seed } = nextChance(state.chance);
   const own = deviceDelay(device.params, target, value);
   const ownWhy = `pcmk_delay_${device.params.pcmk_delay_max === undefined ? "base" : "max"}`;
-  const all = [{ ms: own, why: ownWhy }, ...(attempt.delayed.length === 0 ? delays : [])].filter(({ ms }) => ms > 0);
+  const all = [{ ms: own, code: ownWhy, why: ownWhy }, ...(attempt.delayed.length === 0 ? delays : [])].filter(
+    ({ ms }) => ms > 0,
+  );
   const total = all.reduce((sum, { ms }) => sum + ms, 0);
   if (total === 0) return undefined;
   const why = all.map(({ ms, why: reason }) => `${reason}: ${formatDuration(ms)}`).join(", ");
+  const because = all.map(({ ms, code }) => causeCode(code, formatDuration(ms)));
+  const fields = { target, device: device.id, delay: formatDuration(total), because };
   const begun: FencerStep = {
     state: { ...state, chance: seed },
-    effects: [trace("info", `${target}: ${device.id} waits ${formatDuration(total)} at the most (${why})`)],
+    effects: [
+      trace(
+        "info",
+        "fencing.delayed",
+        fields,
+        `${target}: ${device.id} waits ${formatDuration(total)} at the most (${why})`,
+      ),
+    ],
   };
   const waiting: Attempt = { ...attempt, delayed: [...attempt.delayed, device.id] };
   return then(begun, (later) => glance(later, waiting, device, now.mono + total, world, now));
@@ -160,7 +182,12 @@ function takeGlance(
 ): FencerStep {
   const { target } = attempt.request;
   if (!isOff(result)) return waitUntil(state, attempt, until, world, now);
-  const heard: FencerStep = { state, effects: [trace("info", `${device} says that ${target} is off: nobody waits`)] };
+  const heard: FencerStep = {
+    state,
+    effects: [
+      trace("info", "fencing.delay-skipped", { target, device }, `${device} says that ${target} is off: nobody waits`),
+    ],
+  };
   return then(heard, (later) => next(later, fresh(attempt), world, now));
 }
 
@@ -173,7 +200,14 @@ export function delayOver(state: FencerState, attempt: Attempt, world: FencerWor
 
 function fire(state: FencerState, attempt: Attempt, wanted: Command, world: FencerWorld, now: Now): FencerStep {
   const device = fenceDevices(world.configuration).find(({ id }) => id === wanted.device);
-  if (!device) return giveUpLevel(state, attempt, `device ${wanted.device} is not available`, world, now);
+  if (!device)
+    return giveUpLevel(
+      state,
+      attempt,
+      cause("device-unavailable", [wanted.device], `device ${wanted.device} is not available`),
+      world,
+      now,
+    );
   return command(state, attempt, wanted, device, world, now);
 }
 
@@ -215,7 +249,11 @@ export function takeEnd(
     return giveUpLevel(
       state,
       attempt,
-      `${command.device} lies: it said that this node, which is the DC, is off`,
+      cause(
+        "false-success",
+        [command.device],
+        `${command.device} lies: it said that this node, which is the DC, is off`,
+      ),
       world,
       now,
     );
@@ -240,15 +278,35 @@ function takeAnswer(
   const { target } = attempt.request;
   const good = isAnswer(action, result);
   if (!good && mayTryAgain(attempt, command, result, world)) {
-    return again(state, attempt, command, `${device}: ${action} ${mishap(result)}`, world, now);
+    return again(
+      state,
+      attempt,
+      command,
+      deviceFailure(command, result, `${device}: ${action} ${mishap(result)}`),
+      world,
+      now,
+    );
   }
   const known = withAnswer(state.answers[device], action, target, result);
   const answers = { ...state.answers, [device]: known };
   const who = action === "list" ? known.listed?.join(" ") : target;
-  const failure = `${device} cannot ${action === "list" ? "list" : `tell the state of ${target}`}: ${mishap(result)}`;
+  const failure = deviceFailure(
+    command,
+    result,
+    `${device} cannot ${action === "list" ? "list" : `tell the state of ${target}`}: ${mishap(result)}`,
+  );
   const heard: FencerStep = {
     state: { ...state, answers },
-    effects: [good ? trace("info", `${device} can fence ${who || "nobody"}`) : trace("error", failure)],
+    effects: [
+      good
+        ? trace(
+            "info",
+            "fencing.device-targets",
+            { device, targets: action === "list" ? known.listed : target },
+            `${device} can fence ${who || "nobody"}`,
+          )
+        : trace("error", "fencing.query-failed", { target, cause: failure }, failure.text),
+    ],
   };
   const failures = good ? attempt.failures : [...attempt.failures, failure];
   const decided: Attempt = { ...fresh(attempt), levels: undefined, failures };
@@ -282,8 +340,9 @@ function takeMiss(
   world: FencerWorld,
   now: Now,
 ): FencerStep {
-  const what = `${command.device}: ${mishap(result)}`;
-  if (!attempt.needed && !attempt.settled) return spare(state, attempt, "no longer needed", now);
+  const what = deviceFailure(command, result, `${command.device}: ${mishap(result)}`);
+  if (!attempt.needed && !attempt.settled)
+    return spare(state, attempt, cause("not-needed", [], "no longer needed"), now);
   if (mayTryAgain(attempt, command, result, world)) return again(state, attempt, command, what, world, now);
   return giveUpLevel(state, attempt, what, world, now);
 }
@@ -301,7 +360,7 @@ function again(
   state: FencerState,
   attempt: Attempt,
   command: Command,
-  what: string,
+  what: Cause,
   world: FencerWorld,
   now: Now,
 ): FencerStep {
@@ -309,19 +368,19 @@ function again(
   const repeated: Attempt = { ...attempt, tries: attempt.tries + 1, triedOn: [...attempt.triedOn, ...last] };
   const noted: FencerStep = {
     state: withAttempt(state, repeated),
-    effects: [trace("error", `${what}; trying again`)],
+    effects: [trace("error", "fencing.retrying", { cause: what }, `${what.text}; trying again`)],
   };
   return then(noted, (later) => fire(later, repeated, command, world, now));
 }
 
-function giveUpLevel(state: FencerState, attempt: Attempt, why: string, world: FencerWorld, now: Now): FencerStep {
+function giveUpLevel(state: FencerState, attempt: Attempt, why: Cause, world: FencerWorld, now: Now): FencerStep {
   if (attempt.settled) return leaveOff(state, attempt, why);
   const levels = attempt.levels?.slice(1) ?? [];
   const lower: Attempt = { ...fresh(attempt), levels, failures: [...attempt.failures, why] };
   const more = levels.length > 0 || stillToAsk(state, lower, world);
   const noted: FencerStep = {
     state: withAttempt(state, lower),
-    effects: more ? [trace("error", `${why}; trying the next device`)] : [],
+    effects: more ? [trace("error", "fencing.next-device", { cause: why }, `${why.text}; trying the next device`)] : [],
   };
   return then(noted, (later) => next(later, lower, world, now));
 }
@@ -340,4 +399,8 @@ function fresh(attempt: Attempt): Attempt {
 function mishap({ kind, rc, exitReason }: FenceAgentResult): string {
   if (kind === "timed-out") return exitReason.startsWith("no answer") ? exitReason : "timed out";
   return exitReason || `exit code ${rc}`;
+}
+
+function deviceFailure({ device, action }: Command, { kind, rc }: FenceAgentResult, text: string): Cause {
+  return cause("device-failed", [device, action, kind === "timed-out" ? kind : `rc=${rc}`], text);
 }

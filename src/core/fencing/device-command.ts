@@ -3,9 +3,11 @@
  *
  * What comes of it, and what is next, attempt.ts says.
  */
+
 import type { FencingAction } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Now } from "../model/step.js";
+import { cause } from "../model/trace.js";
 import { actionLimit, deviceRun, type FenceDevice } from "./device.js";
 import {
   type Attempt,
@@ -33,8 +35,14 @@ export function command(
 ): FencerStep {
   if (!isBusy(state, attempt, device)) return run(state, attempt, wanted, device, world, now);
   const queued: Attempt = { ...attempt, phase: { kind: "queued", command: wanted } };
+  const fields = { target: attempt.request.target, device: device.id };
   const text = `${attempt.request.target}: waits for ${device.id}, which is busy (pcmk_action_limit)`;
-  return withProgress({ state: withAttempt(state, queued), effects: [trace("info", text)] }, queued, world, now);
+  return withProgress(
+    { state: withAttempt(state, queued), effects: [trace("info", "fencing.queued", fields, text)] },
+    queued,
+    world,
+    now,
+  );
 }
 
 export function isBusy({ attempts }: FencerState, own: Attempt, device: FenceDevice): boolean {
@@ -57,7 +65,8 @@ function run(
   const nodes = executors(device, target, command.action, world);
   const node =
     nodes.find((name) => !attempt.triedOn.includes(name)) ?? nodes[attempt.tries % Math.max(1, nodes.length)];
-  if (node === undefined) return fail(state, attempt, "no other member could run a fence device", world, now);
+  if (node === undefined)
+    return fail(state, attempt, cause("no-executor", [], "no other member could run a fence device"), world, now);
   const ticket = state.nextId;
   const about = command.action === "list" ? undefined : { node: target, port: portOf(device, target) };
   const usual = deviceRun(device, command.action, world.configuration, about);
@@ -78,7 +87,12 @@ function run(
     state: { ...withAttempt(state, running), nextId: ticket + 1 },
     effects: [
       { kind: "run", node, ticket, run: spec },
-      trace("info", `${node} runs ${device.id} (${device.agent}): ${spec.action} ${target}`),
+      trace(
+        "info",
+        "fencing.agent-started",
+        { action: spec.action, target, device: device.id, agent: device.agent, on: node },
+        `${node} runs ${device.id} (${device.agent}): ${spec.action} ${target}`,
+      ),
     ],
   };
   return running.settled ? begun : withProgress(begun, running, world, now);

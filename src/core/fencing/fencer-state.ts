@@ -1,10 +1,11 @@
 /** What the fencer remembers, hears and asks for. Plain data. */
+
 import type { Configuration } from "../cib/configuration.js";
 import type { ClusterStatus, FencingAction, FencingRecord } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Step } from "../model/step.js";
-import type { TraceEvent } from "../model/trace.js";
+import { type Cause, type TraceEvent, type TraceFields, type TraceLevel, type TraceName } from "../model/trace.js";
 import type { FenceAgentResult, FenceAgentSpec } from "./agent-call.js";
 import type { Delay } from "./race.js";
 import type { DeviceAnswers } from "./targets.js";
@@ -43,7 +44,7 @@ export interface Attempt {
   /** Devices whose delay is over. */
   readonly delayed: readonly ResourceId[];
   /** What went wrong so far, for people. */
-  readonly failures: readonly string[];
+  readonly failures: readonly Cause[];
   /** False when the last decision could do without it. */
   readonly needed: boolean;
   /** The target is off and everybody knows; what is left is to switch it on again. */
@@ -136,6 +137,6 @@ export function then(result: FencerStep, more: (state: FencerState) => FencerSte
   return { state: next.state, effects: [...result.effects, ...next.effects] };
 }
 
-export function trace(level: TraceEvent["level"], text: string): FencerEffect {
-  return { kind: "trace", event: { machine: "fencing", level, text } };
+export function trace(level: TraceLevel, name: TraceName, fields: TraceFields, text: string): FencerEffect {
+  return { kind: "trace", event: { name, level, fields, text } };
 }

@@ -10,9 +10,11 @@
  * The same way a node is given back what fencing took away (`on`, unfencing); a shot goes before that.
  * Rules: Pacemaker Explained, "Fencing" and "Unfencing". How one attempt goes: attempt.ts, outcome.ts.
  */
+
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import type { Now } from "../model/step.js";
+import { cause, storedText } from "../model/trace.js";
 import { admitQueued, delayOver, proceed, takeEnd } from "./attempt.js";
 import {
   type Attempt,
@@ -78,7 +80,9 @@ function request(state: FencerState, wanted: FenceRequest, world: FencerWorld, n
   const present = state.attempts[wanted.target];
   const shoots = wanted.action !== "on";
   if (present && shoots && present.request.action === "on") {
-    return then(spare(state, present, "fenced instead", now), (next) => request(next, wanted, world, now));
+    return then(spare(state, present, cause("superseded", [], "fenced instead"), now), (next) =>
+      request(next, wanted, world, now),
+    );
   }
   if (present && !present.settled) return shoots ? { state, effects: [] } : refuse(state, wanted, "it is being fenced");
   const trouble = state.troubles[troubleKey(wanted)];
@@ -126,7 +130,12 @@ function begin(state: FencerState, wanted: FenceRequest, world: FencerWorld, now
     state: { ...withAttempt(state, attempt), nextId: state.nextId + 1 },
     effects: [
       { kind: "record", record: pendingRecord(attempt, world, now) },
-      trace("warn", `${wanted.action} of ${wanted.target} begins: ${wanted.reason}`),
+      trace(
+        "warn",
+        "fencing.started",
+        { action: wanted.action, target: wanted.target, cause: storedText(wanted.reason) },
+        `${wanted.action} of ${wanted.target} begins: ${wanted.reason}`,
+      ),
     ],
   };
   return then(begun, (next) => proceed(next, wanted.target, world, now));
@@ -162,7 +171,7 @@ function heed(state: FencerState, targets: readonly NodeName[], now: Now): Fence
       then(result, (next) => {
         const needed = targets.includes(attempt.request.target);
         if (needed || isFired(attempt)) return { state: withAttempt(next, { ...attempt, needed }), effects: [] };
-        return spare(next, attempt, "no longer needed", now);
+        return spare(next, attempt, cause("not-needed", [], "no longer needed"), now);
       }),
     { state: heeded, effects: [] },
   );

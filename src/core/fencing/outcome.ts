@@ -4,11 +4,13 @@
  * Pauses double from 1 s to 30 s; after `stonith-max-attempts` failures in a row a quarter of an hour passes, unless an
  * administrator asks for the shot.
  */
+
 import { clusterProperty } from "../cib/option-tables.js";
 import type { FencingRecord } from "../cib/status.js";
 import { formatDuration } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import type { Now } from "../model/step.js";
+import { type Cause, cause, joinCauses } from "../model/trace.js";
 import {
   type Attempt,
   type FenceRequest,
@@ -34,8 +36,16 @@ export function succeed(state: FencerState, attempt: Attempt, now: Now): FencerS
   return {
     state: { ...forgetTroubles(withoutAttempt(state, request.target), request.target), hits },
     effects: [
-      { kind: "record", record: fencingRecord(attempt, "succeeded", request.reason, attempt.failures.join("; "), now) },
-      trace("warn", `${request.target} is ${what}, ${proofOf(attempt)}`),
+      {
+        kind: "record",
+        record: fencingRecord(attempt, "succeeded", request.reason, joinCauses(attempt.failures).text, now),
+      },
+      trace(
+        "warn",
+        "fencing.succeeded",
+        { target: request.target, state: what, device: lastDevice(attempt) },
+        `${request.target} is ${what}, ${proofOf(attempt)}`,
+      ),
       { kind: "ended", request, succeeded: true, reason: "" },
     ],
   };
@@ -43,6 +53,9 @@ export function succeed(state: FencerState, attempt: Attempt, now: Now): FencerS
 
 /** Longer ago, it has lived in between. */
 const SOON_MS = 120_000;
+
+/** Why a fencing action that was pending in an earlier view is recorded as failed. */
+export const VIEW_CHANGED = cause("view-changed", [], "the view changed before it was confirmed");
 
 function withHit({ hits }: FencerState, target: NodeName, { mono }: Now): FencerState["hits"] {
   const before = hits[target];
@@ -58,7 +71,7 @@ export function pauseAfterHit({ hits }: FencerState, target: NodeName, { mono }:
   const hit = hits[target];
   if (!hit || hit.count < 2 || mono - hit.at >= SOON_MS) return undefined;
   const ms = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (hit.count - 2));
-  return { ms, why: `it was shot ${hit.count} times in a row, and may come back` };
+  return { ms, code: "repeated-fencing", why: `it was shot ${hit.count} times in a row, and may come back` };
 }
 
 /** The target is off: everybody is told, while its devices are still to switch it on again. */
@@ -68,13 +81,17 @@ export function settle(state: FencerState, attempt: Attempt, now: Now): FencerSt
 }
 
 /** Only the way back up was left: the node was off, and that one of its devices leaves it so is for a person to mend. */
-export function leaveOff(state: FencerState, attempt: Attempt, why: string): FencerStep {
+export function leaveOff(state: FencerState, attempt: Attempt, why: Cause): FencerStep {
   const { target } = attempt.request;
-  const text = `${target} was off, but not everything of it could be switched on again: ${why}`;
-  return { state: withoutAttempt(state, target), effects: [trace("error", text)] };
+  const text = `${target} was off, but not everything of it could be switched on again: ${why.text}`;
+  return {
+    state: withoutAttempt(state, target),
+    effects: [trace("error", "fencing.power-on-failed", { target, cause: why }, text)],
+  };
 }
 
-export function fail(state: FencerState, attempt: Attempt, why: string, world: FencerWorld, now: Now): FencerStep {
+export function fail(state: FencerState, attempt: Attempt, cause: Cause, world: FencerWorld, now: Now): FencerStep {
+  const why = cause.text;
   const { target } = attempt.request;
   const trouble = troubleKey(attempt.request);
   const count = (state.troubles[trouble]?.count ?? 0) + 1;
@@ -82,6 +99,7 @@ export function fail(state: FencerState, attempt: Attempt, why: string, world: F
   const pause = count >= max ? GIVEN_UP_PAUSE_MS : Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (count - 1));
   const again = `again in ${pause / 1000} s, or after \`crm node fence ${target}\``;
   const done = attempt.request.action === "on" ? "switched on" : "fenced";
+  const fields = { action: attempt.request.action, target, attempt: count, retry: formatDuration(pause), cause };
   const progress = `attempt ${count}; the next one ${formatDuration(pause)} later, or with \`crm node fence ${target}\``;
   return {
     state: {
@@ -90,19 +108,20 @@ export function fail(state: FencerState, attempt: Attempt, why: string, world: F
     },
     effects: [
       { kind: "record", record: fencingRecord(attempt, "failed", why, progress, now) },
-      trace("error", `${target} could not be ${done} (attempt ${count}): ${why}; ${again}`),
+      trace("error", "fencing.failed", fields, `${target} could not be ${done} (attempt ${count}): ${why}; ${again}`),
       { kind: "ended", request: attempt.request, succeeded: false, reason: why },
     ],
   };
 }
 
-export function spare(state: FencerState, attempt: Attempt, reason: string, now: Now): FencerStep {
+export function spare(state: FencerState, attempt: Attempt, cause: Cause, now: Now): FencerStep {
+  const reason = cause.text;
   const { target } = attempt.request;
   return {
     state: forgetTroubles(withoutAttempt(state, target), target),
     effects: [
-      { kind: "record", record: fencingRecord(attempt, "failed", reason, attempt.failures.join("; "), now) },
-      trace("info", `${target} is not fenced: it is ${reason}`),
+      { kind: "record", record: fencingRecord(attempt, "failed", reason, joinCauses(attempt.failures).text, now) },
+      trace("info", "fencing.cancelled", { target, cause }, `${target} is not fenced: it is ${reason}`),
       { kind: "ended", request: attempt.request, succeeded: false, reason },
     ],
   };

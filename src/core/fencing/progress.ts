@@ -6,7 +6,9 @@ import { fenceDevices } from "./device.js";
 import type { Attempt, Command, FencerWorld } from "./fencer-state.js";
 
 export function progressText(attempt: Attempt, world: FencerWorld): string {
-  return [...attempt.failures, present(attempt, world), upcoming(attempt)].filter((text) => text !== "").join("; ");
+  return [...attempt.failures.map(({ text }) => text), present(attempt, world), upcoming(attempt)]
+    .filter((text) => text !== "")
+    .join("; ");
 }
 
 function present({ request, phase, tries, levels = [] }: Attempt, { configuration }: FencerWorld): string {

@@ -37,6 +37,8 @@ export interface RaceFacts {
 
 export interface Delay {
   readonly ms: Millis;
+  /** The cause code for trace events. */
+  readonly code: string;
   readonly why: string;
 }
 
@@ -52,9 +54,15 @@ export function raceDelay({ own, other, blind, configured, tokenMs, shotMs, time
   const steps = STEPS[behind ? "behind" : "ahead"][later];
   const step = tokenMs + Math.ceil(Math.min(USUAL_SHOT_MS, 2 * (shotMs ?? USUAL_SHOT_MS)));
   return [
-    ...(blind ? [{ ms: timeoutMs, why: "no own link has a carrier" }] : []),
+    ...(blind ? [{ ms: timeoutMs, code: "no-carrier", why: "no own link has a carrier" }] : []),
     ...(steps > 0 && !configured
-      ? [{ ms: steps * step, why: behind ? "the other may shoot first" : "so that only one shoots" }]
+      ? [
+          {
+            ms: steps * step,
+            code: behind ? "peer-preferred" : "tie-break",
+            why: behind ? "the other may shoot first" : "so that only one shoots",
+          },
+        ]
       : []),
   ];
 }

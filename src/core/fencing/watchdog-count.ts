@@ -11,6 +11,7 @@ import { countsOnWatchdogs } from "../cib/option-tables.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import type { Now } from "../model/step.js";
+import { type Cause, cause } from "../model/trace.js";
 import {
   type Attempt,
   type FencerState,
@@ -31,24 +32,25 @@ export function beginCount(state: FencerState, attempt: Attempt, world: FencerWo
   const counting: Attempt = { ...attempt, phase };
   const { target, incarnation } = request;
   const tell = world.members.includes(target) ? [{ kind: "tell" as const, target, incarnation }] : [];
-  const text =
+  const seconds = Math.ceil((phase.until - now.mono) / 1000);
+  const event =
     tell.length > 0
-      ? `${target} is told to let its watchdog reset it`
-      : `waits ${Math.ceil((phase.until - now.mono) / 1000)} s for the watchdog of ${target}`;
+      ? trace("info", "fencing.self-fence-requested", { target }, `${target} is told to let its watchdog reset it`)
+      : trace("info", "fencing.watchdog-wait", { target, seconds }, `waits ${seconds} s for the watchdog of ${target}`);
   return {
     state: withAttempt(state, counting),
-    effects: [{ kind: "progress", record: recordOf(counting, world, now) }, ...tell, trace("info", text)],
+    effects: [{ kind: "progress", record: recordOf(counting, world, now) }, ...tell, event],
   };
 }
 
 /** For people, where it could have been counted on; undefined where the cluster does not count on watchdogs. */
-export function whyNotCounted({ request: { target, action } }: Attempt, world: FencerWorld): string | undefined {
+export function whyNotCounted({ request: { target, action } }: Attempt, world: FencerWorld): Cause | undefined {
   const { configuration, status, tokenMs, twoNode } = world;
   if (!countsOnWatchdogs(configuration) || action === "on") return undefined;
   const deviceMs = status.nodes[target]?.watchdogMs;
-  if (!deviceMs) return `${target} was not guarded by a watchdog when it was last seen`;
+  if (!deviceMs) return cause("no-watchdog", [target], `${target} was not guarded by a watchdog when it was last seen`);
   if (world.quorateSince === undefined && !world.members.includes(target))
-    return "without quorum no watchdog is counted on";
+    return cause("watchdog-needs-quorum", [], "without quorum no watchdog is counted on");
   return whyNotRelied({ deviceMs, tokenMs, timeoutMs: timeoutOf(target, world), twoNode });
 }
 
@@ -93,13 +95,19 @@ function endCount(state: FencerState, attempt: Attempt | undefined, world: Fence
   const { target } = attempt.request;
   const why = mayCount(attempt, world)
     ? undefined
-    : (whyNotCounted(attempt, world) ?? "stonith-watchdog-timeout is off");
+    : (whyNotCounted(attempt, world) ?? cause("watchdog-disabled", [], "stonith-watchdog-timeout is off"));
   if (why !== undefined) return fail(state, attempt, why, world, now);
   if (certainAt(attempt, world) <= now.mono) return succeed(state, attempt, now);
   const until = nextLook(attempt, world, now);
   if (until === attempt.phase.until) return { state, effects: [] };
   if (attempt.phase.until <= now.mono && world.members.includes(target)) {
-    return fail(state, attempt, `${target} was told to let its watchdog reset it, and has not left`, world, now);
+    return fail(
+      state,
+      attempt,
+      cause("still-member", [target], `${target} was told to let its watchdog reset it, and has not left`),
+      world,
+      now,
+    );
   }
   const counting: Attempt = { ...attempt, phase: { kind: "watchdog", until } };
   return {

@@ -22,10 +22,12 @@
  * is guarded keeps to it until it has taken leave, or the option is turned off and every member knows that nobody counts on it (node/watchdog.ts).
  * Source of the option: Pacemaker Explained, "Cluster Options", stonith-watchdog-timeout. Stories: test/scenario/watchdog-*.scn
  */
+
 import type { Configuration } from "../cib/configuration.js";
 import { DERIVED } from "../cib/option.js";
 import { clusterProperty } from "../cib/option-tables.js";
 import { formatDuration, type Millis } from "../model/duration.js";
+import { type Cause, cause } from "../model/trace.js";
 
 /** What fencing records call it, as Pacemaker does. */
 export const WATCHDOG = "watchdog";
@@ -59,13 +61,22 @@ export function neededTimeout(deviceMs: Millis, tokenMs: Millis): Millis {
 }
 
 /** Why nobody may count on such a device, or should not have it; undefined where it is good. */
-export function whyNotRelied({ deviceMs, tokenMs, timeoutMs, twoNode }: Reliance): string | undefined {
+export function whyNotRelied({ deviceMs, tokenMs, timeoutMs, twoNode }: Reliance): Cause | undefined {
   const device = `a watchdog of ${formatDuration(deviceMs)}`;
-  if (twoNode) return "with two_node both halves of a split are quorate: use a fence device, or a witness";
+  if (twoNode)
+    return cause("two-node", [], "with two_node both halves of a split are quorate: use a fence device, or a witness");
   if (deviceMs < SHORTEST_DEVICE * tokenMs) {
-    return `${device} would reset a healthy node: with a token of ${formatDuration(tokenMs)} it needs ${formatDuration(SHORTEST_DEVICE * tokenMs)}`;
+    return cause(
+      "device-timeout-too-short",
+      [deviceMs, SHORTEST_DEVICE * tokenMs],
+      `${device} would reset a healthy node: with a token of ${formatDuration(tokenMs)} it needs ${formatDuration(SHORTEST_DEVICE * tokenMs)}`,
+    );
   }
   const needed = neededTimeout(deviceMs, tokenMs);
   if (timeoutMs >= needed) return undefined;
-  return `stonith-watchdog-timeout is ${formatDuration(timeoutMs)}, and ${device} needs ${formatDuration(needed)} at least`;
+  return cause(
+    "timeout-too-short",
+    [timeoutMs, `needs=${needed}`],
+    `stonith-watchdog-timeout is ${formatDuration(timeoutMs)}, and ${device} needs ${formatDuration(needed)} at least`,
+  );
 }

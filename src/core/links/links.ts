@@ -15,6 +15,7 @@
  *
  * With one link there is nothing to choose, and heartbeats cost nothing here: it is up while membership hears the peer.
  */
+
 import { linkCount, type MembershipConfig } from "../cib/membership-config.js";
 import type { DownLinks, Heartbeat } from "../membership/heartbeat.js";
 import { BEATS } from "../membership/state.js";
@@ -22,7 +23,7 @@ import type { Member } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { Now } from "../model/step.js";
-import type { TraceEvent } from "../model/trace.js";
+import { type TraceEvent, type TraceFields, type TraceLevel, type TraceName } from "../model/trace.js";
 
 /** Rounds without a heartbeat after which a link is silent, if the peer is heard on another one: 0.4 to 0.6 of a token. */
 const SILENT = 3;
@@ -303,12 +304,15 @@ function describeChange(before: PeerLinks, after: PeerLinks): readonly LinksEffe
     if (up === before.up[link]) return [];
     const where = `link ${link} to ${after.name} (${after.addresses[link]})`;
     const why = after.hears[link] ? `${after.name} hears nothing over it` : "nothing comes over it";
-    return [trace(up ? "info" : "warn", up ? `${where} works again` : `${where} is down: ${why}`)];
+    const fields = { link, peer: after.name, address: after.addresses[link] };
+    if (up) return [trace("info", "links.up", fields, `${where} works again`)];
+    const direction = after.hears[link] ? "outbound" : "inbound";
+    return [trace("warn", "links.down", { ...fields, direction }, `${where} is down: ${why}`)];
   });
 }
 
-function trace(level: TraceEvent["level"], text: string): LinksEffect {
-  return { kind: "trace", event: { machine: "links", level, text } };
+function trace(level: TraceLevel, name: TraceName, fields: TraceFields, text: string): LinksEffect {
+  return { kind: "trace", event: { name, level, fields, text } };
 }
 
 function withPeers(state: LinksState, peers: readonly PeerLinks[]): LinksState {

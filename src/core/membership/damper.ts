@@ -124,6 +124,6 @@ export function describeFalls(
     const tokens = falls[node] ? probation(falls[node]) : 0;
     const seconds = (tokens * before.settings.tokenMs) / 1000;
     const text = `${node} keeps falling out: taken in again after ${seconds} s of steady heartbeats`;
-    return tokens === 0 ? [] : [trace("warn", text)];
+    return tokens === 0 ? [] : [trace("warn", "membership.flapping", { node, probation: `${seconds}s` }, text)];
   });
 }

@@ -305,9 +305,12 @@ export function overdueNow(state: MembershipState, now: number): readonly Overdu
 function traceHeard(state: MembershipState, heard: readonly Member[]): MembershipEffect[] {
   const without = (members: readonly Member[], others: readonly Member[]) =>
     members.filter((member) => !others.includes(member)).map((member) => member.node);
-  const texts = [
-    ...without(state.heard, heard).map((node) => (state.peers[node]?.gone ? `${node} is gone` : `${node} is silent`)),
-    ...without(heard, state.heard).map((node) => `hears ${node}`),
-  ];
-  return texts.map((text) => trace("debug", text));
+  const lost = without(state.heard, heard).map((node) => {
+    const condition = state.peers[node]?.gone ? "gone" : "silent";
+    return trace("debug", `membership.peer-${condition}`, { node }, `${node} is ${condition}`);
+  });
+  const found = without(heard, state.heard).map((node) =>
+    trace("debug", "membership.peer-up", { node }, `hears ${node}`),
+  );
+  return [...lost, ...found];
 }

@@ -244,7 +244,11 @@ function evict(state: MembershipState, member: Member, now: number): Result {
 function exclude(state: MembershipState, exclusions: Exclusions, now: number): Result {
   const next = changed(state, { exclusions });
   if (exclusions.withdrawal === "none" || state.exclusions.withdrawal !== "none") return review(next, now);
-  const why = "withdraws from the cluster because it makes no progress";
+  const why = {
+    name: "membership.withdrawn",
+    fields: {},
+    text: "withdraws from the cluster because it makes no progress",
+  } as const;
   return then(stopActing(changed(next, { attempt: { kind: "none" } }), why, now), (stopped) => review(stopped, now));
 }
 
@@ -265,7 +269,9 @@ function stalled(state: MembershipState, forMs: number, now: number): Result {
   const heardAt = state.heardAt.map((at) => Math.min(now, at + forMs));
   const rested = changed(state, { heardAt, nextBeat: now });
   if (now - state.beatAt < state.settings.tokenMs) return review(rested, now);
-  const out = stopActing(changed(rested, { attempt: { kind: "none" } }), `stalled for ${Math.round(forMs)} ms`, now);
+  const ms = Math.round(forMs);
+  const why = { name: "membership.stalled", fields: { ms }, text: `stalled for ${ms} ms` } as const;
+  const out = stopActing(changed(rested, { attempt: { kind: "none" } }), why, now);
   return then(out, (next) => review(changed(next, { graceUntil: now + state.settings.tokenMs }), now));
 }
 
@@ -288,7 +294,13 @@ function leaveStaleView(state: MembershipState, now: number): Result {
     const peer = state.peers[node];
     return peer?.acting && !peer.gone && peer.view && peer.view.epoch > newest;
   });
-  return ahead ? stopActing(state, `${ahead.node} is in a newer view`, now) : { state, effects: [] };
+  if (!ahead) return { state, effects: [] };
+  const { node } = ahead;
+  return stopActing(
+    state,
+    { name: "membership.outdated", fields: { ahead: node }, text: `${node} is in a newer view` },
+    now,
+  );
 }
 
 function considerProposing(watched: MembershipState, now: number): Result {

@@ -31,7 +31,10 @@ export function mindIncarnation(state: MembershipState, now: number): Result {
   const text = `peers know this node by a later start (${later} > ${incarnation}): its disk or its clock is not what it was`;
   return {
     state: changed(state, { renewing: true }),
-    effects: [trace("warn", text), { kind: "persist-incarnation", incarnation: later }],
+    effects: [
+      trace("warn", "membership.incarnation-stale", { incarnation, known: later }, text),
+      { kind: "persist-incarnation", incarnation: later },
+    ],
   };
 }
 
@@ -45,7 +48,7 @@ export function incarnationPersisted(state: MembershipState, error: string | und
   const text = `cannot start anew: the incarnation cannot be written: ${error}`;
   return {
     state: reviewBy(changed(state, { renewing: false, notBefore: again }), again),
-    effects: [trace("error", text)],
+    effects: [trace("error", "membership.incarnation-write-failed", { error }, text)],
   };
 }
 
@@ -55,7 +58,10 @@ function mindDouble(state: MembershipState, now: number): Result {
   if (double === undefined || double === state.double) return { state, effects: [] };
   if (now < due) return { state: reviewBy(state, due), effects: [] };
   const text = `another daemon runs under the name of this node (incarnation ${double}): stop one of them`;
-  return { state: changed(state, { double }), effects: [trace("error", text)] };
+  return {
+    state: changed(state, { double }),
+    effects: [trace("error", "membership.duplicate-daemon", { incarnation: double }, text)],
+  };
 }
 
 /** The highest incarnation above its own in which that list of a peer names this node. */

@@ -1,7 +1,8 @@
 /** What membership remembers, hears and asks for. Plain data, and the few words that its parts share. */
+
 import { compareNames, type NodeName, sortedKeys } from "../model/names.js";
 import type { Step } from "../model/step.js";
-import type { TraceEvent } from "../model/trace.js";
+import { type TraceEvent, type TraceFields, type TraceLevel, type TraceName } from "../model/trace.js";
 import type { ViewId } from "../model/view-id.js";
 import type { Heartbeat, Overdue } from "./heartbeat.js";
 import type { MembershipMessage } from "./messages.js";
@@ -270,14 +271,18 @@ export function reviewBy(state: MembershipState, at: number): MembershipState {
   return at < state.reviewAt ? changed(state, { reviewAt: at }) : state;
 }
 
-export function stopActing(state: MembershipState, why: string, now: number): Result {
+export function stopActing(
+  state: MembershipState,
+  { name, fields, text: why }: Omit<TraceEvent, "level">,
+  now: number,
+): Result {
   const next = changed(state, { acting: false, idleSince: now, blockStale: true });
-  if (!state.acting) return { state: next, effects: [trace("debug", why)] };
-  return { state: next, effects: [trace("info", why), { kind: "stopped-acting", why }] };
+  if (!state.acting) return { state: next, effects: [trace("debug", name, fields, why)] };
+  return { state: next, effects: [trace("info", name, fields, why), { kind: "stopped-acting", why }] };
 }
 
-export function trace(level: TraceEvent["level"], text: string): MembershipEffect {
-  return { kind: "trace", event: { machine: "membership", level, text } };
+export function trace(level: TraceLevel, name: TraceName, fields: TraceFields, text: string): MembershipEffect {
+  return { kind: "trace", event: { name, level, fields, text } };
 }
 
 export function then(result: Result, more: (state: MembershipState) => Result): Result {

@@ -5,8 +5,10 @@
  * Never: a node acts in an older view after its promise; an epoch is used before it is on disk; a member deserts peers
  * whom it heard a moment ago, because somebody at the edge of the network does not hear them.
  */
+
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
+import { type TraceFields } from "../model/trace.js";
 import { formatViewId, sameViewId, type ViewId } from "../model/view-id.js";
 import { myBlock, viewThatHolds } from "./candidate-view.js";
 import { countFailedJoins, countFalls, describeFalls } from "./damper.js";
@@ -50,7 +52,8 @@ const PATIENCE_MS = 2000;
 export function prepare(state: MembershipState, members: readonly Member[], now: number): Result {
   const epoch = Math.max(state.highestEpoch, state.promised) + 1;
   const view: View = { id: { epoch, node: state.settings.self, incarnation: state.settings.incarnation }, members };
-  const quiet = stopActing(state, `proposes view ${formatViewId(view.id)}: ${memberList(members)}`, now);
+  const text = `proposes view ${formatViewId(view.id)}: ${memberList(members)}`;
+  const quiet = stopActing(state, { name: "membership.proposed", fields: viewFields(view), text }, now);
   return then(quiet, (next) => ({
     state: changed(next, { promised: epoch, highestEpoch: epoch, attempt: { kind: "preparing", view } }),
     effects: [{ kind: "persist-epoch", epoch }],
@@ -119,7 +122,10 @@ export function refused(state: MembershipState, from: NodeName, id: ViewId, prom
     notBefore: again,
     ...(promised < id.epoch ? declinedBy(state, from, attempt.view) : {}),
   });
-  const told: Result = { state: reviewBy(next, again), effects: [trace("info", text)] };
+  const told: Result = {
+    state: reviewBy(next, again),
+    effects: [trace("info", "membership.proposal-rejected", { view: formatViewId(id), by: from }, text)],
+  };
   // nobody would stop what runs here while this node asks again and again
   return next.failures >= ALONE_AFTER ? then(told, (alone) => prepare(alone, [me(alone)], now)) : told;
 }
@@ -145,7 +151,8 @@ export function considerProposal(state: MembershipState, from: NodeName, view: V
     const message: MembershipMessage = { kind: "refuse", view: view.id, promised: state.promised };
     return { state: next, effects: [{ kind: "send", to: [from], message }] };
   }
-  const quiet = stopActing(next, `promises view ${formatViewId(view.id)}: ${memberList(view.members)}`, now);
+  const text = `promises view ${formatViewId(view.id)}: ${memberList(view.members)}`;
+  const quiet = stopActing(next, { name: "membership.promised", fields: viewFields(view), text }, now);
   return then(quiet, (calm) => ({
     state: changed(calm, {
       promised: view.id.epoch,
@@ -200,7 +207,16 @@ function cannotPersist(state: MembershipState, error: string, now: number): Resu
     idleSince: now,
     notBefore: again,
   });
-  const told = state.fit ? [trace("error", `takes part in no view: the epoch cannot be written: ${error}`)] : [];
+  const told = state.fit
+    ? [
+        trace(
+          "error",
+          "membership.epoch-write-failed",
+          { error },
+          `takes part in no view: the epoch cannot be written: ${error}`,
+        ),
+      ]
+    : [];
   return { state: reviewBy(next, again), effects: [...told, { kind: "beat", to: otherNodes(state) }] };
 }
 
@@ -239,7 +255,7 @@ function install(state: MembershipState, view: View, allSeen: boolean, now: numb
   return {
     state: changed(installed, { beatAt: now, nextBeat: now + beatInterval(installed) }),
     effects: [
-      trace("info", text),
+      trace("info", "membership.installed", { ...viewFields(view), lost: lost.map(({ node }) => node) }, text),
       ...describeFalls(state, falls, view),
       { kind: "installed", view },
       { kind: "beat", to: otherNodes(installed) },
@@ -277,8 +293,12 @@ export function dropStaleAttempt(state: MembershipState, now: number): Result {
       const gone = !state.heard.some((member) => member.node === proposer);
       if (!gone && now < attempt.deadline) return { state, effects: [] };
       if (!gone && isAtIt(state, proposer, attempt.view) && now < attempt.latest) return putOff(state, attempt, now);
+      const fields = { view: formatViewId(attempt.view.id), cause: gone ? "proposer-gone" : "timeout" };
       const text = `no view ${formatViewId(attempt.view.id)}: ${gone ? `${proposer} is gone` : "it was not installed in time"}`;
-      return { state: changed(state, { attempt: { kind: "none" }, idleSince: now }), effects: [trace("info", text)] };
+      return {
+        state: changed(state, { attempt: { kind: "none" }, idleSince: now }),
+        effects: [trace("info", "membership.promise-expired", fields, text)],
+      };
     }
     default:
       return assertNever(attempt);
@@ -293,8 +313,12 @@ function dropStaleProposal(
   const lost = attempt.view.members.filter((m) => !state.block.some((b) => sameMember(b, m)));
   if (lost.length > 0) {
     const text = `proposal ${formatViewId(attempt.view.id)} dropped: lost ${memberList(lost)}`;
+    const fields = { view: formatViewId(attempt.view.id), lost: lost.map(({ node }) => node) };
     const next = countFailedJoins(state, lost, now);
-    return { state: changed(next, { attempt: { kind: "none" }, idleSince: now }), effects: [trace("info", text)] };
+    return {
+      state: changed(next, { attempt: { kind: "none" }, idleSince: now }),
+      effects: [trace("info", "membership.proposal-dropped", fields, text)],
+    };
   }
   if (now < attempt.deadline) return { state, effects: [] };
   const silent = attempt.view.members.filter((member) => !attempt.promised.includes(member.node));
@@ -303,9 +327,14 @@ function dropStaleProposal(
   const until = now + SHUN * state.settings.tokenMs;
   const shunned = { ...state.shunned, ...Object.fromEntries(silent.map((member) => [member.node, until])) };
   const text = `proposal ${formatViewId(attempt.view.id)} dropped: no promise of ${memberList(silent)} in time`;
+  const fields = { view: formatViewId(attempt.view.id), silent: silent.map(({ node }) => node) };
   const next = countFailedJoins(state, silent, now);
   return {
     state: changed(next, { attempt: { kind: "none" }, idleSince: now, shunned }),
-    effects: [trace("warn", text)],
+    effects: [trace("warn", "membership.proposal-timeout", fields, text)],
   };
+}
+
+function viewFields(view: View): TraceFields {
+  return { view: formatViewId(view.id), members: memberNames(view) };
 }

@@ -30,6 +30,7 @@ import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import { seedOf } from "../model/prng.js";
 import type { Now, Step } from "../model/step.js";
+import { cause } from "../model/trace.js";
 import type { SchedulerResult } from "../planner/scheduler-job.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import {
@@ -208,7 +209,7 @@ export function createNode(settings: NodeSettings, disk: DiskState, now: Now): S
 }
 
 function tellDamage(turn: StepContext): void {
-  for (const text of turn.state.damage) turn.trace("node", "error", text);
+  for (const text of turn.state.damage) turn.trace("error", "node.storage-damaged", { damage: text }, text);
 }
 
 export function stepNode(before: NodeState, input: NodeInput, now: Now): Step<NodeState, NodeEffect> {
@@ -339,7 +340,12 @@ function looksDifferent(a: NodeState, b: NodeState): boolean {
 function noticeStall(turn: StepContext): void {
   const lateMs = measureStall(turn);
   if (lateMs > 0) {
-    turn.trace("node", "warn", `this node was not run for ${Math.round(lateMs)} ms`);
+    turn.trace(
+      "warn",
+      "node.stalled",
+      { ms: Math.round(lateMs) },
+      `this node was not run for ${Math.round(lateMs)} ms`,
+    );
     membership(turn, { kind: "stalled", forMs: lateMs });
   }
   journalStall(turn);
@@ -393,7 +399,12 @@ function handleInput(turn: StepContext, input: NodeInput): void {
       takeOutcome(turn, input.number, input.outcome);
       return;
     case "process-gone":
-      turn.trace("operation", "warn", `a process of ${input.resource} is gone`);
+      turn.trace(
+        "warn",
+        "operation.process-exited",
+        { resource: input.resource },
+        `a process of ${input.resource} is gone`,
+      );
       triggerMonitor(turn, input.resource);
       return;
     case "address-gone":
@@ -633,7 +644,7 @@ function carryOut(turn: StepContext, effect: MembershipEffect): void {
       turn.persist({ kind: "incarnation", incarnation: effect.incarnation }, { kind: "incarnation" });
       return;
     case "start-anew":
-      turn.emit({ kind: "exit", why: effect.why });
+      turn.emit({ kind: "exit", code: "new-incarnation", why: effect.why });
       return;
     case "installed":
       enterView(turn, effect.view);
@@ -871,7 +882,7 @@ function beginShutdown(turn: StepContext): void {
   if (turn.state.stopping) return;
   turn.update({ stopping: true });
   note(turn, { kind: "stopping" });
-  turn.trace("node", "info", "stops when everything has moved away");
+  turn.trace("info", "node.shutdown-started", {}, "stops when everything has moved away");
   const view = actingView(turn.state.membership);
   if (view) turn.send([view.id.node], { kind: "request-shutdown", view: view.id });
 }
@@ -885,7 +896,7 @@ function exitIfOutdated(turn: StepContext, why: string | undefined): boolean {
   const isFollower = actingView(turn.state.membership) !== undefined && !turn.state.dc;
   turn.update({ outdated: why });
   if (isFollower) beginShutdown(turn);
-  else turn.emit({ kind: "exit", why, final: true });
+  else turn.emit({ kind: "exit", code: "outdated", why, final: true });
   return !isFollower;
 }
 
@@ -897,7 +908,7 @@ function prepareShutdown(turn: StepContext, node: NodeName): void {
   }
   const set = { shutdown: String(Math.floor(turn.now.wall / 1000)) };
   changeStatus(turn, [{ kind: "attributes", node, set, remove: [] }], { kind: "nothing" });
-  abortTransition(turn, `${node} wishes to stop`);
+  abortTransition(turn, cause("shutdown", [node], `${node} wishes to stop`));
 }
 
 /** Its leave is told when nothing runs here any more. */
@@ -912,8 +923,12 @@ function completeShutdown(turn: StepContext): void {
   leaveView(turn);
   membership(turn, { kind: "leave" });
   writeJournal(turn);
-  turn.trace("node", "info", "has taken leave");
+  turn.trace("info", "node.left", {}, "has taken leave");
   disarm(turn);
   const { outdated } = turn.state;
-  turn.emit(outdated ? { kind: "exit", why: outdated, final: true } : { kind: "exit", why: "stopped as asked" });
+  turn.emit(
+    outdated
+      ? { kind: "exit", code: "outdated", why: outdated, final: true }
+      : { kind: "exit", code: "shutdown", why: "stopped as asked" },
+  );
 }

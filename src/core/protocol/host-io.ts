@@ -20,7 +20,7 @@ import type { Heartbeat } from "../membership/heartbeat.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
-import type { TraceEvent } from "../model/trace.js";
+import { type TraceEvent } from "../model/trace.js";
 import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js";
 import type { WitnessAnswer, WitnessQuestion } from "../witness/question.js";
 import type { Request, Response } from "./client-api.js";
@@ -116,6 +116,7 @@ export type NodeEffect =
   /** The daemon ends itself: asked to, or because it must not go on. */
   | {
       readonly kind: "exit";
+      readonly code: "shutdown" | "fenced" | "outdated" | "new-incarnation" | "membership-lease-lost";
       readonly why: string;
       /** It is not to be started again before somebody has looked. */
       readonly final?: true;

@@ -11,14 +11,16 @@
  * Rules: votequorum(5), `last_man_standing`, `auto_tie_breaker_node` ("if the first node is present then it will be used,
  * if that node is not in either half then the second").
  */
+
 import type { MembershipConfig, QuorumStanding } from "../cib/membership-config.js";
 import { type NodeName, sortedNames } from "../model/names.js";
+import { type Cause, cause, joinCauses } from "../model/trace.js";
 import { tieBreakerOf, votersOf } from "./quorum.js";
 
 export interface Adaptation {
   readonly layout: MembershipConfig;
   /** For the history. */
-  readonly why: string;
+  readonly why: Cause;
 }
 
 export function adaptMembership(
@@ -30,7 +32,7 @@ export function adaptMembership(
   const tieBreaker = wantedTieBreaker(layout, members);
   const next = withStanding(layout, voters, tieBreaker);
   const reasons = [...votersReason(layout, voters), ...tieBreakerReason(layout, next)];
-  return reasons.length > 0 ? { layout: next, why: reasons.join("; ") } : undefined;
+  return reasons.length > 0 ? { layout: next, why: joinCauses(reasons) } : undefined;
 }
 
 function wantedVoters(layout: MembershipConfig, members: readonly NodeName[], stood: boolean): readonly NodeName[] {
@@ -39,14 +41,14 @@ function wantedVoters(layout: MembershipConfig, members: readonly NodeName[], st
   return sortedNames(new Set(shrinks ? present : [...votersOf(layout), ...present]));
 }
 
-function votersReason(layout: MembershipConfig, after: readonly NodeName[]): readonly string[] {
+function votersReason(layout: MembershipConfig, after: readonly NodeName[]): readonly Cause[] {
   const before = votersOf(layout);
   const gone = before.filter((node) => !after.includes(node));
   const come = after.filter((node) => !before.includes(node));
   const rule = layout.quorum.lastManStanding ? "last_man_standing: " : "";
   return [
-    ...(gone.length > 0 ? [`${rule}${gone.join(" ")} no longer ${count(gone)}`] : []),
-    ...(come.length > 0 ? [`${rule}${come.join(" ")} ${count(come)} now`] : []),
+    ...(gone.length > 0 ? [cause("voters-removed", [gone], `${rule}${gone.join(" ")} no longer ${count(gone)}`)] : []),
+    ...(come.length > 0 ? [cause("voters-added", [come], `${rule}${come.join(" ")} ${count(come)} now`)] : []),
   ];
 }
 
@@ -61,10 +63,12 @@ function wantedTieBreaker(layout: MembershipConfig, members: readonly NodeName[]
   return rule.nodes.find((node) => members.includes(node)) ?? tieBreakerOf(layout);
 }
 
-function tieBreakerReason(before: MembershipConfig, after: MembershipConfig): readonly string[] {
+function tieBreakerReason(before: MembershipConfig, after: MembershipConfig): readonly Cause[] {
   if (after.quorum.autoTieBreaker?.kind !== "nodes") return [];
   const now = tieBreakerOf(after);
-  return now !== undefined && now !== tieBreakerOf(before) ? [`auto_tie_breaker: ${now} decides now`] : [];
+  return now !== undefined && now !== tieBreakerOf(before)
+    ? [cause("tie-breaker", [now], `auto_tie_breaker: ${now} decides now`)]
+    : [];
 }
 
 /** Without what is as it would be anyway. */

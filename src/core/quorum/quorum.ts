@@ -9,8 +9,10 @@
  * So nothing that decides a tie or lowers what is expected may rest on a member's memory: it is part of the layout.
  * Rules: votequorum(5), by the names of its options; the votes of a witness as in corosync-qdevice(8).
  */
+
 import { type MembershipConfig, nodesById, type TieBreaker } from "../cib/membership-config.js";
 import { type NodeName, sortedKeys, sortedNames } from "../model/names.js";
+import { type Cause, cause, causeCode } from "../model/trace.js";
 
 export interface QuorumFacts {
   readonly members: readonly NodeName[];
@@ -32,6 +34,8 @@ export interface QuorumVerdict {
   readonly need: number;
   /** As in `2 of 3 votes` or `1 of 2 votes (two_node)`. */
   readonly note: string;
+  /** The same as `note` in codes, for trace events: the count and the rules that applied, as in `1/2`, `two_node`. */
+  readonly codes: readonly string[];
 }
 
 export function judgeQuorum(facts: QuorumFacts): QuorumVerdict {
@@ -39,7 +43,8 @@ export function judgeQuorum(facts: QuorumFacts): QuorumVerdict {
   const now = judgeBy(layout, facts);
   const before = layoutBefore ? judgeBy(layoutBefore, facts) : undefined;
   if (!before || !now.quorate || before.quorate) return now;
-  return { ...before, note: `${before.note} before the present change of the layout, ${now.note} with it` };
+  const codes = [...before.codes, causeCode("joint", ...now.codes)];
+  return { ...before, codes, note: `${before.note} before the present change of the layout, ${now.note} with it` };
 }
 
 /** By one of the two. */
@@ -50,22 +55,34 @@ function judgeBy(layout: MembershipConfig, facts: QuorumFacts): QuorumVerdict {
   const votes = votesOf(members, layout) + lent;
   const expected = expectedVotes(layout) + mostWitnessVotes(layout);
   const need = quorum.twoNode ? 1 : majority(expected);
-  const count = { votes, expected, need };
+  const codes = [`${votes}/${expected}`, ...(lent > 0 ? [causeCode("witness", lent)] : [])];
+  const count = (...rules: readonly string[]) => ({ votes, expected, need, codes: [...codes, ...rules] });
   const text = `${votes} of ${expected} votes${lent > 0 ? ` (${lent} of the witness)` : ""}`;
-  if (quorum.waitForAll && !allSeen) return { quorate: false, ...count, note: `${text}, waiting for all nodes` };
-  if (quorum.twoNode) return { quorate: votes >= need, ...count, note: `${text} (two_node)` };
-  if (votes >= need) return { quorate: true, ...count, note: text + votersNote(layout) };
+  if (quorum.waitForAll && !allSeen)
+    return { quorate: false, ...count("wait_for_all"), note: `${text}, waiting for all nodes` };
+  if (quorum.twoNode) return { quorate: votes >= need, ...count("two_node"), note: `${text} (two_node)` };
+  if (votes >= need) {
+    const voters = votersNote(layout);
+    return voters
+      ? { quorate: true, ...count(voters.code), note: text + voters.text }
+      : { quorate: true, ...count(), note: text };
+  }
   const decider = tieBreakerOf(layout);
-  if (decider === undefined || 2 * votes !== expected) return { quorate: false, ...count, note: text };
-  if (members.includes(decider)) return { quorate: true, ...count, note: `${text} (auto_tie_breaker)` };
-  return { quorate: false, ...count, note: `${text}, ${decider} would break the tie` };
+  if (decider === undefined || 2 * votes !== expected) return { quorate: false, ...count(), note: text };
+  if (members.includes(decider))
+    return { quorate: true, ...count("auto_tie_breaker"), note: `${text} (auto_tie_breaker)` };
+  return {
+    quorate: false,
+    ...count(causeCode("tie-breaker-absent", decider)),
+    note: `${text}, ${decider} would break the tie`,
+  };
 }
 
-function votersNote({ nodes, quorum, standing }: MembershipConfig): string {
-  if (!standing?.voters) return "";
-  if (quorum.lastManStanding) return " (last_man_standing)";
+function votersNote({ nodes, quorum, standing }: MembershipConfig): Cause | undefined {
+  if (!standing?.voters) return undefined;
+  if (quorum.lastManStanding) return cause("last_man_standing", [], " (last_man_standing)");
   const missing = sortedKeys(nodes).filter((node) => !standing.voters?.includes(node));
-  return ` (not counted before it joins: ${missing.join(" ")})`;
+  return cause("not-joined", [missing], ` (not counted before it joins: ${missing.join(" ")})`);
 }
 
 /** What the quorum is counted from, without a witness; never less than there are votes that count. */

@@ -1,9 +1,11 @@
 /** The output of the scheduler: a graph of actions for the DC to execute, and the lines that summarize it. */
+
 import type { AgentName, Values } from "../cib/configuration.js";
 import type { FencingAction } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
+import { type Cause } from "../model/trace.js";
 import type { Reason } from "./reason.js";
 
 export interface TransitionGraph {
@@ -115,4 +117,15 @@ export function describeAction(action: Action): string {
     case "fence":
       return `fence ${action.node} (${action.action})`;
   }
+}
+
+/** A summary line with the codes of its reasons. The codes are for trace events, and are not stored. */
+export interface ExplainedLine extends SummaryLine {
+  readonly causes: readonly Cause[];
+}
+
+/** The change for trace events: `start:db@lb1`, `move:db@lb1>lb2`, `fence:lb1`. */
+export function changeCode({ change, subject, from, to }: SummaryLine): string {
+  const route = [...new Set([from, to])].filter(Boolean).join(">");
+  return `${change}:${subject}${route && `@${route}`}`;
 }

@@ -3,13 +3,13 @@ import { errorSummary } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import { instanceLabel } from "./diff/numbers.js";
 import { summarize } from "./explain/summary.js";
-import type { SummaryLine, TransitionGraph } from "./graph.js";
+import type { ExplainedLine, TransitionGraph } from "./graph.js";
 import { runScheduler, type SchedulerRun } from "./pipeline.js";
 import { type TableFacts, tableInput } from "./table-input.js";
 
 export interface Schedule {
   readonly graph: TransitionGraph;
-  readonly summary: readonly SummaryLine[];
+  readonly summary: readonly ExplainedLine[];
   readonly warnings: readonly string[];
   /** Describes a bug in the scheduler that this run has contained. The graph is still safe to execute. */
   readonly error: string | undefined;
@@ -48,7 +48,7 @@ export function verificationError({ violations: [first, ...others] }: SchedulerR
 }
 
 /** Leaves out the changes that were withheld because verification failed. */
-function executedSummary(run: SchedulerRun): readonly SummaryLine[] {
+function executedSummary(run: SchedulerRun): readonly ExplainedLine[] {
   if (run.violations.length === 0) return summarize(run);
   const subjects = new Set<string>();
   for (const action of run.graph.actions) {

@@ -23,12 +23,14 @@
  * votes only to a view whose lease was running when it asked: its question came over a connection to this process, so
  * that lease has not run out in the books of the former one, and nobody else was given the votes.
  */
+
 import { compareVersions, formatVersion, type RevisionVersion } from "../cib/revision.js";
 import { memberNames, type View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { Step } from "../model/step.js";
+import { type Cause, cause, type TraceEvent } from "../model/trace.js";
 import { formatViewId, sameViewId } from "../model/view-id.js";
 import { isBetter, isEligible, type Yardstick } from "./partition-choice.js";
 import { held, type WitnessAnswer, type WitnessQuestion } from "./question.js";
@@ -72,7 +74,7 @@ export type ArbiterEffect =
   /** To be on disk before anything that comes after it is carried out. */
   | { readonly kind: "remember"; readonly oldest: OldestRevisions }
   | { readonly kind: "answer"; readonly cluster: string; readonly node: NodeName; readonly answer: WitnessAnswer }
-  | { readonly kind: "trace"; readonly cluster: string; readonly text: string };
+  | { readonly kind: "trace"; readonly cluster: string; readonly event: TraceEvent };
 
 /** Part of a token within which a node that runs has asked anew. */
 const SILENCE = 0.6;
@@ -125,7 +127,7 @@ function take(state: ArbiterState, docket: Docket, asked: Asked, now: Millis): S
   const { cluster, node, question } = asked;
   const improper = whyImproper(state, docket, asked);
   const present = improper === undefined ? enter(docket, node, question, now) : docket;
-  const { docket: after, verdict } = judge(state, present, question, improper, now);
+  const { docket: after, verdict, denial } = judge(state, present, question, improper, now);
   const answer = { leaseMs: 0, retryMs: 0, why: "", ...verdict, number: question.number };
   const news = describeNews(docket, after, cluster);
   const oldest = answer.verdict === "granted" ? remembered(state, asked) : state.oldest;
@@ -134,6 +136,7 @@ function take(state: ArbiterState, docket: Docket, asked: Asked, now: Millis): S
     effects: [
       ...(oldest === state.oldest ? [] : [{ kind: "remember", oldest } as const]),
       ...news,
+      ...(denial ? [traceDenial(asked, denial)] : []),
       { kind: "answer", cluster, node, answer },
     ],
   };
@@ -147,25 +150,37 @@ function remembered({ oldest }: ArbiterState, { cluster, question }: Asked): Old
 }
 
 /** A question that no node of ours would ask; nothing of it is kept. */
-function whyImproper(state: ArbiterState, docket: Docket, { cluster, node, question }: Asked): string | undefined {
+function whyImproper(state: ArbiterState, docket: Docket, { cluster, node, question }: Asked): Cause | undefined {
   const { nodeIds, view, leaseMs, tokenMs } = question;
-  if (!Object.hasOwn(nodeIds, node)) return `${node} is not in its own list of nodes`;
-  if (!docket.nodes[node] && Object.keys(docket.nodes).length >= MOST_NODES) return "too many nodes";
-  if (!(leaseMs > 0 && tokenMs > 0)) return "a lease and a token are longer than nothing";
+  if (!Object.hasOwn(nodeIds, node)) return cause("not-listed", [node], `${node} is not in its own list of nodes`);
+  if (!docket.nodes[node] && Object.keys(docket.nodes).length >= MOST_NODES)
+    return cause("too-many-nodes", [], "too many nodes");
+  if (!(leaseMs > 0 && tokenMs > 0))
+    return cause("invalid-timeouts", [], "a lease and a token are longer than nothing");
   if (leaseMs > state.longestLeaseMs) {
-    return `a lease of ${leaseMs} ms is longer than longest_lease of the witness, ${state.longestLeaseMs} ms`;
+    return cause(
+      "lease-too-long",
+      [leaseMs],
+      `a lease of ${leaseMs} ms is longer than longest_lease of the witness, ${state.longestLeaseMs} ms`,
+    );
   }
   const oldest = state.oldest[cluster];
   if (oldest && compareVersions(question.revision, oldest) < 0) {
-    return `${node} lacks revision ${formatVersion(oldest)}, which others have confirmed`;
+    return cause(
+      "stale-revision",
+      [node, formatVersion(oldest)],
+      `${node} lacks revision ${formatVersion(oldest)}, which others have confirmed`,
+    );
   }
   if (!view) return undefined;
   const members = memberNames(view);
-  if (view.id.node !== node || !members.includes(node)) return `${node} is not the DC of view ${formatViewId(view.id)}`;
-  if (members.some((member) => !Object.hasOwn(nodeIds, member))) return "a member is not in the list of nodes";
+  if (view.id.node !== node || !members.includes(node))
+    return cause("not-dc", [node], `${node} is not the DC of view ${formatViewId(view.id)}`);
+  if (members.some((member) => !Object.hasOwn(nodeIds, member)))
+    return cause("unknown-member", [], "a member is not in the list of nodes");
   const known = [...docket.leases, ...candidates(docket)].find((other) => sameViewId(other.view.id, view.id));
   const same = !known || memberNames(known.view).join() === members.join();
-  return same ? undefined : `view ${formatViewId(view.id)} has two lists of members`;
+  return same ? undefined : cause("conflicting-members", [], `view ${formatViewId(view.id)} has two lists of members`);
 }
 
 function enter(docket: Docket, node: NodeName, { view, tokenMs }: WitnessQuestion, now: Millis): Docket {
@@ -176,6 +191,7 @@ function enter(docket: Docket, node: NodeName, { view, tokenMs }: WitnessQuestio
 }
 
 interface Judgement {
+  readonly denial?: Cause;
   readonly docket: Docket;
   readonly verdict: Partial<WitnessAnswer> & Pick<WitnessAnswer, "verdict">;
 }
@@ -184,37 +200,56 @@ function judge(
   state: ArbiterState,
   docket: Docket,
   question: WitnessQuestion,
-  improper: string | undefined,
+  improper: Cause | undefined,
   now: Millis,
 ): Judgement {
-  const refuse = (why: string): Judgement => ({ docket, verdict: { verdict: "refused", why } });
-  const later = (why: string, retryMs: Millis): Judgement => {
-    return { docket, verdict: { verdict: retryMs <= COURTESY * question.tokenMs ? "wait" : "refused", why, retryMs } };
+  const refuse = (denial: Cause): Judgement => ({ docket, denial, verdict: { verdict: "refused", why: denial.text } });
+  const later = (denial: Cause, retryMs: Millis): Judgement => {
+    const verdict = retryMs <= COURTESY * question.tokenMs ? "wait" : "refused";
+    return { docket, denial, verdict: { verdict, why: denial.text, retryMs } };
   };
   if (improper !== undefined) return refuse(improper);
   const { view } = question;
   if (!view) return { docket, verdict: { verdict: "noted" } };
 
   const yardstick = yardstickFor(docket, question, now);
-  if (!isEligible(memberNames(view), yardstick)) return refuse("less than half of the nodes are here");
+  if (!isEligible(memberNames(view), yardstick))
+    return refuse(cause("minority", [], "less than half of the nodes are here"));
   const newer = others(docket, view, now).find((other) => yields(view, other));
-  if (newer) return refuse(`${commonMember(view, newer)} has gone on to view ${formatViewId(newer.id)}`);
+  if (newer)
+    return refuse(
+      cause(
+        "newer-view",
+        [formatViewId(newer.id)],
+        `${commonMember(view, newer)} has gone on to view ${formatViewId(newer.id)}`,
+      ),
+    );
   const better = rivals(docket, view, now).find((rival) => beats(docket, rival, view, yardstick));
-  if (better) return refuse(`view ${formatViewId(better.id)} (${memberNames(better).join(" ")}) is preferred`);
+  if (better)
+    return refuse(
+      cause(
+        "other-preferred",
+        [formatViewId(better.id), memberNames(better)],
+        `view ${formatViewId(better.id)} (${memberNames(better).join(" ")}) is preferred`,
+      ),
+    );
 
   const lease = docket.leases.find((known) => sameViewId(known.view.id, view.id));
   if (lease && lease === docket.leases.at(-1)) return grant(docket, question, view, now);
   const obstacle = docket.leases.filter((known) => !yields(known.view, view));
-  if (obstacle.length > 0) return later(describeObstacle(obstacle), Math.max(...obstacle.map((l) => l.until)) - now);
+  if (obstacle[0]) return later(describeObstacle(obstacle[0]), Math.max(...obstacle.map((l) => l.until)) - now);
   const unknownUntil = state.startedAt + held(state.longestLeaseMs);
   if (now < unknownUntil && !question.holds) {
-    return later("the witness has just started: somebody may have a lease from before", unknownUntil - now);
+    return later(
+      cause("just-started", [], "the witness has just started: somebody may have a lease from before"),
+      unknownUntil - now,
+    );
   }
   const patience = courtesyUntil(docket, view, question, now);
   if (patience > now && possibleRival(docket, view, yardstick, now)) {
-    return later("another part may be preferred: waits for it to ask", patience - now);
+    return later(cause("awaiting-rival", [], "another part may be preferred: waits for it to ask"), patience - now);
   }
-  if (docket.leases.length >= MOST_LEASES) return refuse("too many views in a short time");
+  if (docket.leases.length >= MOST_LEASES) return refuse(cause("too-many-views", [], "too many views in a short time"));
   return grant(docket, question, view, now);
 }
 
@@ -224,9 +259,18 @@ function grant(docket: Docket, { leaseMs }: WitnessQuestion, view: View, now: Mi
   return { docket: { ...docket, leases }, verdict: { verdict: "granted", leaseMs } };
 }
 
-function describeObstacle(obstacles: readonly Lease[]): string {
-  const [first] = obstacles;
-  return first ? `view ${formatViewId(first.view.id)} (${memberNames(first.view).join(" ")}) has the votes` : "";
+function describeObstacle({ view }: Lease): Cause {
+  const [id, members] = [formatViewId(view.id), memberNames(view)];
+  return cause("lease-held", [id, members], `view ${id} (${members.join(" ")}) has the votes`);
+}
+
+function traceDenial({ cluster, node }: Asked, denial: Cause): ArbiterEffect {
+  const text = `no votes for ${node}: ${denial.text}`;
+  return {
+    kind: "trace",
+    cluster,
+    event: { name: "witness.denied", level: "debug", fields: { node, cause: denial }, text },
+  };
 }
 
 // --- who else there is ---------------------------------------------------------------------------------------------
@@ -300,5 +344,6 @@ function describeNews(before: Docket, after: Docket, cluster: string): readonly 
   const [was, is] = [before.leases.at(-1), after.leases.at(-1)];
   if (!is || sameViewId(was?.view.id, is.view.id)) return [];
   const text = `the votes go to view ${formatViewId(is.view.id)}: ${memberNames(is.view).join(" ")}`;
-  return [{ kind: "trace", cluster, text }];
+  const fields = { view: formatViewId(is.view.id), members: memberNames(is.view) };
+  return [{ kind: "trace", cluster, event: { name: "witness.granted", level: "info", fields, text } }];
 }

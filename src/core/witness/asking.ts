@@ -8,6 +8,7 @@
  * Questions go out several times a token, because the arbiter judges by them whom it sees; one at a time, but a new view
  * asks at once. Without an answer the lease of three tokens runs out, and with it the votes.
  */
+
 import type { WitnessOptions } from "../cib/membership-config.js";
 import { compareVersions, type RevisionVersion } from "../cib/revision.js";
 import type { View } from "../membership/view.js";
@@ -15,7 +16,7 @@ import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import type { Step } from "../model/step.js";
-import type { TraceEvent } from "../model/trace.js";
+import { storedText, type TraceEvent, type TraceFields, type TraceLevel, type TraceName } from "../model/trace.js";
 import { sameViewId, type ViewId } from "../model/view-id.js";
 import type { WitnessAnswer, WitnessQuestion } from "./question.js";
 
@@ -190,7 +191,7 @@ function takeAnswer(state: AskingState, answer: WitnessAnswer, { tokenMs }: Aski
   const { open, ...rest } = state;
   const soon = answer.retryMs > 0 ? now + Math.max(answer.retryMs, SHORTEST_PAUSE_MS) : Number.POSITIVE_INFINITY;
   const nextAt = Math.max(now, Math.min(soon, (open?.at ?? now) + tokenMs / QUESTIONS));
-  const effects = state.trouble ? [trace("info", "the witness answers again")] : [];
+  const effects = state.trouble ? [trace("info", "quorum.witness-reachable", {}, "the witness answers again")] : [];
   const next: AskingState = { ...rest, nextAt, trouble: "" };
   if (!open?.view || !sameTopic(open, state.wanted) || answer.verdict === "noted") {
     return { state: next, effects };
@@ -214,14 +215,23 @@ function leaseFrom(open: OpenQuestion, view: ViewId, answer: WitnessAnswer): Pic
 function traceVerdict(state: AskingState, { verdict, why }: WitnessAnswer): readonly AskingEffect[] {
   const known = state.heard?.verdict === verdict && state.heard.why === why;
   if (known || verdict === "granted" || verdict === "noted") return [];
-  return [trace(verdict === "wait" ? "debug" : "info", `no votes of the witness: ${why}`)];
+  return [
+    trace(
+      verdict === "wait" ? "debug" : "info",
+      "quorum.witness-denied",
+      { cause: storedText(why) },
+      `no votes of the witness: ${why}`,
+    ),
+  ];
 }
 
 function takeFailure(state: AskingState, why: string, { tokenMs }: AskingFacts, now: Millis): Result {
   const { open, ...rest } = state;
   const nextAt = Math.max(now + SHORTEST_PAUSE_MS, (open?.at ?? now) + tokenMs / QUESTIONS);
   const heard = open?.view && sameTopic(open, state.wanted) ? ({ heard: { verdict: "failed", why } } as const) : {};
-  const effects = state.trouble ? [] : [trace("warn", `the witness cannot be asked: ${why}`)];
+  const effects = state.trouble
+    ? []
+    : [trace("warn", "quorum.witness-unreachable", { error: why }, `the witness cannot be asked: ${why}`)];
   return { state: { ...rest, nextAt, trouble: why, ...heard }, effects };
 }
 
@@ -250,6 +260,6 @@ function ask(state: AskingState, witness: WitnessOptions, facts: AskingFacts, no
   return { state: { ...state, number, open }, effects: [{ kind: "ask", witness, question }] };
 }
 
-function trace(level: TraceEvent["level"], text: string): AskingEffect {
-  return { kind: "trace", event: { machine: "quorum", level, text } };
+function trace(level: TraceLevel, name: TraceName, fields: TraceFields, text: string): AskingEffect {
+  return { kind: "trace", event: { name, level, fields, text } };
 }

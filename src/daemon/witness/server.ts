@@ -144,7 +144,10 @@ export class WitnessServer {
   private execute(effect: ArbiterEffect): void {
     switch (effect.kind) {
       case "trace":
-        this.logger.info({ cluster: effect.cluster }, `${effect.cluster}: ${effect.text}`);
+        this.logger[effect.event.level](
+          { cluster: effect.cluster, event: effect.event.name },
+          `${effect.cluster}: ${effect.event.text}`,
+        );
         return;
       case "remember":
         this.oldest.remember(effect.oldest);

@@ -37,7 +37,7 @@ function race(seed: number, trouble: string, boot = "10s"): Race {
   ].join("\n");
   const lines = playScenario(text, productionCore, readConfiguration).text.split("\n");
   const words = (pattern: RegExp) => lines.flatMap((line) => pattern.exec(line)?.[1] ?? []);
-  return { services, shot: words(/^\| \S+\s+(\S+)\s+world\s+power cut by/), holders: words(/^\| db\d+: (.*)/) };
+  return { services, shot: words(/^\| \S+\s+(\S+)\s+world\.power-cut/), holders: words(/^\| db\d+: (.*)/) };
 }
 
 const seeds = Array.from({ length: RACES }, (_, index) => index + 1);

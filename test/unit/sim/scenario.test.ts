@@ -30,7 +30,9 @@ const play = (text: string) =>
   playScenario(
     text,
     puppets((_, input) =>
-      input === undefined ? [{ kind: "trace", event: { machine: "node", level: "info", text: "is here" } }] : [],
+      input === undefined
+        ? [{ kind: "trace", event: { name: "node.started", fields: {}, level: "info", text: "is here" } }]
+        : [],
     ),
     () => EMPTY,
   );

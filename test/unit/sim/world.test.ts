@@ -72,7 +72,7 @@ describe("sessions", () => {
   it("deliver all that a daemon said before it ended by itself, and a beginning of what a killed one said", () => {
     const world = puppetWorld((puppet, input) => {
       const effects = sendsAll(puppet, input);
-      return effects.length > 0 ? [...effects, { kind: "exit", why: "told to" }] : [];
+      return effects.length > 0 ? [...effects, { kind: "exit", code: "shutdown", why: "told to" }] : [];
     });
     told(world, "a");
     world.runFor(1000);
@@ -482,7 +482,7 @@ describe("daemons", () => {
     const world = puppetWorld((puppet, input) => {
       const { self, incarnation } = puppet.settings;
       if (input === undefined && self === "a" && started.push(incarnation) === 1) puppet.deadline = 0;
-      return input?.kind === "time" ? [{ kind: "exit", why: "its disk is gone" }] : [];
+      return input?.kind === "time" ? [{ kind: "exit", code: "shutdown", why: "its disk is gone" }] : [];
     });
     world.runFor(500);
     assert.equal(world.machine("a").daemon, undefined);
@@ -493,7 +493,9 @@ describe("daemons", () => {
   });
 
   it("that were asked to stop stay down", () => {
-    const world = puppetWorld((_, input) => (input?.kind === "shutdown" ? [{ kind: "exit", why: "done" }] : []));
+    const world = puppetWorld((_, input) =>
+      input?.kind === "shutdown" ? [{ kind: "exit", code: "shutdown", why: "done" }] : [],
+    );
     told(world, "a");
     world.runFor(10_000);
     assert.equal(world.machine("a").daemon, undefined);

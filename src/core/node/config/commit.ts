@@ -17,6 +17,7 @@ import { isError, validateChange } from "../../cib/validation.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
+import { cause, traceCause } from "../../model/trace.js";
 import type { Client } from "../../protocol/client-api.js";
 import { judgeQuorum } from "../../quorum/quorum.js";
 import { answer } from "../context/reply.js";
@@ -153,7 +154,14 @@ export function rollBackRevision(turn: StepContext, to: Client | undefined, fail
     parent: failed.version,
     author: "quorated",
     time: turn.now.wall,
-    comment: `takes back ${formatVersion(failed.version)}: not every member could write it`,
+    comment: traceCause(
+      turn,
+      cause(
+        "rollback",
+        [formatVersion(failed.version)],
+        `takes back ${formatVersion(failed.version)}: not every member could write it`,
+      ),
+    ),
   };
   turn.updateDc({ lastProposed: number });
   const members = memberNames(turn.dc.view);
@@ -197,7 +205,7 @@ export function confirmCurrent(turn: StepContext, to: Client, message: string): 
   }
   const draft = {
     author: "quorated",
-    comment: `confirms ${formatVersion(version)}`,
+    comment: traceCause(turn, cause("confirm", [formatVersion(version)], `confirms ${formatVersion(version)}`)),
     configuration,
     layout,
     layoutBefore,
@@ -229,5 +237,8 @@ export function enforce(turn: StepContext, revision: Revision): void {
   if (revision.configuration === configuration && revision.secrets === secrets) return;
   driveFencer(turn, { kind: "changed" });
   turn.updateDc({ backoff: NO_BACKOFF });
-  abortTransition(turn, `configuration ${formatVersion(revision.version)}`);
+  abortTransition(
+    turn,
+    cause("configuration", [formatVersion(revision.version)], `configuration ${formatVersion(revision.version)}`),
+  );
 }

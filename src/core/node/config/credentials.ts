@@ -4,6 +4,7 @@
  * Each change is a revision. A token's use is recorded in the same revision that adds the node, so neither concurrent
  * joins nor a change of DC can exceed its limit.
  */
+
 import { type Credentials, type JoinTokenInfo, withRotationRequested } from "../../cib/credentials.js";
 import { credentialsOf } from "../../cib/revision.js";
 import { admit } from "../../joining/admission.js";
@@ -11,6 +12,7 @@ import { MAX_TOKEN_TTL_MS, MAX_TOKEN_USES, MAX_TOKENS, NEW_TOKEN_HINT, unexpired
 import { memberNames } from "../../membership/view.js";
 import { formatDuration } from "../../model/duration.js";
 import type { Refusal } from "../../model/refusal.js";
+import { cause, traceCause } from "../../model/trace.js";
 import type { CredentialChange, QueuedRequest, Request } from "../../protocol/client-api.js";
 import { layoutInForce, newestRevision, type StepContext } from "../context/step-context.js";
 import { type Draft, propose, writeObstacle } from "./commit.js";
@@ -42,7 +44,7 @@ export function changeCredentials(
     }
   }
   const to = { node: queued.from, id: queued.id };
-  const draft = { ...draftOf(turn, queued.author, { comment, credentials }), requestId: queued.request.attempt?.id };
+  const draft = { ...draftOf(turn, queued.author, comment, credentials), requestId: queued.request.attempt?.id };
   propose(turn, draft, (revision) => ({ kind: "adopt", to, revision, message: "" }));
   return undefined;
 }
@@ -140,7 +142,7 @@ export function maintainCredentials(turn: StepContext): void {
   if (layoutRests > turn.now.mono || writeObstacle(turn)) return;
   const update = completeJoins(turn, revision.credentials) ?? advanceRotation(turn, revision.credentials);
   if (!update) return;
-  propose(turn, draftOf(turn, "quorated", update), (written) => ({
+  propose(turn, draftOf(turn, "quorated", traceCause(turn, update.cause), update.credentials), (written) => ({
     kind: "completed",
     revision: written,
     message: "",
@@ -157,10 +159,13 @@ function completeJoins(turn: StepContext, credentials: Credentials): CredentialU
     ...token,
     pending: token.pending.filter((node) => !joined.includes(node)),
   }));
-  return { comment: `join completed: ${joined.join(" ")}`, credentials: { ...credentials, tokens } };
+  return {
+    cause: cause("join-completed", [joined], `join completed: ${joined.join(" ")}`),
+    credentials: { ...credentials, tokens },
+  };
 }
 
-function draftOf(turn: StepContext, author: string, update: CredentialUpdate): Draft {
+function draftOf(turn: StepContext, author: string, comment: string, credentials: Credentials): Draft {
   const { configuration, layout, layoutBefore } = turn.dc.revision;
-  return { author, configuration, layout, layoutBefore, ...update };
+  return { author, configuration, layout, layoutBefore, comment, credentials };
 }

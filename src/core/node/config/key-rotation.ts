@@ -11,6 +11,7 @@
  * phase apart, and any later DC continues from the newest revision. Only nodes that an administrator has explicitly
  * excluded are left behind.
  */
+
 import {
   type ClusterKey,
   type ClusterKeys,
@@ -26,6 +27,7 @@ import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
 import { sameData } from "../../model/deep-equal.js";
 import { sortedKeys } from "../../model/names.js";
+import { type Cause, cause } from "../../model/trace.js";
 import type { ClusterState } from "../../protocol/client-api.js";
 import type { WitnessKeyUpdate } from "../../protocol/host-io.js";
 import type { NodeState } from "../context/state.js";
@@ -50,7 +52,7 @@ export interface KeyState {
 }
 
 export interface CredentialUpdate {
-  readonly comment: string;
+  readonly cause: Cause;
   readonly credentials: Credentials;
 }
 
@@ -90,16 +92,19 @@ export function advanceRotation(turn: StepContext, credentials: Credentials): Cr
   const { current, next, previous, retired } = keys;
   if (next) {
     if (!updateWitness(turn, credentials, "stage", next)) return undefined;
-    return phase("2 of 3: new key activated", credentials, { current: next, previous: current, retired });
+    return phase(2, "new key activated", credentials, { current: next, previous: current, retired });
   }
   if (!previous) return stage(turn, credentials);
   if (!updateWitness(turn, credentials, "commit", current)) return undefined;
   const excluded = credentials.rotationRequested ? credentials.excluded : [];
-  return phase("3 of 3: old key retired", { ...credentials, excluded }, { current, retired: [...retired, previous] });
+  return phase(3, "old key retired", { ...credentials, excluded }, { current, retired: [...retired, previous] });
 }
 
-function phase(description: string, credentials: Credentials, keys: ClusterKeys): CredentialUpdate {
-  return { comment: `key rotation, step ${description}`, credentials: { ...credentials, keys } };
+function phase(step: number, description: string, credentials: Credentials, keys: ClusterKeys): CredentialUpdate {
+  return {
+    cause: cause("key-rotation", [step], `key rotation, step ${step} of 3: ${description}`),
+    credentials: { ...credentials, keys },
+  };
 }
 
 function isOnAllDisks(turn: StepContext, { excluded }: Credentials): boolean {
@@ -121,7 +126,7 @@ function stage(turn: StepContext, credentials: Credentials): CredentialUpdate | 
   // The first key is always kept: a read-only key file, or configuration management, may still have it.
   const retired = old.filter((_, index) => index === 0 || index > old.length - MAX_RETIRED_KEYS);
   const keys = { current: ring.current, next: generated.key, retired };
-  return phase("1 of 3: new key staged", { ...credentials, rotationRequested: false }, keys);
+  return phase(1, "new key staged", { ...credentials, rotationRequested: false }, keys);
 }
 
 export function keyGenerated(turn: StepContext, key: ClusterKey): void {

@@ -22,6 +22,7 @@
  * A node that was away may know too few nodes to come in: it does not listen to one that was added meanwhile, so the two do
  * not hear each other. A DC that hears it from outside of its view tells it its newest revision.
  */
+
 import type { Configuration } from "../../cib/configuration.js";
 import { type Credentials, withRotationRequested } from "../../cib/credentials.js";
 import type { MembershipConfig } from "../../cib/membership-config.js";
@@ -34,6 +35,7 @@ import { memberNames } from "../../membership/view.js";
 import { sameData } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
+import { cause, traceCause } from "../../model/trace.js";
 import type { Client, QueuedRequest, Request } from "../../protocol/client-api.js";
 import { adaptMembership } from "../../quorum/adaptation.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../quorum/membership-edits.js";
@@ -43,7 +45,7 @@ import type { DcState } from "../context/state.js";
 import { layoutInForce, newestRevision, nodesToRemove, type StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
 import { markFenced } from "../fencer/dispatch.js";
-import { isQuorate, judge, judgeBy, quorumWord } from "../quorum/quorum-status.js";
+import { hasQuorum, isQuorate, judgeBy, quorumWord } from "../quorum/quorum-status.js";
 import { replacesWitness } from "../quorum/witness-client.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
@@ -138,7 +140,8 @@ function isMember({ dc }: StepContext, node: NodeName): boolean {
 function countAsOff(turn: StepContext, nodes: readonly NodeName[]): void {
   const doubtful = nodes.filter((node) => !isOff(turn, node));
   for (const node of doubtful) markFenced(turn, node, turn.state.table.nodes[node]?.incarnation ?? 0);
-  if (doubtful.length > 0) abortTransition(turn, `${doubtful.join(" ")} counts as off`);
+  if (doubtful.length > 0)
+    abortTransition(turn, cause("assumed-off", [doubtful], `${doubtful.join(" ")} counts as off`));
 }
 
 function leftNotes(configuration: Configuration, removed: readonly NodeName[]): readonly string[] {
@@ -186,7 +189,7 @@ export function cancelWaitForAll(turn: StepContext, client: Client): Refusal | u
   if (membership.allSeen) return { code: "already-so", message: "all nodes were seen already" };
   turn.update({ membership: { ...membership, allSeen: true } });
   changeStatus(turn, [], { kind: "answer", to: client, message: "waits for no more nodes" });
-  abortTransition(turn, "an administrator has cancelled wait_for_all");
+  abortTransition(turn, cause("wait-for-all-cancelled", [], "an administrator has cancelled wait_for_all"));
   return undefined;
 }
 
@@ -261,7 +264,7 @@ export function prepared(
     return;
   }
   enforce(turn, revision);
-  if (judge(turn).quorate) complete(turn, to, message);
+  if (hasQuorum(turn)) complete(turn, to, message);
   else turn.updateDc({ halfDone: { message, ...(to ? { to } : {}) } });
 }
 
@@ -270,7 +273,10 @@ function complete(turn: StepContext, to: Client | undefined, message: string): v
   const { author, comment, configuration, layout, layoutBefore } = turn.dc.revision;
   const by = comment.startsWith(PREPARES)
     ? { author, comment: comment.slice(PREPARES.length) }
-    : { author: "quorated", comment: "completes a change of the nodes or votes" };
+    : {
+        author: "quorated",
+        comment: traceCause(turn, cause("complete-joint", [], "completes a change of the nodes or votes")),
+      };
   const draft = { ...by, configuration: withoutRemovedNodes(configuration, layoutBefore, layout), layout };
   propose(turn, draft, (revision) => ({ kind: "completed", ...(to ? { to } : {}), message, revision }));
 }
@@ -281,7 +287,10 @@ function complete(turn: StepContext, to: Client | undefined, message: string): v
  */
 function keep(turn: StepContext, to: Client | undefined, nodes: readonly NodeName[], layout: MembershipConfig): void {
   const { configuration } = turn.dc.revision;
-  const comment = `does not remove ${nodes.join(" ")}: started again meanwhile`;
+  const comment = traceCause(
+    turn,
+    cause("removal-cancelled", [nodes], `does not remove ${nodes.join(" ")}: started again meanwhile`),
+  );
   answer(turn, to, { kind: "refused", code: "outcome-unknown", message: `the cluster ${comment}` });
   begin(turn, { author: "quorated", comment, configuration, layout, message: "", atOnce: false });
 }
@@ -326,7 +335,7 @@ export function tendLayout(turn: StepContext): void {
   if (writing || layoutRests > turn.now.mono) return;
   if (revision.layoutBefore) {
     const everywhere = memberNames(view).every((node) => hasOnDisk(turn, node, revision.version));
-    if (!everywhere || writeObstacle(turn) || !judge(turn).quorate) return;
+    if (!everywhere || writeObstacle(turn) || !hasQuorum(turn)) return;
     const back = nodesToRemove(revision).flatMap(([node]) => (isOff(turn, node) ? [] : [node]));
     const { to, message } = turn.dc.halfDone ?? { to: undefined, message: "" };
     turn.updateDc({ halfDone: undefined });
@@ -342,7 +351,12 @@ export function tendLayout(turn: StepContext): void {
   const adaptation = adaptMembership(layout, memberNames(view), turn.now.mono >= windowEnd(turn.dc, layout));
   if (!adaptation || !judgeBy(turn, adaptation.layout).quorate) return;
   const { configuration } = revision;
-  const change = { author: "quorated", comment: adaptation.why, configuration, layout: adaptation.layout };
+  const change = {
+    author: "quorated",
+    comment: traceCause(turn, adaptation.why),
+    configuration,
+    layout: adaptation.layout,
+  };
   begin(turn, { ...change, message: "", atOnce: false });
 }
 
@@ -426,12 +440,17 @@ export function toldPersisted(turn: StepContext, revision: Revision, error: stri
   takeWritten(turn, revision, error);
   if (turn.state.dc?.phase !== "ready" || memberNames(turn.dc.view).length > 1) return;
   turn.updateDc({ revision: newestRevision(turn.state) });
-  abortTransition(turn, "a newer configuration");
+  abortTransition(turn, cause("newer-configuration", [], "a newer configuration"));
 }
 
 /** This node is not in the layout: then it goes by the last one that it was in, and has no vote. */
 export function isRemoved(turn: StepContext, layout: MembershipConfig): boolean {
   if (Object.hasOwn(layout.nodes, turn.self)) return false;
-  turn.trace("node", "error", `${turn.self} was removed from this cluster: it takes no part in it any longer`);
+  turn.trace(
+    "error",
+    "node.removed",
+    {},
+    `${turn.self} was removed from this cluster: it takes no part in it any longer`,
+  );
   return true;
 }

@@ -5,6 +5,7 @@
  * are heartbeats, which change little but several times.
  * What a node sends to itself (a DC is a member of its own view) does not leave the step: it waits in `inbox`.
  */
+
 import type { MembershipConfig, MembershipNode } from "../../cib/membership-config.js";
 import type { Revision } from "../../cib/revision.js";
 import type { ClusterStatus } from "../../cib/status.js";
@@ -14,7 +15,7 @@ import type { Member } from "../../membership/view.js";
 import { invariant } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
-import type { TraceEvent } from "../../model/trace.js";
+import { type TraceFields, type TraceLevel, type TraceName } from "../../model/trace.js";
 import { sameViewId, type ViewId } from "../../model/view-id.js";
 import type { Response } from "../../protocol/client-api.js";
 import type { DiskRecord, NodeEffect } from "../../protocol/host-io.js";
@@ -135,8 +136,8 @@ export class StepContext {
     this.emit({ kind: "reply", id, response });
   }
 
-  trace(machine: TraceEvent["machine"], level: TraceEvent["level"], text: string): void {
-    this.emit({ kind: "trace", event: { machine, level, text } });
+  trace(level: TraceLevel, name: TraceName, fields: TraceFields, text: string): void {
+    this.emit({ kind: "trace", event: { name, level, fields, text } });
   }
 
   /** Whether this node acts in that view: whatever belongs to another one is dropped. */

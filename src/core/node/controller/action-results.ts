@@ -5,6 +5,7 @@ import { isFailedOperation, isProbe, leavesRecord } from "../../cib/operation-re
 import { type OperationRecord, operationKey } from "../../cib/status.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
+import { cause, storedText, type TraceFields } from "../../model/trace.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import type { StepContext } from "../context/step-context.js";
 import { journalResult } from "../journal/dc-events.js";
@@ -40,7 +41,9 @@ export function takeResult(turn: StepContext, node: NodeName, record: OperationR
   const news = failed || record.rc !== record.expectedRc;
   const text = `${record.operation} ${record.resource} on ${node}: ${describeResult(record)}`;
   const level = failed ? "warn" : news ? "info" : "debug";
-  turn.trace("operation", level, text);
+  turn.trace(level, "operation.result", resultFields(node, record), text);
+  const outcome = record.outcome === "complete" ? `rc=${record.rc}` : record.outcome;
+  const result = cause(record.operation, [`${record.resource}@${node}`, outcome], text);
   const { [callKey(node, record.callId, record)]: action, ...calls } = turn.dc.calls;
   journalResult(turn, node, record, action !== undefined, news);
   if (action === undefined) {
@@ -48,14 +51,14 @@ export function takeResult(turn: StepContext, node: NodeName, record: OperationR
     if (record.operation === "stop")
       lookAgainAt(turn, arrivedDuringStop(turn.state.table.nodes, node, record.resource));
     lookAgainAt(turn, arrivesNow(turn.state.table.nodes, record));
-    const goesOn = endLeftBehind(turn, callKey(node, record.callId, record), text);
-    if (news || !goesOn) abortTransition(turn, text);
+    const goesOn = endLeftBehind(turn, callKey(node, record.callId, record), result);
+    if (news || !goesOn) abortTransition(turn, result);
     return;
   }
   turn.updateDc({ calls });
   if (failed) countFailure(turn, node, record);
   endAction(turn, action, !failed || isProbe(record));
-  if (news) abortTransition(turn, text);
+  if (news) abortTransition(turn, result);
 }
 
 /** How long one of its failures counts; 0: until it is cleaned up. */
@@ -67,11 +70,20 @@ function failureTimeoutOf(turn: StepContext, id: ResourceId): Millis {
 /** A copy that could not be told something is no reason to stop: what it was told about goes on. */
 function takeNotified(turn: StepContext, node: NodeName, record: OperationRecord): void {
   const failed = isFailedOperation(record);
-  turn.trace("operation", failed ? "warn" : "debug", `notify ${record.resource} on ${node}: ${describeResult(record)}`);
+  turn.trace(
+    failed ? "warn" : "debug",
+    "operation.result",
+    resultFields(node, record),
+    `notify ${record.resource} on ${node}: ${describeResult(record)}`,
+  );
   const { [callKey(node, record.callId, record)]: action, ...calls } = turn.dc.calls;
   if (failed) journalResult(turn, node, record, action !== undefined, true);
   if (action === undefined) {
-    endLeftBehind(turn, callKey(node, record.callId, record), `notify ${record.resource} on ${node}`);
+    endLeftBehind(
+      turn,
+      callKey(node, record.callId, record),
+      cause("notify", [`${record.resource}@${node}`], `notify ${record.resource} on ${node}`),
+    );
     return;
   }
   turn.updateDc({ calls });
@@ -88,4 +100,9 @@ export function takeEarlyResults(turn: StepContext): void {
 function describeResult(record: OperationRecord): string {
   const reason = record.exitReason && ` (${record.exitReason})`;
   return record.outcome === "complete" ? `exit code ${record.rc}${reason}` : `${record.outcome}${reason}`;
+}
+
+function resultFields(node: NodeName, { operation, resource, outcome, rc, exitReason }: OperationRecord): TraceFields {
+  const result = outcome === "complete" ? { rc } : { outcome };
+  return { action: `${operation}:${resource}@${node}`, ...result, cause: storedText(exitReason) };
 }

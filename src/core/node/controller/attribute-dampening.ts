@@ -7,10 +7,12 @@
  * The first change of an attribute, on whichever node, decides for how long; each node's last word counts; what was taken back never was.
  * Only the DC holds them, and they are lost with the view: agents say the same again at their next monitor. Source: attrd_updater(8), --delay.
  */
+
 import type { Values } from "../../cib/configuration.js";
 import { attributeError } from "../../cib/limits.js";
 import { isValidDuration, MAX_DURATION_DAYS } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
+import { cause } from "../../model/trace.js";
 import type { DcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { changeStatus } from "../replication/broadcast.js";
@@ -80,7 +82,8 @@ export function dampeningTime(turn: StepContext): void {
     return own.length === 0 ? [] : [{ kind: "attributes" as const, node, set, remove }];
   });
   changeStatus(turn, changes, { kind: "nothing" });
-  if (changes.length > 0) reconsider(turn, `attributes of ${changes.map(({ node }) => node).join(" ")}`);
+  const nodes = changes.map(({ node }) => node);
+  if (nodes.length > 0) reconsider(turn, cause("attributes", [nodes], `attributes of ${nodes.join(" ")}`));
 }
 
 function words({ set, remove }: AttributeChange): readonly (readonly [string, Value])[] {

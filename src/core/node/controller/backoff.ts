@@ -5,11 +5,13 @@
  * fencing and all actions that do not depend on it proceed at once. A new view, a configuration change or a cleanup
  * resets the backoff.
  */
+
 import { isProbe } from "../../cib/operation-result.js";
 import type { OperationRecord } from "../../cib/status.js";
 import { formatDuration, type Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
+import { cause } from "../../model/trace.js";
 import { type Action, describeAction } from "../../scheduler/graph.js";
 import type { Transition } from "../../transition/transition.js";
 import type { DcState } from "../context/state.js";
@@ -55,7 +57,12 @@ export function countFailure(turn: StepContext, node: NodeName, record: Operatio
   operations[key] = { failures, retryAt: mono + delay };
   turn.updateDc({ backoff: { ...turn.dc.backoff, operations } });
   if (delay > 0)
-    turn.trace("transition", "warn", `${key} has failed ${failures} times: backing off for ${formatDuration(delay)}`);
+    turn.trace(
+      "warn",
+      "transition.backoff",
+      { operation: key, failures, delay: formatDuration(delay) },
+      `${key} has failed ${failures} times: backing off for ${formatDuration(delay)}`,
+    );
 }
 
 export function isDelayed({ dc, now }: StepContext, action: Action): boolean {
@@ -74,7 +81,7 @@ export function endIfOnlyDelayed(turn: StepContext, { graph, progress, aborted }
   const actions = graph.actions.map(describeAction).join();
   if (turn.dc.endedMeanwhile === undefined && (!progressed || actions === turn.dc.backoff.lastEnded)) return false;
   turn.updateDc({ backoff: { ...turn.dc.backoff, lastEnded: actions } });
-  abortTransition(turn, "only retries of failed operations remain");
+  abortTransition(turn, cause("only-retries-left", [], "only retries of failed operations remain"));
   return true;
 }
 

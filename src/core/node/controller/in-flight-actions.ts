@@ -7,7 +7,9 @@
  * wants the same, it waits for what runs instead of ordering it again.
  * Never: a migration is left behind, whose two ends belong together; nor what has not been ordered yet, because a member has not got its intent.
  */
+
 import type { Millis } from "../../model/duration.js";
+import { type Cause, traceCause } from "../../model/trace.js";
 import type { Action, ResourceAction } from "../../scheduler/graph.js";
 import { runningActions, type Transition } from "../../transition/transition.js";
 import type { DcState } from "../context/state.js";
@@ -75,10 +77,10 @@ function isSame(a: ResourceAction, b: ResourceAction): boolean {
 }
 
 /** True: the transition under way goes on, and all is looked at anew when it is over. */
-export function endLeftBehind(turn: StepContext, call: string, what: string): boolean {
+export function endLeftBehind(turn: StepContext, call: string, result: Cause): boolean {
   const { leftBehind, walk } = turn.dc;
   if (!Object.hasOwn(leftBehind, call)) return false;
-  turn.updateDc({ leftBehind: without(leftBehind, call), endedMeanwhile: walk && what });
+  turn.updateDc({ leftBehind: without(leftBehind, call), endedMeanwhile: walk && traceCause(turn, result) });
   return walk !== undefined;
 }
 

@@ -3,6 +3,7 @@
 import { lookAgain, type UnconfirmedMigration } from "../../cib/migrations.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { sortedNames } from "../../model/names.js";
+import { cause } from "../../model/trace.js";
 import type { StepContext } from "../context/step-context.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { abortTransition } from "./abort.js";
@@ -17,6 +18,10 @@ export function reprobeMigrationTargets(
   arrivals: readonly UnconfirmedMigration[],
 ): readonly StatusChange[] {
   const nodes = sortedNames(new Set(arrivals.map(({ node }) => node)));
-  if (nodes.length > 0) abortTransition(turn, `${nodes.join(" and ")} may have got what was migrating`);
+  if (nodes.length > 0)
+    abortTransition(
+      turn,
+      cause("migration-uncertain", [nodes], `${nodes.join(" and ")} may have got what was migrating`),
+    );
   return arrivals.flatMap(lookAgain);
 }

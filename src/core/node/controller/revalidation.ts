@@ -5,8 +5,10 @@
  * In: attributes have changed.   Out: nothing where it is the same; else a new decision is wanted, as after any other change.
  * Never: more than one such question at a time; one that outlives its transition, after which all is looked at anyway.
  */
+
 import type { ClusterStatus } from "../../cib/status.js";
 import type { EntryId } from "../../journal/entry.js";
+import { type Cause } from "../../model/trace.js";
 import type { Decision } from "../../planner/scheduler-job.js";
 import type { TableFacts } from "../../scheduler/table-input.js";
 import type { StepContext } from "../context/step-context.js";
@@ -14,7 +16,7 @@ import { changeDesk, lastEntry } from "../journal/replication.js";
 import { abortTransition } from "./abort.js";
 
 export interface Revalidation {
-  readonly why: string;
+  readonly why: Cause;
   /** What is in the journal of it. */
   readonly trigger: EntryId | undefined;
   /** Undefined: it is to be asked. */
@@ -23,7 +25,7 @@ export interface Revalidation {
   readonly again: boolean;
 }
 
-export function reconsider(turn: StepContext, why: string): void {
+export function reconsider(turn: StepContext, why: Cause): void {
   const { walk, wanted, secondThought: before } = turn.dc;
   if (!walk || wanted !== undefined) abortTransition(turn, why);
   else if (before) turn.updateDc({ secondThought: { ...before, again: before.ticket !== undefined } });

@@ -24,11 +24,13 @@ import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import { invariant } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
+import { cause, storedText, traceCause } from "../../model/trace.js";
 import type { Decision } from "../../planner/scheduler-job.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { instanceViews } from "../../scheduler/current.js";
 import {
   type Change,
+  changeCode,
   describeAction,
   type ForgetAction,
   type ResourceAction,
@@ -101,12 +103,17 @@ function finish(turn: StepContext, walk: Transition): void {
     : walk.aborted === undefined
       ? "ended with failures"
       : `stopped: ${walk.aborted}`;
-  turn.trace("transition", "info", `${walk.id} ${how}`);
+  const outcome = isComplete(walk) ? "complete" : walk.aborted === undefined ? "failed" : "aborted";
+  const abortCause = outcome === "aborted" ? storedText(walk.aborted ?? "") : undefined;
+  turn.trace("info", `transition.${outcome}`, { id: walk.id, cause: abortCause }, `${walk.id} ${how}`);
   journalEnd(turn, walk, walk.aborted);
   endSecondThought(turn);
   leaveBehind(turn, walk);
   const acted = walk.graph.actions.some((action) => action.kind !== "pseudo");
-  const done = isComplete(walk) && acted ? "the transition is complete" : undefined;
+  const done =
+    isComplete(walk) && acted
+      ? traceCause(turn, cause("transition-complete", [], "the transition is complete"))
+      : undefined;
   turn.updateDc({
     walk: undefined,
     wanted: turn.dc.wanted ?? turn.dc.endedMeanwhile ?? done,
@@ -152,7 +159,12 @@ function reportSchedulerError(turn: StepContext, error: string | undefined): voi
   const event = { kind: "scheduler", ...(error === undefined ? {} : { error }) } as const;
   changeStatus(turn, [event], { kind: "nothing" });
   journal(turn, event);
-  turn.trace("transition", error === undefined ? "info" : "error", schedulerText(error));
+  turn.trace(
+    error === undefined ? "info" : "error",
+    error === undefined ? "transition.scheduler-recovered" : "transition.scheduler-failed",
+    {},
+    schedulerText(error),
+  );
 }
 
 function follow(turn: StepContext, decision: Decision, why: string): void {
@@ -179,7 +191,8 @@ function recheckDelay({ dc, now }: StepContext, { recheckAt = Number.POSITIVE_IN
 }
 
 function logNewWarnings(turn: StepContext, { warnings }: Decision): void {
-  for (const warning of warnings) if (!turn.dc.warnings.includes(warning)) turn.trace("transition", "warn", warning);
+  for (const warning of warnings)
+    if (!turn.dc.warnings.includes(warning)) turn.trace("warn", "transition.warning", {}, warning);
   turn.updateDc({ warnings });
 }
 
@@ -195,12 +208,24 @@ function waitsForNodes(turn: StepContext, { configuration, status, quorate, now 
 }
 
 function announce(turn: StepContext, walk: Transition, decision: Decision, why: string): void {
-  const forgets = decision.graph.actions.filter(({ kind }) => kind === "forget").map(describeAction);
+  const clears = decision.graph.actions.filter((action) => action.kind === "forget");
+  const forgets = clears.map(describeAction);
+  const actions = [
+    ...decision.summary.map(changeCode),
+    ...clears.map(({ what, resource, node }) => `clear-${what}:${resource}@${node}`),
+  ];
   const changes = [...decision.summary.map(describeLine), ...forgets].join("; ") || "look and watch";
-  turn.trace("transition", "info", `${walk.id} begins (${why}): ${changes}`);
+  turn.trace(
+    "info",
+    "transition.started",
+    { id: walk.id, cause: storedText(why), actions },
+    `${walk.id} begins (${why}): ${changes}`,
+  );
   for (const line of decision.summary) {
     const because = line.because.join("; ");
-    if (because) turn.trace("transition", "info", `${walk.id}: ${describeLine(line)} because ${because}`);
+    const fields = { action: changeCode(line), because: line.causes };
+    if (because)
+      turn.trace("info", "transition.reason", fields, `${walk.id}: ${describeLine(line)} because ${because}`);
   }
 }
 
@@ -221,7 +246,7 @@ function settle(turn: StepContext): void {
   const status = turn.state.table;
   if (status.wishes.length > 0) {
     changeStatus(turn, [{ kind: "wishes", wishes: [] }], { kind: "nothing" });
-    abortTransition(turn, "what was asked for is done");
+    abortTransition(turn, cause("requests-done", [], "what was asked for is done"));
     return;
   }
   const leaving = memberNames(turn.dc.view).filter((node) => status.nodes[node]?.attributes.shutdown !== undefined);
@@ -238,7 +263,12 @@ function settle(turn: StepContext): void {
 function isAwaitingMore(turn: StepContext, node: NodeName): boolean {
   const coming = underWayTo(turn.state.table.nodes, node);
   if (coming.length > 0)
-    turn.trace("node", "info", `${node} cannot stop yet: ${coming.join(", ")} is on its way there`);
+    turn.trace(
+      "info",
+      "node.shutdown-delayed",
+      { node, arriving: coming },
+      `${node} cannot stop yet: ${coming.join(", ")} is on its way there`,
+    );
   return coming.length > 0;
 }
 
@@ -255,7 +285,12 @@ function isDrained(turn: StepContext, node: NodeName): boolean {
     .filter((instance) => instance.on.some((active) => active.node === node));
   if (left.length > 0) {
     const ids = left.map((instance) => instance.id).join(", ");
-    turn.trace("node", "warn", `${node} cannot stop: ${ids} may still be active there`);
+    turn.trace(
+      "warn",
+      "node.shutdown-blocked",
+      { node, active: left.map(({ id }) => id) },
+      `${node} cannot stop: ${ids} may still be active there`,
+    );
   }
   return left.length === 0;
 }
@@ -321,7 +356,12 @@ function order(turn: StepContext, ready: readonly ResourceAction[]): void {
  */
 function isWithoutLease(turn: StepContext, { id, operation, resource, node, params }: ResourceAction): boolean {
   if (params.CRM_meta_requires !== "lease" || !ARRIVALS.has(operation) || isQuorate(turn.state)) return false;
-  turn.trace("operation", "warn", `no ${operation} of ${resource} on ${node}: there is no quorum, so it gets no lease`);
+  turn.trace(
+    "warn",
+    "operation.lease-denied",
+    { action: `${operation}:${resource}@${node}` },
+    `no ${operation} of ${resource} on ${node}: there is no quorum, so it gets no lease`,
+  );
   endAction(turn, id, false);
   return true;
 }
@@ -399,7 +439,13 @@ export function orderCalls(
     invariant(action?.kind === "resource", "a transition waits for what it ordered", { id });
     const { resource, agent, operation, interval, timeoutMs, params, expectedRc, digest } = action;
     const spec = { resource, agent, operation, interval, timeoutMs, params };
-    turn.trace("operation", operation === "monitor" ? "debug" : "info", `orders ${describeAction(action)}`);
+    const fields = { action: `${operation}:${action.instance}@${action.node}`, interval: interval || undefined };
+    turn.trace(
+      operation === "monitor" ? "debug" : "info",
+      "operation.dispatched",
+      fields,
+      `orders ${describeAction(action)}`,
+    );
     turn.send([action.node], { kind: "execute", view: turn.dc.view.id, callId, operation: spec, expectedRc, digest });
   }
 }
@@ -438,12 +484,12 @@ export function decisionTime(turn: StepContext): void {
   if (fencerDeadline(turn.state.fencer) <= mono) driveFencer(turn, { kind: "time" });
   if (Math.abs(clockOffset(turn) - turn.dc.clockOffset) > CLOCK_SET_MS) {
     turn.updateDc({ clockOffset: clockOffset(turn) });
-    abortTransition(turn, "the clock of the DC was set");
+    abortTransition(turn, cause("clock-changed", [], "the clock of the DC was set"));
   }
   if (turn.dc.recheckAt <= mono) {
     turn.updateDc({ recheckAt: Number.POSITIVE_INFINITY });
-    abortTransition(turn, "a timeout or a pin has run out");
+    abortTransition(turn, cause("recheck-timer", [], "a timeout or a pin has run out"));
   }
   if (nextFencingTry(turn.state.fencer, turn.state.steppedAt) <= mono)
-    abortTransition(turn, "a node that could not be fenced is tried again");
+    abortTransition(turn, cause("fencing-retry", [], "a node that could not be fenced is tried again"));
 }

@@ -11,6 +11,7 @@ import type { NodeStatus } from "../../cib/status.js";
 import { leaseMs, lifetimeUntil } from "../../lease/lease.js";
 import { actingView } from "../../membership/membership.js";
 import type { ResourceId } from "../../model/names.js";
+import { cause, traceCause } from "../../model/trace.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import type { NodeState } from "../context/state.js";
 import { newestRevision, type StepContext } from "../context/step-context.js";
@@ -113,13 +114,18 @@ function giveUp(turn: StepContext, resource: ResourceId): void {
   forget(turn, resource);
   set(turn, { lapsed: [...lapsed, resource] });
   turn.emit({ kind: "lease", resource, seconds: 0 });
-  turn.trace("operation", "warn", `${resource}: its lease has run out: nobody vouches for this node`);
+  turn.trace(
+    "warn",
+    "operation.lease-expired",
+    { resource },
+    `${resource}: its lease has run out: nobody vouches for this node`,
+  );
 }
 
 /** This node did not fall out of its view, so the address is still meant to be here. */
 function putBack(turn: StepContext, resource: ResourceId): void {
   forget(turn, resource);
-  repair(turn, resource, "its lease had run out");
+  repair(turn, resource, traceCause(turn, cause("lease-expired", [], "its lease had run out")));
 }
 
 function forget(turn: StepContext, resource: ResourceId): void {

@@ -7,10 +7,12 @@
  * in a view. A repair adds nothing to what the others know of this node: all of them have it that the resource is active here.
  * A sixth time within a minute somebody else takes care of that address: from then on the monitors say what they find, and it counts.
  */
+
 import { operationKey } from "../../cib/status.js";
 import { actingView } from "../../membership/membership.js";
 import type { ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
+import { type Cause, cause, storedText, traceCause } from "../../model/trace.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { instanceViews } from "../../scheduler/current.js";
@@ -27,7 +29,7 @@ const WINDOW_MS = 60_000;
 /** `what`: for a person, what was taken away from where. */
 export function addressGone(turn: StepContext, resource: ResourceId, what: string): void {
   if (noteRunOut(turn, resource)) return;
-  turn.trace("operation", "warn", `${resource}: ${what}`);
+  turn.trace("warn", "operation.address-lost", { resource, cause: storedText(what) }, `${resource}: ${what}`);
   repair(turn, resource, what);
 }
 
@@ -50,7 +52,7 @@ export function repair(turn: StepContext, resource: ResourceId, what: string): v
     });
     return;
   }
-  note(turn, { kind: "repair", resource, what, how: "left", why, tookMs: 0 });
+  note(turn, { kind: "repair", resource, what, how: "left", why: traceCause(turn, why), tookMs: 0 });
   triggerMonitor(turn, resource);
 }
 
@@ -65,7 +67,12 @@ export function repairFinished(turn: StepContext, ticket: number, result: Operat
   const how = result.kind === "exited" && result.rc === OcfRc.ok ? "repaired" : "failed";
   const why = how === "repaired" ? "" : result.exitReason || `exit code ${result.rc}`;
   note(turn, { kind: "repair", resource, what, how, why, tookMs: Math.round(turn.now.mono - since) });
-  turn.trace("operation", "warn", `${resource}: ${how}${why && `: ${why}`}`);
+  turn.trace(
+    "warn",
+    "operation.address-repair",
+    { resource, result: how, rc: result.rc },
+    `${resource}: ${how}${why && `: ${why}`}`,
+  );
   triggerMonitor(turn, resource);
   return true;
 }
@@ -91,12 +98,14 @@ function monitorsOf(turn: StepContext, resource: ResourceId): readonly Call[] {
   return calls.filter(({ spec }) => spec.resource === resource);
 }
 
-function whyNot(turn: StepContext, resource: ResourceId): string | undefined {
-  if (turn.state.fenced || !actingView(turn.state.membership)) return "this node does not act in a view";
-  if (isPromoted(turn, resource)) return "it is promoted, which a start would not make it again";
-  if (hasFailed(turn, resource)) return "its monitor has failed already";
-  if (!isManaged(turn, resource)) return "the cluster does not manage it";
-  if (recentRepairs(turn, resource).length >= MOST) return `it was put back ${MOST} times within a minute`;
+function whyNot(turn: StepContext, resource: ResourceId): Cause | undefined {
+  if (turn.state.fenced || !actingView(turn.state.membership))
+    return cause("no-view", [], "this node does not act in a view");
+  if (isPromoted(turn, resource)) return cause("promoted", [], "it is promoted, which a start would not make it again");
+  if (hasFailed(turn, resource)) return cause("monitor-failed", [], "its monitor has failed already");
+  if (!isManaged(turn, resource)) return cause("unmanaged", [], "the cluster does not manage it");
+  if (recentRepairs(turn, resource).length >= MOST)
+    return cause("repair-limit", [MOST], `it was put back ${MOST} times within a minute`);
   return undefined;
 }
 

@@ -5,10 +5,12 @@
  * What is borne is shown as degraded (190; 191 of what is promoted), so that nobody is surprised later. An answer is never borne: what
  * says that it does not run, or that it is promoted or not, is believed at once.
  */
+
 import type { Values } from "../../cib/configuration.js";
 import { readOption } from "../../cib/option.js";
 import { OPERATION_OPTIONS } from "../../cib/option-tables.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
+import { type Cause, cause } from "../../model/trace.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 
 /** In a row, up to now. */
@@ -30,7 +32,7 @@ export function withTolerance(
   before: Misses,
   params: Values,
   expectedRc: ExitCode,
-): { readonly result: OperationResult; readonly misses: Misses } {
+): { readonly result: OperationResult; readonly misses: Misses; readonly tolerated?: Cause } {
   const kind = missOf(result);
   if (!kind) return { result, misses: NO_MISSES };
   const misses = { ...before, [kind]: before[kind] + 1 };
@@ -38,7 +40,8 @@ export function withTolerance(
   if (!(misses[kind] < limit)) return { result, misses };
   const rc = expectedRc === OcfRc.promoted ? OcfRc.degradedPromoted : OcfRc.degraded;
   const exitReason = `${misses[kind]} of ${limit} ${kind} in a row: ${result.exitReason || `exit code ${result.rc}`}`;
-  return { result: { ...result, kind: "exited", rc, exitReason }, misses };
+  const tolerated = cause("tolerated", [kind, `${misses[kind]}/${limit}`], exitReason);
+  return { result: { ...result, kind: "exited", rc, exitReason }, misses, tolerated };
 }
 
 function missOf({ kind, rc }: OperationResult): keyof Misses | undefined {

@@ -5,6 +5,7 @@
  * Never: an order of another view is carried out; a recurring monitor runs twice at a time, or drifts.
  * A result of a recurring monitor is reported when it differs from the last one: silence means "as before".
  */
+
 import { leavesRecord, migrationEnds } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { secretNames } from "../../cib/secret-values.js";
@@ -14,6 +15,7 @@ import { traceOf } from "../../cib/tracing.js";
 import { actingView } from "../../membership/membership.js";
 import type { ResourceId } from "../../model/names.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
+import { traceCause } from "../../model/trace.js";
 import type { OperationResult, OperationRun } from "../../protocol/host-io.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { digestOfNamed } from "../../scheduler/resolve/digest.js";
@@ -132,6 +134,7 @@ export function operationFinished(turn: StepContext, ticket: number, result: Ope
   if (call.repeats && !current) return; // cancelled meanwhile: nobody waits for it
   const before = turn.state.table.nodes[turn.self]?.operations[key];
   const judged = withTolerance(result, recurring?.misses ?? NO_MISSES, call.spec.params, call.expectedRc);
+  if (recurring && judged.tolerated) traceCause(turn, judged.tolerated);
   const record = recordOf(turn, call, recurring ? judged.result : result, before);
   if (!call.repeats || !(isAway || sameResult(before, record))) report(turn, key, record, !call.repeats);
   if (recurring && current) rearm(turn, key, { ...recurring, misses: judged.misses });

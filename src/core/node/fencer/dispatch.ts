@@ -14,6 +14,7 @@ import type { FencerEffect, FencerInput, FencerWorld } from "../../fencing/fence
 import { memberNames } from "../../membership/view.js";
 import { assertNever } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
+import { cause } from "../../model/trace.js";
 import type { Action, FenceAction } from "../../scheduler/graph.js";
 import { runningActions } from "../../transition/transition.js";
 import { unfencedAttributes } from "../../transition/unfencing.js";
@@ -26,7 +27,7 @@ import { fenceDelays } from "./race-delay.js";
 
 export function fence(turn: StepContext, action: FenceAction): void {
   if (action.node === turn.self && isLastOne(turn)) {
-    turn.trace("fencing", "warn", `nobody is left to fence ${turn.self}: it stops what it runs`);
+    turn.trace("warn", "fencing.no-peer-left", {}, `nobody is left to fence ${turn.self}: it stops what it runs`);
     endAction(turn, action.id, false);
     return;
   }
@@ -129,8 +130,9 @@ function fencingEnded(turn: StepContext, end: Extract<FencerEffect, { kind: "end
   if (end.succeeded) markFenced(turn, target, incarnation);
   const action = turn.dc.walk && runningActions(turn.dc.walk).find((a: Action) => isShotAt(a, target));
   if (action) endAction(turn, action.id, end.succeeded && !outlived);
-  if (action && outlived) abortTransition(turn, `${target} came back after it was shot`);
-  if (!action && end.succeeded) abortTransition(turn, `${target} is fenced`);
+  if (action && outlived)
+    abortTransition(turn, cause("rejoined-after-fencing", [target], `${target} came back after it was shot`));
+  if (!action && end.succeeded) abortTransition(turn, cause("fenced", [target], `${target} is fenced`));
 }
 
 function isShotAt(action: Action, target: NodeName): boolean {

@@ -10,6 +10,7 @@
  * Never: a daemon that started after the shot is meant; anything is begun but these stops.
  * Source: Pacemaker Explained, "Cluster Options", fence-reaction.
  */
+
 import { type Configuration, type Primitive, primitivesOf } from "../../cib/configuration.js";
 import { mayHaveArrived, underWayTo } from "../../cib/migrations.js";
 import { clusterProperty } from "../../cib/option-tables.js";
@@ -19,6 +20,7 @@ import type { Heartbeat } from "../../membership/heartbeat.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
+import { cause, traceCause } from "../../model/trace.js";
 import { newestRevision, type StepContext } from "../context/step-context.js";
 import { isEmptied, stopEverything } from "../executor/operations.js";
 import { journalFencing } from "../journal/dc-events.js";
@@ -40,7 +42,12 @@ export function tellFenced(turn: StepContext, node: NodeName, { incarnation }: H
   const tellAt = due ? turn.now.mono + TELL_AGAIN * settings.tokenMs : heard.tellAt;
   turn.update({ aliveAfterShot: { ...aliveAfterShot, [node]: { incarnation, tellAt } } });
   if (!due) return;
-  turn.trace("fencing", "error", `${node} counts as fenced and is alive: it is told to stop everything`);
+  turn.trace(
+    "error",
+    "fencing.target-alive",
+    { node },
+    `${node} counts as fenced and is alive: it is told to stop everything`,
+  );
   turn.send([node], { kind: "tell-fenced", incarnation });
   if (turn.state.dc) noteLie(turn, node);
 }
@@ -54,7 +61,7 @@ function noteLie(turn: StepContext, node: NodeName): void {
   const lie: FencingRecord = {
     ...record,
     state: "failed",
-    reason: `${node} is alive, though ${belief}`,
+    reason: traceCause(turn, cause("target-alive", [who], `${node} is alive, though ${belief}`)),
   };
   journalFencing(turn, lie);
   changeStatus(turn, [{ kind: "fencing", record: lie }], { kind: "nothing" });
@@ -67,7 +74,12 @@ export function isFencedHere(turn: StepContext, incarnation: number): boolean {
 
 export function beginToEnd(turn: StepContext, from: NodeName): void {
   turn.update({ fenced: true });
-  turn.trace("fencing", "error", `${from} says that this node was fenced: it stops everything, and ends`);
+  turn.trace(
+    "error",
+    "fencing.self-fenced",
+    { by: from },
+    `${from} says that this node was fenced: it stops everything, and ends`,
+  );
   if (reactsByPanic(newestRevision(turn.state).configuration)) panic(turn);
   stopEverything(turn);
   endIfEmptied(turn);
@@ -75,7 +87,7 @@ export function beginToEnd(turn: StepContext, from: NodeName): void {
 
 function panic(turn: StepContext): void {
   if (turn.state.settings.canReboot) turn.emit({ kind: "reboot" });
-  else turn.trace("fencing", "error", NO_REBOOT);
+  else turn.trace("error", "fencing.cannot-reboot", {}, NO_REBOOT);
 }
 
 const NO_REBOOT = "fence-reaction is panic, but quorate.yaml does not say how this machine is reset (reboot)";
@@ -108,5 +120,10 @@ export function endIfEmptied(turn: StepContext): void {
   // where a stop has failed, or something may run of which this node knows nothing, its silence has to do
   const runs = Object.keys(turn.state.execution.active).length > 0 || mayRunUnknown(turn);
   if (!runs) turn.send(others, { kind: "leave" });
-  turn.emit({ kind: "exit", why: "this node was fenced, and is not to run before somebody has seen why", final: true });
+  turn.emit({
+    kind: "exit",
+    code: "fenced",
+    why: "this node was fenced, and is not to run before somebody has seen why",
+    final: true,
+  });
 }

@@ -4,8 +4,10 @@
  * The status is in memory only; after a restart of everything its records are found again in the journal, which is on the
  * disk of every node. So a member that was shot and comes back, or a new one, knows when who was fenced, and why.
  */
+
 import type { ClusterStatus, FencingRecord } from "../../cib/status.js";
 import { FENCING_HISTORY } from "../../cib/status-changes.js";
+import { VIEW_CHANGED } from "../../fencing/outcome.js";
 import type { JournalEntry } from "../../journal/entry.js";
 import type { StepContext } from "../context/step-context.js";
 import { changeStatus } from "../replication/broadcast.js";
@@ -57,7 +59,5 @@ function newestFirst(entries: readonly JournalEntry[]): readonly FencingRecord[]
 
 /** The DC that would have said how it ended is gone, or has begun anew: if it is still needed, it is ordered again. */
 function closeOrphaned(record: FencingRecord): FencingRecord {
-  return record.state === "pending"
-    ? { ...record, state: "failed", reason: "the view changed before it was confirmed" }
-    : record;
+  return record.state === "pending" ? { ...record, state: "failed", reason: VIEW_CHANGED.text } : record;
 }

@@ -5,9 +5,11 @@
  * In: when each member last heard each node outside of the view.   Out: `leases` in the status: over, or until when they may run.
  * Never: over without quorum. With `two_node`, whose quorum both halves of a split have, nobody counts on leases.
  */
+
 import type { LeaseWord } from "../../cib/status.js";
 import { runOutAfter } from "../../lease/lease.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
+import { cause } from "../../model/trace.js";
 import type { LastHeard } from "../../protocol/peer-messages.js";
 import type { DcState, NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
@@ -43,7 +45,9 @@ export function tendLeaseEnd(turn: StepContext): void {
   const word = judge(turn);
   if (before?.over === word?.over && before?.until === word?.until) return;
   changeStatus(turn, [{ kind: "leases", ...(word ? { word } : {}) }], { kind: "nothing" });
-  if (word?.over) abortTransition(turn, `the leases of ${outsiders(turn.state, turn.dc).join(" and ")} have run out`);
+  if (!word?.over) return;
+  const nodes = outsiders(turn.state, turn.dc);
+  abortTransition(turn, cause("leases-expired", [nodes], `the leases of ${nodes.join(" and ")} have run out`));
 }
 
 /** Undefined where nobody but the members could hold any. */

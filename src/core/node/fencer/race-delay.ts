@@ -20,7 +20,7 @@ import { scheduleInput } from "../controller/scheduler-input.js";
 const SHOTS = 10;
 
 export function fenceDelays(turn: StepContext, { node: target, action, delayMs = 0 }: FenceAction): readonly Delay[] {
-  const asked = delayMs > 0 ? [{ ms: delayMs, why: "priority-fencing-delay" }] : [];
+  const asked = delayMs > 0 ? [{ ms: delayMs, code: "priority-fencing-delay", why: "priority-fencing-delay" }] : [];
   return action === "on" || !mayShootBack(turn, target) ? asked : [...asked, ...inRace(turn, target)];
 }
 

@@ -17,12 +17,14 @@
  * forge one gains a delay, and not even that while heartbeats go on.
  * Stories: test/scenario/restart-*.scn
  */
+
 import type { Awaited, NodeStatus } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { silenceOf } from "../../membership/state.js";
 import type { Member, View } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
+import { cause } from "../../model/trace.js";
 import type { EndingReport } from "../../protocol/peer-messages.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
@@ -61,7 +63,7 @@ export function connectionClosed(turn: StepContext, { node, incarnation }: Membe
   const known = turn.state.endings[node];
   if (known && known.incarnation >= incarnation) return;
   const at = turn.now.mono;
-  turn.trace("node", "debug", `${node} has closed its connections: its daemon has ended`);
+  turn.trace("debug", "node.peer-exited", { node }, `${node} has closed its connections: its daemon has ended`);
   remember(turn, node, { incarnation, at, since: known?.since ?? at });
 }
 
@@ -205,11 +207,12 @@ function changeOf(turn: StepContext, node: NodeName, graces: readonly Grace[]): 
 function tell(turn: StepContext, node: NodeName, graces: readonly Grace[]): void {
   if (graces.some((grace) => grace.node === node)) {
     announce(turn, node, graces, false);
-    abortTransition(turn, `${node} may come back`);
+    abortTransition(turn, cause("awaiting-restart", [node], `${node} may come back`));
   } else if (turn.state.table.nodes[node]?.state === "lost") {
     const ending = turn.state.endings[node];
     const late = ending !== undefined && endOf(turn, ending) <= turn.now.mono;
-    abortTransition(turn, late ? `${node} has not come back in time` : `${node} is not waited for any longer`);
+    const text = late ? `${node} has not come back in time` : `${node} is not waited for any longer`;
+    abortTransition(turn, cause(late ? "restart-timeout" : "restart-wait-ended", [node], text));
   }
 }
 
@@ -218,8 +221,9 @@ function announce(turn: StepContext, node: NodeName, graces: readonly Grace[], a
   const { since, until } = graces.find((grace) => grace.node === node) ?? { since: mono, until: mono };
   if (!again) journal(turn, { kind: "awaited", peer: node, forMs: Math.round(until - mono) });
   const seconds = (ms: Millis) => `${(ms / 1000).toFixed(1)} s`;
+  const fields = { node, downMs: Math.round(mono - since), remainingMs: Math.round(until - mono) };
   const text = `the daemon of ${node} ended ${seconds(mono - since)} ago, and its machine lives`;
-  turn.trace("dc", "warn", `${text}: it has ${seconds(until - mono)} to come back`);
+  turn.trace("warn", "dc.awaiting-restart", fields, `${text}: it has ${seconds(until - mono)} to come back`);
 }
 
 export function hasEndings({ endings }: Pick<NodeState, "endings">): boolean {

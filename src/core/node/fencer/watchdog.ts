@@ -121,21 +121,31 @@ function open(turn: StepContext, deviceMs: Millis): void {
   if (why === undefined) {
     set(turn, { device: "opening" });
     turn.emit({ kind: "watchdog", act: "open" });
-  } else if (why !== watchdog.complaint) {
-    set(turn, { complaint: why });
-    turn.trace("fencing", "error", `the watchdog is not used, so nobody will count on it: ${why}`);
+  } else if (why.text !== watchdog.complaint) {
+    set(turn, { complaint: why.text });
+    turn.trace(
+      "error",
+      "fencing.watchdog-unusable",
+      { cause: why },
+      `the watchdog is not used, so nobody will count on it: ${why.text}`,
+    );
   }
 }
 
 export function watchdogOpened(turn: StepContext, error: string | undefined): void {
   if (error !== undefined) {
     set(turn, { device: "broken" });
-    turn.trace("fencing", "error", `the watchdog is not used, so nobody will count on it: ${error}`);
+    turn.trace(
+      "error",
+      "fencing.watchdog-open-failed",
+      { error },
+      `the watchdog is not used, so nobody will count on it: ${error}`,
+    );
     return;
   }
   const { mono } = turn.now;
   set(turn, { device: "fed", fedAt: mono, wantedAt: mono });
-  turn.trace("fencing", "info", "guarded by its watchdog from now on");
+  turn.trace("info", "fencing.watchdog-armed", {}, "guarded by its watchdog from now on");
 }
 
 function keepFed(turn: StepContext, timeoutMs: Millis): void {
@@ -156,11 +166,15 @@ function keepFed(turn: StepContext, timeoutMs: Millis): void {
 function giveUp(turn: StepContext): void {
   if (isIdle(turn)) {
     disarm(turn);
-    turn.emit({ kind: "exit", why: "nobody vouches for this node, and nothing runs on it: it starts anew, unguarded" });
+    turn.emit({
+      kind: "exit",
+      code: "membership-lease-lost",
+      why: "nobody vouches for this node, and nothing runs on it: it starts anew, unguarded",
+    });
   } else if (turn.state.watchdog.complaint === "") {
     const complaint = "nobody vouches for this node: it is not fed, and its watchdog is about to reset it";
     set(turn, { complaint });
-    turn.trace("fencing", "error", complaint);
+    turn.trace("error", "fencing.watchdog-starved", {}, complaint);
   }
 }
 
@@ -182,7 +196,7 @@ function followRelease(turn: StepContext): void {
   if (watchdog.releasing && word === undefined && watchdog.timeoutMs === 0) {
     set(turn, { device: "closed", releasing: false });
     turn.emit({ kind: "watchdog", act: "disarm" });
-    turn.trace("fencing", "info", "nobody counts on its watchdog any more: it is stopped");
+    turn.trace("info", "fencing.watchdog-disarmed", {}, "nobody counts on its watchdog any more: it is stopped");
   } else if (watchdog.releasing !== (word === RELEASED)) set(turn, { releasing: word === RELEASED });
 }
 
@@ -257,7 +271,7 @@ export function watchdogObstacle(turn: StepContext, configuration: Configuration
   const timeoutMs = watchdogTimeout(configuration, deviceMs, tokenMs);
   const isNew = timeoutMs !== watchdogTimeout(turn.dc.revision.configuration, deviceMs, tokenMs);
   if (deviceMs === 0 || timeoutMs === 0 || !isNew) return undefined;
-  return whyNotRelied({ deviceMs, tokenMs, timeoutMs, twoNode: layout.quorum.twoNode });
+  return whyNotRelied({ deviceMs, tokenMs, timeoutMs, twoNode: layout.quorum.twoNode })?.text;
 }
 
 function set(turn: StepContext, changes: Partial<WatchdogState>): void {

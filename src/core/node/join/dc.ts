@@ -8,6 +8,7 @@
  * Of its own operations a member's own word counts; of any other node the word of whoever saw it last. How far a table goes
  * is counted in quorate views: what a part without quorum wishes or remembers of fencing does not count.
  */
+
 import { findRevision, isEmpty } from "../../cib/history.js";
 import { arrivalsBefore, arrivalsFrom, lookAgain, untoldArrivals } from "../../cib/migrations.js";
 import { compareVersions, type Revision } from "../../cib/revision.js";
@@ -17,6 +18,7 @@ import { NEW_DESK } from "../../journal/state.js";
 import { memberNames, type View } from "../../membership/view.js";
 import { invariant } from "../../model/invariant.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
+import { cause, storedText, traceCause } from "../../model/trace.js";
 import { compareViewIds, type ViewId, viewKey } from "../../model/view-id.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
 import { EMPTY_STATUS, layoutToFollow, newestRevision, type StepContext } from "../context/step-context.js";
@@ -81,7 +83,12 @@ export function becomeDc(turn: StepContext, view: View): void {
       leaving: [],
     },
   });
-  turn.trace("dc", "info", `this node is the DC of ${memberNames(view).join(" ")}`);
+  turn.trace(
+    "info",
+    "dc.elected",
+    { members: memberNames(view) },
+    `this node is the DC of ${memberNames(view).join(" ")}`,
+  );
 }
 
 export function takeReport(turn: StepContext, from: NodeName, report: MemberReport): void {
@@ -241,11 +248,17 @@ function withoutReport(known: NodeStatus | undefined): NodeStatus {
 export function synchronised(turn: StepContext, error: string): void {
   invariant(turn.dc.phase !== "gathering", "a view is synchronised after it was gathered", { view: turn.dc.view.id });
   if (error) {
-    turn.trace("config", "warn", `the newest configuration is not on every disk yet: ${error}`);
+    turn.trace(
+      "warn",
+      "config.sync-incomplete",
+      { cause: storedText(error) },
+      `the newest configuration is not on every disk yet: ${error}`,
+    );
   }
   const pending = Object.values(turn.dc.waiting).some((waiting) => waiting.then.kind === "synced");
   if (pending || turn.dc.phase === "ready") return;
-  turn.updateDc({ phase: "ready", wanted: `view ${turn.dc.view.id.epoch}` });
-  turn.trace("dc", "info", "every member has the same configuration and status");
+  const { epoch } = turn.dc.view.id;
+  turn.updateDc({ phase: "ready", wanted: traceCause(turn, cause("view", [epoch], `view ${epoch}`)) });
+  turn.trace("info", "dc.ready", {}, "every member has the same configuration and status");
   exchange(turn);
 }

@@ -8,10 +8,12 @@
  * What others missed while they were away they are not told later: a node that comes back would begin with a flood.
  * Never: anything waits for an alert, or rests on what became of it.
  */
+
 import { type AlertEvent, alertRuns, describeEvent } from "../../alerts/alert-runs.js";
 import type { OperationRecord } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import type { JournalEntry } from "../../journal/entry.js";
+import { type TraceFields } from "../../model/trace.js";
 import { newestRevision, type StepContext } from "../context/step-context.js";
 
 /** Entries of the view that have just been written. */
@@ -51,7 +53,28 @@ function tell(turn: StepContext, event: AlertEvent, when: { readonly time: numbe
   const runs = alertRuns(alerts, event, { ...when, version: settings.version, sequence });
   if (runs.length === 0) return;
   turn.update({ alertsTold: sequence + runs.length });
-  const told = [...new Set(runs.map(({ alert }) => alert))].join(", ");
-  turn.trace("alert", "info", `tells ${told}: ${describeEvent(event)}`);
+  const told = [...new Set(runs.map(({ alert }) => alert))];
+  turn.trace(
+    "info",
+    "alert.sent",
+    { alerts: told, ...alertFields(event) },
+    `tells ${told.join(", ")}: ${describeEvent(event)}`,
+  );
   for (const run of runs) turn.emit({ kind: "alert", run });
+}
+
+function alertFields(event: AlertEvent): TraceFields {
+  const { kind } = event;
+  switch (kind) {
+    case "node":
+      return { kind, node: event.node, state: event.state };
+    case "fencing": {
+      const { action, target, delegate, origin, state } = event.record;
+      return { kind, action, target, by: delegate, origin, state };
+    }
+    case "resource":
+      return { kind, action: `${event.record.operation}:${event.record.resource}@${event.node}`, rc: event.record.rc };
+    case "attribute":
+      return { kind, node: event.node, name: event.name, value: event.value };
+  }
 }

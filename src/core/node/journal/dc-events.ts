@@ -35,7 +35,7 @@ export function journalDecision(turn: StepContext, walk: Transition, { summary }
     kind: "decided",
     transition: walk.id,
     why,
-    summary: summary.slice(0, LINES_TOLD),
+    summary: summary.slice(0, LINES_TOLD).map(({ causes: _causes, ...line }) => line),
     more,
   };
   const transition = journal(turn, event, trigger);

@@ -30,10 +30,10 @@ export function noteCarrier(turn: StepContext, lostOn: readonly number[]): void 
   const before = turn.state.noCarrier;
   turn.update({ noCarrier: lostOn });
   for (const link of lostOn.filter((each) => !before.includes(each))) {
-    turn.trace("links", "warn", `link ${link}: this machine's own end is down`);
+    turn.trace("warn", "links.carrier-lost", { link }, `link ${link}: this machine's own end is down`);
   }
   for (const link of before.filter((each) => !lostOn.includes(each))) {
-    turn.trace("links", "info", `link ${link}: this machine's own end is up again`);
+    turn.trace("info", "links.carrier-restored", { link }, `link ${link}: this machine's own end is up again`);
   }
 }
 

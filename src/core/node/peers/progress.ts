@@ -28,6 +28,7 @@ import { memberNames } from "../../membership/view.js";
 import { sameData } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
+import { type Cause, cause, traceCause } from "../../model/trace.js";
 import type { ConnectionSample, NodeInput } from "../../protocol/host-io.js";
 import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
 import type { NodeState } from "../context/state.js";
@@ -325,18 +326,21 @@ function updateSilent(turn: StepContext): void {
 
 function logChanges(turn: StepContext, before: readonly NodeFault[], after: readonly NodeFault[]): void {
   // executor/address-leases.ts and replication/revision-store.ts log their own.
-  for (const fault of faultsExcept(after, before))
+  for (const fault of faultsExcept(after, before)) {
+    // Other nodes report the fault without this node's diagnosis.
+    traceCause(turn, faultCause(turn.self, fault, describeFault(turn.self, fault)));
     if (isPeerFault(fault) || isLocalFault(fault)) logFault(turn, turn.self, fault);
+  }
   for (const { kind, subject } of faultsExcept(before, after)) {
     if (kind === "connection" && Object.hasOwn(turn.state.nodeIds, subject)) {
-      turn.trace("node", "info", `the connection with ${subject} works again`);
+      turn.trace("info", "node.connection-restored", { peer: subject }, `the connection with ${subject} works again`);
     }
   }
 }
 
 function logFault(turn: StepContext, node: NodeName, fault: NodeFault): void {
   const message = messageFor(turn.state, node, fault);
-  turn.trace("node", "error", message);
+  turn.trace("error", "node.fault", { fault: faultCause(node, fault, message) }, message);
   note(turn, { kind: "fault", peer: node === turn.self && isPeerFault(fault) ? fault.subject : node, message });
 }
 
@@ -371,4 +375,9 @@ export function faultReports(state: NodeState): readonly FaultReport[] {
 /** Bookkeeping does not mark the turn as changed: most heartbeats must stay cheap. */
 function set(turn: StepContext, changes: Partial<ProgressState>): void {
   turn.state.progress = { ...turn.state.progress, ...changes };
+}
+
+function faultCause(node: NodeName, fault: NodeFault, text: string): Cause {
+  const peer = isPeerFault(fault) ? fault.subject : undefined;
+  return cause(fault.kind, [node, peer], text);
 }

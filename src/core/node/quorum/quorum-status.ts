@@ -4,10 +4,12 @@
  * Only the DC of a view knows all that the verdict rests on: the newest layout among its members, and what the witness
  * lends. The word of a DC holds for its view only; a node that is in no view, or whose DC has not judged yet, has no quorum.
  */
+
 import type { MembershipConfig } from "../../cib/membership-config.js";
 import type { ClusterStatus, QuorumStatus } from "../../cib/status.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
+import { cause, causeCode, storedText, traceCause } from "../../model/trace.js";
 import { sameViewId, type ViewId } from "../../model/view-id.js";
 import { judgeQuorum, type QuorumVerdict } from "../../quorum/quorum.js";
 import type { JudgedOn, NodeState } from "../context/state.js";
@@ -31,7 +33,13 @@ export function isQuorate(state: Pick<NodeState, "membership" | "table">): boole
 export function judge(turn: StepContext): QuorumStatus {
   const { view } = turn.dc;
   const { layoutBefore } = newestRevision(turn.state);
-  return { view: view.id, ...judgeBy(turn, layoutInForce(turn.state), layoutBefore) };
+  const { codes, ...verdict } = judgeBy(turn, layoutInForce(turn.state), layoutBefore);
+  traceCause(turn, { code: codes.join(","), text: verdict.note });
+  return { view: view.id, ...verdict };
+}
+
+export function hasQuorum(turn: StepContext): boolean {
+  return judgeBy(turn, layoutInForce(turn.state), newestRevision(turn.state).layoutBefore).quorate;
 }
 
 /** How the present view would fare by a layout; or while that follows another one. */
@@ -42,7 +50,12 @@ export function judgeBy(turn: StepContext, layout: MembershipConfig, layoutBefor
   const members = memberNames(turn.dc.view).filter((node) => !uncounted.includes(node));
   const verdict = judgeQuorum({ members, layout, layoutBefore, allSeen, witnessVotes });
   if (uncounted.length === 0) return verdict;
-  return { ...verdict, note: `${verdict.note}, not counting ${uncounted.join(" ")} (new, or lost what it knew)` };
+  const codes = [...verdict.codes, causeCode("non-voting", uncounted)];
+  return {
+    ...verdict,
+    codes,
+    note: `${verdict.note}, not counting ${uncounted.join(" ")} (new, or lost what it knew)`,
+  };
 }
 
 /** All that can change within a view. */
@@ -67,7 +80,12 @@ export function updateQuorum(turn: StepContext): void {
   changeStatus(turn, [{ kind: "quorum", word }], { kind: "nothing" });
   announce(turn, before, word);
   if (before?.quorate !== word.quorate)
-    abortTransition(turn, word.quorate ? "the view is quorate" : "the view has lost quorum");
+    abortTransition(
+      turn,
+      word.quorate
+        ? cause("quorum-gained", [], "the view is quorate")
+        : cause("quorum-lost", [], "the view has lost quorum"),
+    );
 }
 
 /** Nothing was judged while the view was brought together: what held at its beginning may not have held throughout. */
@@ -108,5 +126,10 @@ function rememberAllSeen(turn: StepContext): void {
 function announce(turn: StepContext, before: QuorumStatus | undefined, { view, quorate, note }: QuorumStatus): void {
   const kept = before && sameViewId(before.view, view) && before.quorate === quorate;
   const level = kept ? "debug" : quorate ? "info" : "warn";
-  turn.trace("quorum", level, `${quorate ? "quorate" : "NOT quorate"}: ${note}`);
+  turn.trace(
+    level,
+    quorate ? "quorum.quorate" : "quorum.inquorate",
+    { votes: storedText(note) },
+    `${quorate ? "quorate" : "NOT quorate"}: ${note}`,
+  );
 }

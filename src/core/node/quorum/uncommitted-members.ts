@@ -8,11 +8,13 @@
  *   (config/reconfiguration.ts). Before, a member with a slow disk may know of it from the others only.
  * Stories: test/scenario/quorum-remove-node-back-and-forgotten.scn, quorum-add-node-forgotten.scn
  */
+
 import { findRevision } from "../../cib/history.js";
 import type { MembershipConfig } from "../../cib/membership-config.js";
 import { compareVersions, type Revision } from "../../cib/revision.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
+import { cause } from "../../model/trace.js";
 import { votesOf } from "../../quorum/quorum.js";
 import { layoutInForce, nodesToRemove, type StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
@@ -22,7 +24,13 @@ import { diskOf } from "../replication/history-sync.js";
 export function passOver(turn: StepContext): void {
   const passedOver = forgettableNodes(turn);
   const news = passedOver.filter((node) => !turn.dc.passedOver.includes(node));
-  if (news.length > 0) turn.trace("dc", "warn", `${news.join(" ")} gets nothing to run yet: not every disk knows it`);
+  if (news.length > 0)
+    turn.trace(
+      "warn",
+      "dc.uncommitted-members",
+      { nodes: news },
+      `${news.join(" ")} gets nothing to run yet: not every disk knows it`,
+    );
   turn.updateDc({ passedOver });
 }
 
@@ -59,5 +67,5 @@ export function tendForgettable(turn: StepContext): void {
   const safe = passedOver.filter((node) => !forgettable.includes(node));
   if (safe.length === 0) return;
   turn.updateDc({ passedOver: passedOver.filter((node) => !safe.includes(node)) });
-  abortTransition(turn, `every disk knows ${safe.join(" ")} now`);
+  abortTransition(turn, cause("members-committed", [safe], `every disk knows ${safe.join(" ")} now`));
 }

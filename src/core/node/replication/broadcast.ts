@@ -5,11 +5,13 @@
  * status is waited for as long as the view lasts; a revision, which somebody's slow or hanging disk could keep from
  * everybody for ever, is not. A member that did not write it in time counts as one that could not.
  */
+
 import type { RevisionVersion } from "../../cib/revision.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { memberNames } from "../../membership/view.js";
 import { formatDuration } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
+import { cause, traceCause } from "../../model/trace.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import type { Continuation, DcState, PendingBroadcast } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
@@ -57,7 +59,7 @@ export function acknowledged(
   if (!waiting) return undefined;
   if (waiting.revision && error === "") noteOnDisk(turn, from, waiting.revision);
   const members = waiting.members.filter((node) => node !== from);
-  const worst = waiting.error || (error && `${from}: ${error}`);
+  const worst = waiting.error || (error && traceCause(turn, cause("write-failed", [from], `${from}: ${error}`)));
   if (members.length > 0) {
     turn.updateDc({ waiting: { ...turn.dc.waiting, [number]: { ...waiting, members, error: worst } } });
     return undefined;

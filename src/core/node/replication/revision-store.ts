@@ -4,6 +4,7 @@
  * A disk that refuses a revision does not make its node forget it: it decides and shows what is in force like all the
  * others, but says to every DC what its disk lacks, and is given it again.
  */
+
 import {
   findRevision,
   historyOf,
@@ -15,6 +16,7 @@ import {
   withRevision,
 } from "../../cib/history.js";
 import { formatVersion, includesVersion, type Revision, type RevisionVersion } from "../../cib/revision.js";
+import { storedText } from "../../model/trace.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 
@@ -38,7 +40,12 @@ export function takeWritten(turn: StepContext, revision: Revision, error: string
   const { revisions: before, unwritten } = turn.state;
   const refused = includesVersion(unwritten, revision.version);
   if (error !== undefined) {
-    turn.trace("config", refused ? "debug" : "error", `the configuration cannot be written here: ${error}`);
+    turn.trace(
+      refused ? "debug" : "error",
+      "config.write-failed",
+      { error },
+      `the configuration cannot be written here: ${error}`,
+    );
   }
   const others = unwritten.filter((version) => !isSameVersion(version, revision.version));
   turn.update({
@@ -66,11 +73,18 @@ function announce(turn: StepContext, revision: Revision): void {
   // A command's arguments can be credentials, and the system log has more readers than the configuration.
   const [comment] = /^(crm \S+ \S+|crm_\w+|cibadmin|stonith_admin)/.exec(revision.comment) ?? [revision.comment];
   const text = `revision ${formatVersion(revision.version)} by ${revision.author}: ${comment}`;
-  if (revisions.at(-1) === revision) turn.trace("config", "info", text);
-  else turn.trace("config", "debug", `keeps ${text}`);
+  const fields = {
+    version: formatVersion(revision.version),
+    author: revision.author,
+    joint: revision.layoutBefore && true,
+    comment: storedText(revision.comment),
+  };
+  if (revisions.at(-1) === revision) turn.trace("info", "config.revision", fields, text);
+  else turn.trace("debug", "config.older-revision", fields, `keeps ${text}`);
   for (const orphan of orphansOf(revisions)) {
     const news = orphan.revision === revision || orphan.outrunBy === revision;
-    if (news) turn.trace("config", "warn", describeOrphan(orphan));
+    const versions = { version: formatVersion(orphan.revision.version), by: formatVersion(orphan.outrunBy.version) };
+    if (news) turn.trace("warn", "config.orphaned", versions, describeOrphan(orphan));
   }
 }
 

@@ -49,7 +49,8 @@ export function nonVotingMembers(turn: StepContext, layout: MembershipConfig): r
 /** What a member found damaged at its start is said by its DC, too: there it is read. */
 export function noteDamage(turn: StepContext, from: NodeName, { damage }: MemberReport): void {
   if (from === turn.self) return;
-  for (const text of damage) turn.trace("node", "warn", `${from}: ${text}`);
+  for (const text of damage)
+    turn.trace("warn", "node.peer-storage-damaged", { node: from, damage: text }, `${from}: ${text}`);
 }
 
 /** In a quorate view: to those who have all of it again, one after another as their disks get it. */
@@ -81,6 +82,7 @@ export function takeRecovered(turn: StepContext, { view, number }: Extract<PeerM
 
 /** It is on disk. */
 export function recovered(turn: StepContext): void {
-  if (turn.state.memory === "damaged") turn.trace("node", "info", "has got back all that its disk had lost");
+  if (turn.state.memory === "damaged")
+    turn.trace("info", "node.storage-recovered", {}, "has got back all that its disk had lost");
   turn.update({ memory: "whole", damage: [] });
 }

@@ -20,6 +20,7 @@ import { assertNever } from "../../model/invariant.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import type { Refusal } from "../../model/refusal.js";
+import { cause, traceCause } from "../../model/trace.js";
 import type { Move } from "../../planner/scheduler-job.js";
 import { type Client, type QueuedRequest, REQUEST_CLASSES, type Request } from "../../protocol/client-api.js";
 import { checkedView } from "../../scheduler/checked-view.js";
@@ -339,7 +340,11 @@ function addWish(
 ): void {
   const others = turn.state.table.wishes.filter((other) => !concernsTheSame(other, wish));
   changeStatus(turn, [{ kind: "wishes", wishes: [...others, wish] }, ...also], { kind: "answer", to: client, message });
-  abortTransition(turn, message);
+  const subject = wish.kind === "fence" ? wish.node : wish.resource;
+  abortTransition(
+    turn,
+    cause(`${wish.kind}-requested`, [subject, wish.kind === "move" ? wish.to : undefined], message),
+  );
 }
 
 function concernsTheSame(a: OneShotRequest, b: OneShotRequest): boolean {
@@ -364,7 +369,7 @@ function forget(
   const message = `${resource ?? "all resources"} on ${node ?? "all nodes"}`;
   changeStatus(turn, changes, { kind: "answer", to: client, message: `Cleaned up ${message}` });
   turn.updateDc({ backoff: NO_BACKOFF });
-  abortTransition(turn, `${request.kind} of ${message}`);
+  abortTransition(turn, cause(request.kind, [resource, node], `${request.kind} of ${message}`));
   return undefined;
 }
 
@@ -410,7 +415,7 @@ function failResource(
   );
   if (!monitor)
     return { code: "no-such-object", message: `${resource} is not active on ${node}, or nothing monitors it there` };
-  const exitReason = `${queued.author} says so`;
+  const exitReason = traceCause(turn, cause("failed-by", [queued.author], `${queued.author} says so`));
   takeResult(turn, node, { ...monitor, rc: OcfRc.error, exitReason, lastRcChange: turn.now.wall });
   const message = `${monitor.resource} on ${node} counts as failed`;
   changeStatus(turn, [], { kind: "answer", to: clientOf(queued), message });
@@ -453,7 +458,7 @@ function confirmOff(turn: StepContext, client: Client, node: NodeName, author: s
     to: client,
     message: `${node} is taken to be off`,
   });
-  abortTransition(turn, `${author} confirms that ${node} is off`);
+  abortTransition(turn, cause("confirmed-off", [node, author], `${author} confirms that ${node} is off`));
   return undefined;
 }
 
@@ -488,7 +493,7 @@ function setAttributes(
     to: client,
     message: "",
   });
-  reconsider(turn, `attributes of ${node}`);
+  reconsider(turn, cause("attributes", [node], `attributes of ${node}`));
   return undefined;
 }
 

@@ -16,7 +16,7 @@ export function guardRequest(turn: StepContext, request: Request, handle: () => 
   } catch (error) {
     rollBack();
     const message = `the ${request.kind} request could not be processed and changed nothing: ${errorSummary(error)}`;
-    turn.trace("node", "error", message);
+    turn.trace("error", "node.request-failed", { request: request.kind }, message);
     return { code: "failed", message };
   }
 }

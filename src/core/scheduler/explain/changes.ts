@@ -1,10 +1,19 @@
 /** Classifies the steps of an instance as one change, such as a move, and gives the reasons for them. */
+
 import { at } from "../../model/collections.js";
+import { causeCode } from "../../model/trace.js";
 import type { Order } from "../compile/model.js";
 import type { Blocker, Step, StepOperation } from "../diff/plan.js";
 import type { Change } from "../graph.js";
 import { type Context, listed, type Point, sameValue } from "./context.js";
-import { describeFailure, describeNode, describeRestriction, describeSource, removalCommand } from "./sources.js";
+import {
+  describeFailure,
+  describeNode,
+  describeRestriction,
+  describeSource,
+  removalCommand,
+  sourceId,
+} from "./sources.js";
 import { whyHere } from "./why-here.js";
 import { whyNot, whyNowhere } from "./why-not.js";
 
@@ -56,7 +65,9 @@ export function whyChanged(context: Context, change: InstanceChange): Point[] {
     return steps.flatMap(({ blocked }) => (blocked ? describeBlocker(context, instance, blocked) : []));
   const { active } = context.observed(instance);
   if (change.change === "start" && active.some(({ node, pending }) => node === change.to && pending === "start")) {
-    return [{ text: `an earlier start of ${context.name(instance)} has not finished` }];
+    return [
+      { code: causeCode("start-pending"), text: `an earlier start of ${context.name(instance)} has not finished` },
+    ];
   }
   // An order does not explain a step that the new placement needs anyway.
   const [current, placed] = [context.variable(instance).current, context.placed(instance)];
@@ -109,13 +120,18 @@ function describeCause(context: Context, { instance, cause }: Step): Point[] {
     case "multiple-active":
       return [describeRestriction(context, instance, { kind: "multiple-active", policy: resource.multipleActive })];
     case "parameters-changed":
-      return [{ text: `the parameters of ${name} have changed` }];
+      return [{ code: causeCode(cause.kind), text: `the parameters of ${name} have changed` }];
     case "requested":
-      return [{ text: `an administrator asked to restart ${name}` }];
+      return [{ code: causeCode("restart-requested"), text: `an administrator asked to restart ${name}` }];
     case "unfinished-migration":
-      return [{ text: `an earlier live migration of ${name} did not finish` }];
+      return [{ code: causeCode(cause.kind), text: `an earlier live migration of ${name} did not finish` }];
     case "unfencing":
-      return [{ text: `${name} requires unfencing, and ${context.nodeName(cause.node)} must be unfenced again` }];
+      return [
+        {
+          code: causeCode(cause.kind),
+          text: `${name} requires unfencing, and ${context.nodeName(cause.node)} must be unfenced again`,
+        },
+      ];
     case "order": {
       const [other] = changesOf(context, cause.instance);
       const fate = other ? `${other.blocked ? "must" : "will"} ${VERBS[other.change]}` : "is stopped";
@@ -131,7 +147,11 @@ function describeOrder(context: Context, instance: number, order: number, other:
     source.kind === "group"
       ? `${name} is in group ${source.id} ${other < instance ? "after" : "before"}`
       : `${describeSource(source)} makes ${name} depend on`;
-  return { text: `${link} ${context.name(other)}, which ${fate}`, next: nextInstance(context, other) };
+  return {
+    code: causeCode("ordered-after", context.name(other), sourceId(source)),
+    text: `${link} ${context.name(other)}, which ${fate}`,
+    next: nextInstance(context, other),
+  };
 }
 
 function nextInstance(context: Context, instance: number): Point["next"] {

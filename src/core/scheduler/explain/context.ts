@@ -19,6 +19,8 @@ export interface Run {
 export interface Point {
   /** A clause that names its subject and can follow "because". */
   readonly text: string;
+  /** The cause code for trace events (model/trace.ts). */
+  readonly code?: string | undefined;
   /** The command that removes the cause. */
   readonly command?: string | undefined;
   /** Set if the cause lies with another instance. */
@@ -176,12 +178,12 @@ export function withRootCauses(points: readonly Point[], explainedElsewhere = (_
   const result: Point[] = [];
   const stack = points.map((point) => ({ point, depth: 0 })).reverse();
   for (let top = stack.pop(); top; top = stack.pop()) {
-    const { text, command, next } = top.point;
+    const { text, code, command, next } = top.point;
     const follow = next && !explainedElsewhere(next.instance) && isNew(`${next.node} ${text}`);
     const causes = follow ? next.points() : [];
     if (isNew(text) && (causes.length === 0 || top.depth < MAX_LINKS)) {
       // The remedy for a chain is at its root: do not suggest deleting a constraint that only passes the problem on.
-      result.push({ text, command: causes.length === 0 && command && isNew(command) ? command : undefined });
+      result.push({ text, code, command: causes.length === 0 && command && isNew(command) ? command : undefined });
     }
     // A point also covers the shorter one that consists of its first clause.
     seen.add(text.replace(/, .*/, ""));

@@ -1,8 +1,9 @@
 /** The wording of relations between instances: colocations, requirements, clone limits and capacities. */
+import { causeCode } from "../../model/trace.js";
 import type { Source } from "../compile/model.js";
 import type { Capacity, Colocation, Limit, Relation, Selector } from "../solve/problem.js";
 import { type Assignment, type Context, listed, type Point, selects } from "./context.js";
-import { describeSource, removalCommand } from "./sources.js";
+import { describeSource, removalCommand, sourceId } from "./sources.js";
 import { type Dependency, demandOf, isDependency, Trial } from "./trial.js";
 
 /** `db`, or `promoted db`. */
@@ -30,6 +31,12 @@ export function describeColocation(context: Context, relation: Colocation<Source
 export function describeDependency(context: Context, relation: Dependency, missingOn?: number): Point {
   const { source, dependent, primary } = relation;
   const command = removalCommand(context, source);
+  const code = causeCode(
+    "depends-on",
+    primary.role,
+    [...new Set(primary.variables.map((each) => context.name(each)))],
+    sourceId(source),
+  );
   const fate = describeFate(
     context,
     primary,
@@ -37,13 +44,15 @@ export function describeDependency(context: Context, relation: Dependency, missi
   );
   if (source.kind === "group") {
     const [name, other] = [dependent, primary].map(({ variables }) => selectorName(context, { variables }));
-    return { text: `${name} is in group ${source.id} after ${other}, which ${fate}` };
+    return { code, text: `${name} is in group ${source.id} after ${other}, which ${fate}` };
   }
   const other = selectorName(context, { variables: primary.variables });
   const outcome = primary.role ? `and ${other} ${fate}` : `which ${fate}`;
-  if (relation.kind === "colocation") return { text: `${describeColocation(context, relation)}, ${outcome}`, command };
+  if (relation.kind === "colocation")
+    return { code, text: `${describeColocation(context, relation)}, ${outcome}`, command };
   const needed = `${relation.minimum > 1 ? `${relation.minimum} instances of ` : ""}${selectorName(context, primary)}`;
   return {
+    code,
     text: `${describeSource(source)} makes ${selectorName(context, dependent)} depend on ${needed}, ${outcome}`,
     command,
   };
@@ -93,6 +102,7 @@ export function describeLimit({ source, members, total, perNode }: Limit<Source>
   const instances = `${members.role ? "promoted " : ""}instance${max === 1 ? "" : "s"}`;
   const scope = total === undefined ? " per node" : "";
   return {
+    code: causeCode(source.option, source.id, max),
     text: `clone ${source.id} allows ${max === 0 ? "no" : `only ${max}`} ${instances}${scope} (${source.option})`,
   };
 }

@@ -1,10 +1,12 @@
 /** Scores: the table that `crm resource scores` prints, and the comparison of a trial with the solution. */
+
 import { formatScore, INFINITY } from "../../model/score.js";
+import { causeCode } from "../../model/trace.js";
 import type { Source, Term } from "../compile/model.js";
 import { type Colocation, MANDATORY_SCORE } from "../solve/problem.js";
 import { type Assignment, Context, type Point, type Run } from "./context.js";
 import { describeColocation, selectorName } from "./relations.js";
-import { describeSource, describeTerm, removalCommand } from "./sources.js";
+import { describeSource, describeTerm, removalCommand, sourceId } from "./sources.js";
 import { Trial } from "./trial.js";
 
 /** One line per instance, node and role, with the terms of the score. Colocations are not part of these scores. */
@@ -99,6 +101,7 @@ function scoredPoints(context: Context, side: Trial, trial: Trial): ScoredPoint[
     const effect = `gives ${context.name(at.instance)} a score of ${score} for running with ${other}`;
     const text = `${describeSource(source)} ${effect} on ${context.nodeName(at.node)}`;
     return {
+      code: causeCode("colocation-score", sourceId(source), score),
       text,
       command: removalCommand(context, source),
       instance: at.instance,

@@ -5,6 +5,7 @@ import { isPin } from "../../cib/pins.js";
 import { at } from "../../model/collections.js";
 import { OcfRc, ocfWord } from "../../model/ocf.js";
 import { formatScore, INFINITY } from "../../model/score.js";
+import { causeCode } from "../../model/trace.js";
 import type { Source, Term, Unavailability } from "../compile/source.js";
 import type { OperationHistory } from "../input.js";
 import { describeUnclean } from "../observe/nodes.js";
@@ -17,6 +18,11 @@ export function describeSource(source: Source): string {
   if (source.kind === "capacity") return `${source.attribute} capacity`;
   if (source.kind === "node") return source.state;
   return "id" in source ? `${source.kind} ${source.id}` : source.kind;
+}
+
+/** The id of the constraint, group or clone, if the source is one. */
+export function sourceId(source: Source): string | undefined {
+  return "id" in source ? source.id : undefined;
 }
 
 /** The command that removes a constraint. Undefined for other sources. */
@@ -60,7 +66,13 @@ function attributesIn(rule: Rule): string[] {
 }
 
 /** Describes a term of an assignment. `subject.promoted` says that the term applies to the promotion only. */
-export function describeTerm(context: Context, subject: Assignment, { source, score }: Term): Point {
+export function describeTerm(context: Context, subject: Assignment, term: Term): Point {
+  const { source, score } = term;
+  const code = causeCode(source.kind, sourceId(source), `${context.nodeName(subject.node)}=${formatScore(score)}`);
+  return { code, ...termText(context, subject, term) };
+}
+
+function termText(context: Context, subject: Assignment, { source, score }: Term): Point {
   const { instance } = subject;
   const name = context.name(instance);
   const node = context.nodeName(subject.node);
@@ -110,6 +122,11 @@ export function describeTerm(context: Context, subject: Assignment, { source, sc
 
 /** Describes a source that restricts an instance regardless of the node. */
 export function describeRestriction(context: Context, instance: number, source: Source): Point {
+  const detail = "policy" in source ? source.policy : "role" in source ? source.role : sourceId(source);
+  return { code: causeCode(source.kind, detail), ...restrictionText(context, instance, source) };
+}
+
+function restrictionText(context: Context, instance: number, source: Source): Point {
   const name = context.name(instance);
   const { active, resource, node } = context.observed(instance);
   switch (source.kind) {
@@ -186,12 +203,16 @@ export function describeNode(context: Context, node: number, state: Unavailabili
   const { standbyOnFail: failed, unclean } = at(context.model.observation.nodes, node);
   if (state === "standby" && failed !== undefined) {
     const text = `${name} is in standby after a failure of ${failed} (on-fail=standby)`;
-    return { text, command: `crm resource cleanup ${failed} ${name}` };
+    return {
+      code: causeCode("standby-on-fail", name, failed),
+      text,
+      command: `crm resource cleanup ${failed} ${name}`,
+    };
   }
   if (state === "unclean" && unclean && context.detailed)
     return { text: `${name} is unclean (${describeUnclean(unclean)})` };
   const [words, command] = NODE_STATES[state];
-  return { text: `${name} ${words}`, command: command && `${command} ${name}` };
+  return { code: causeCode(state, name), text: `${name} ${words}`, command: command && `${command} ${name}` };
 }
 
 function describeFailCount(context: Context, at: Assignment, source: Source & { kind: "fail-count" }): Point {
@@ -205,7 +226,11 @@ function describeFailCount(context: Context, at: Assignment, source: Source & { 
       : `${name} failed ${times} on ${node} (migration-threshold=${source.threshold})`;
   const expiresAt = context.detailed ? failCounts.find((each) => each.node === at.node)?.expiresAt : undefined;
   const expiry = expiresAt === undefined ? "" : `; this expires in ${timeSpan(expiresAt - context.model.input.now)}`;
-  return { text: text + expiry, command: `crm resource cleanup ${resource.id} ${node}` };
+  return {
+    code: causeCode("fail-count", node, source.count >= INFINITY ? "INFINITY" : `${source.count}/${source.threshold}`),
+    text: text + expiry,
+    command: `crm resource cleanup ${resource.id} ${node}`,
+  };
 }
 
 function timeSpan(ms: number): string {
@@ -228,22 +253,34 @@ export function describeFailure(context: Context, instance: number, node: number
   const failure = active.find((each) => each.node === node)?.failure;
   const [ban] = bans.flatMap((each) => (each.node === node && "record" in each ? [each] : []));
   const record = ban?.record ?? failure?.record;
-  if (!record) return { text: `${context.name(instance)} failed on ${name}`, command };
+  if (!record) return { code: causeCode("failed", name), text: `${context.name(instance)} failed on ${name}`, command };
   if (record.operation === "migrate_to" && (classify(record) !== "failure" || record.migrateTarget === name)) {
     return describeFailedMigration(context, instance, record);
   }
   if (record.operation === "monitor" && record.rc === 0 && record.status === 0) {
     const state = record.expectedRc === OcfRc.notRunning ? "running" : "unpromoted";
-    return { text: `a monitor found ${context.name(instance)} ${state} on ${name} unexpectedly`, command };
+    return {
+      code: causeCode("unexpected-state", state, name),
+      text: `a monitor found ${context.name(instance)} ${state} on ${name} unexpectedly`,
+      command,
+    };
   }
-  const effect = FAILURE_EFFECTS[(failure?.recovery === "block" ? "block" : (ban?.kind ?? failure?.recovery)) ?? ""];
+  const consequence = (failure?.recovery === "block" ? "block" : (ban?.kind ?? failure?.recovery)) ?? "";
+  const effect = FAILURE_EFFECTS[consequence];
   // Unless on-fail asks for it, a failed stop blocks only because its usual recovery, fencing, is disabled.
   const lacksFencing =
     failure?.recovery === "block" &&
     record.operation === "stop" &&
     resource.operation("stop", 0).meta["on-fail"] !== "block";
   const unfenced = ` and stonith-enabled is false${effect}`;
-  return describeFailedOperation(context, instance, name, record, lacksFencing ? unfenced : effect);
+  return describeFailedOperation(
+    context,
+    instance,
+    name,
+    record,
+    lacksFencing ? unfenced : effect,
+    effect && consequence,
+  );
 }
 
 function describeFailedOperation(
@@ -252,9 +289,16 @@ function describeFailedOperation(
   node: string,
   record: OperationHistory,
   effect = "",
+  consequence?: string,
 ): Point {
   const operation = record.operation === "monitor" && record.interval === 0 ? "probe" : record.operation;
   return {
+    code: causeCode(
+      "failed",
+      `${operation}:${context.name(instance)}@${node}`,
+      record.status === 0 ? `rc=${record.rc}` : `status=${record.status}`,
+      consequence,
+    ),
     text: `the ${operation} of ${context.name(instance)} failed on ${node} (${resultOf(record)})${effect}`,
     command: `crm resource cleanup ${context.observed(instance).resource.id} ${node}`,
   };
@@ -287,7 +331,10 @@ function describeFailedMigration(context: Context, instance: number, departure: 
         (each.lastRcChange ?? 0) >= (departure.lastRcChange ?? 0),
     );
   if (arrival && target !== undefined) return describeFailedOperation(context, instance, target, arrival);
-  return { text: `the live migration of ${context.name(instance)} to ${target} was interrupted` };
+  return {
+    code: causeCode("migration-interrupted", target),
+    text: `the live migration of ${context.name(instance)} to ${target} was interrupted`,
+  };
 }
 
 /** By `OperationHistory.status`: the cases in which the agent gave no exit code. */

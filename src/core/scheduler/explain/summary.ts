@@ -1,9 +1,9 @@
 /** The summary of a transition: as data for the journal, and as the text under "Transition Summary". */
+import { type Cause, cause, causeCode } from "../../model/trace.js";
 import { isAbandoned } from "../diff/fencing.js";
 import { instanceLabel } from "../diff/numbers.js";
 import type { Fencing } from "../diff/plan.js";
-import { LINES_TOLD, type SummaryLine } from "../graph.js";
-import type { Reason } from "../reason.js";
+import { type ExplainedLine, LINES_TOLD } from "../graph.js";
 import { changesOf, type InstanceChange, whyChanged } from "./changes.js";
 import { Context, type Point, type Run, withRootCauses } from "./context.js";
 import { isStuck, whyLeftAlone } from "./stuck.js";
@@ -16,25 +16,28 @@ const MAX_REASONS = 6;
 const SOLVER_RUNS = 4;
 
 /** What the transition does. Blocked changes are omitted, and only the first `LINES_TOLD` lines have reasons. */
-export function summarize(run: Run): SummaryLine[] {
+export function summarize(run: Run): ExplainedLine[] {
   const context = new Context(run, false);
 
   const lines = run.plan.fencing.map(
-    ({ node, action, reason }): SummaryLine => ({
+    ({ node, action, reason }): ExplainedLine => ({
       change: action === "on" ? "unfence" : "fence",
       subject: context.nodeName(node),
       because: [reason],
+      causes: [{ code: fencingCode(run, node, action), text: reason }],
     }),
   );
   for (const each of allChanges(context)) {
     // Nothing executes or confirms an abandoned stop, so it would be listed again in every transition.
     if (each.blocked || (each.change === "stop" && each.steps.every((step) => isAbandoned(run.model, step)))) continue;
+    const causes = lines.length < LINES_TOLD ? reasonsFor(context, each) : [];
     lines.push({
       change: each.change,
       subject: each.label,
       ...(each.from === undefined ? {} : { from: context.nodeName(each.from) }),
       ...(each.to === undefined ? {} : { to: context.nodeName(each.to) }),
-      because: lines.length < LINES_TOLD ? reasonsFor(context, each) : [],
+      because: causes.map(({ text }) => text),
+      causes,
     });
   }
   return lines;
@@ -52,7 +55,7 @@ export function transitionSummary(run: Run, { why = false } = {}): string[] {
   const width = [...changes, ...unchanged].reduce((widest, { label }) => Math.max(widest, label.length), 0);
   const heading = (change: string, label: string, where: string) =>
     `  * ${change.replace(/^./, (letter) => letter.toUpperCase()).padEnd(10)} ${label.padEnd(width)}     ( ${where} )`;
-  const because = (reasons: readonly Reason[]) => reasons.map((reason) => `      because: ${reason}`);
+  const because = (reasons: readonly Cause[]) => reasons.map(({ text }) => `      because: ${text}`);
   return [
     ...run.plan.fencing.map((fencing) => fencingLine(context, fencing)),
     ...changes.flatMap((each) => [
@@ -67,7 +70,7 @@ export function transitionSummary(run: Run, { why = false } = {}): string[] {
 interface Unchanged {
   readonly label: string;
   readonly state: string;
-  readonly reasons: readonly Reason[];
+  readonly reasons: readonly Cause[];
 }
 
 function stuckInstances({ run }: Context): Unchanged[] {
@@ -129,19 +132,26 @@ function allChanges(context: Context): Entry[] {
   });
 }
 
-function reasonsFor(context: Context, change: Entry): Reason[] {
+function reasonsFor(context: Context, change: Entry): Cause[] {
   const hasOwnLine = (instance: number) => context.steps(instance).some(({ blocked }) => change.blocked || !blocked);
   const points = change.parts.flatMap((part) => whyChanged(context, part));
   return abridge(withRootCauses(points, hasOwnLine), context.observed(change.instance).resource.id);
 }
 
-function abridge(points: readonly Point[], id: string): Reason[] {
-  const reasons = points.map(({ text }) => text);
+function abridge(points: readonly Point[], id: string): Cause[] {
+  const reasons = points.map(({ code = "other", text }) => ({ code, text }));
   if (reasons.length <= MAX_REASONS) return reasons;
   return [
     ...reasons.slice(0, MAX_REASONS - 1),
-    `${reasons.length - MAX_REASONS + 1} more reasons apply (crm explain ${id})`,
+    cause("more", [], `${reasons.length - MAX_REASONS + 1} more reasons apply (crm explain ${id})`),
   ];
+}
+
+function fencingCode({ model }: Run, node: number, action: Fencing["action"]): string {
+  const { unclean, unfence } = model.observation.nodes[node] ?? {};
+  if (action === "on" || !unclean) return causeCode("unfencing", unfence?.cause);
+  const { kind, ...details } = unclean;
+  return causeCode(kind, ...Object.values(details).map(String));
 }
 
 function fencingLine(context: Context, { node, action, reason }: Fencing): string {

@@ -1,4 +1,5 @@
 /** Why an instance is placed on its node, or promoted there: what it follows, or how that node beat the runner-up. */
+import { causeCode } from "../../model/trace.js";
 import { type Assignment, type Context, listed, type Point, selects } from "./context.js";
 import { describeDependency } from "./relations.js";
 import { isDependency, Trial } from "./trial.js";
@@ -12,10 +13,15 @@ export function whyHere(context: Context, at: Assignment): readonly Point[] {
     const { id, cloneMax } = resource.clone;
     const running = new Trial(context).matching({ variables: context.model.instancesOf(resource.id) }).length;
     if (running < cloneMax || running === context.model.problem.nodeCount)
-      return [{ text: `clone ${id} runs on every eligible node` }];
+      return [{ code: causeCode("clone-everywhere"), text: `clone ${id} runs on every eligible node` }];
   }
   if (kind === "unique" && resource.clone && !at.promoted && context.variable(at.instance).current?.node !== at.node) {
-    return [{ text: `clone ${resource.clone.id} has room for an instance on ${context.nodeName(at.node)}` }];
+    return [
+      {
+        code: causeCode("clone-has-room"),
+        text: `clone ${resource.clone.id} has room for an instance on ${context.nodeName(at.node)}`,
+      },
+    ];
   }
   return compareNodes(context, at);
 }
@@ -50,7 +56,9 @@ function compareNodes(context: Context, at: Assignment): readonly Point[] {
     const excluded = verdicts
       .filter(({ kind }) => context.explainsExclusions || kind !== "forbidden")
       .flatMap(({ points }) => points());
-    return verdicts.every(({ kind }) => kind === "forbidden") ? [{ text }, ...excluded] : excluded;
+    return verdicts.every(({ kind }) => kind === "forbidden")
+      ? [{ code: "only-candidate", text }, ...excluded]
+      : excluded;
   }
   if (runnerUp.lost > 0) return [...better, ...runnerUp.points()];
   const tied = open.filter(({ kind }) => kind === "tie").map(({ node }) => context.nodeName(node));

@@ -4,7 +4,9 @@
  * Causes are tried from the most to the least fundamental: a ban, a missing primary, a dependent that could not
  * follow, a lower score, and only then a rival for the node. A rival is often there only because the instance left.
  */
+
 import { INFINITY } from "../../model/score.js";
+import { causeCode } from "../../model/trace.js";
 import type { Source } from "../compile/model.js";
 import type { Limit } from "../solve/problem.js";
 import { type Assignment, type Context, hasRole, listed, type Point, sameValue, selects } from "./context.js";
@@ -90,11 +92,13 @@ const TIE_BREAKERS = {
 
 export function describeTie(context: Context, winner: Assignment, losers: string): Point {
   const node = context.nodeName(winner.node);
+  const code = causeCode(winner.promoted ? "promotion-tie" : "tie", node);
   const tie = `${node} ties with ${losers} on ${winner.promoted ? "promotion " : ""}score`;
   if (!sameValue(context.variable(winner.instance).current, winner)) {
-    return { text: `${tie} and wins by ${TIE_BREAKERS[context.model.problem.strategy]}` };
+    return { code, text: `${tie} and wins by ${TIE_BREAKERS[context.model.problem.strategy]}` };
   }
   return {
+    code,
     text: `${tie}, and ${context.name(winner.instance)} is already ${winner.promoted ? "promoted " : ""}on ${node}`,
   };
 }

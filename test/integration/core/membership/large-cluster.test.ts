@@ -23,6 +23,6 @@ test(`${NODES} nodes settle in one view after the death of ${DEAD} at once, whic
   assert.deepEqual(new Set(views.map((view) => JSON.stringify(view))).size, 1);
   assert.deepEqual([...memberNames(views[0])].sort(), nodes.slice(0, NODES - DEAD).sort());
   assert.equal(views[0]?.id.node, "n1");
-  const proposed = world.trace.filter(({ at, text }) => at >= died && text.startsWith("proposes view"));
+  const proposed = world.trace.filter(({ at, name }) => at >= died && name === "membership.proposed");
   assert.equal(proposed.length, 1);
 });

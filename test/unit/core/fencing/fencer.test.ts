@@ -197,7 +197,7 @@ test("fencer: a target that is off already is not waited for; any other answer c
 test("fencer: priority-fencing-delay is waited for beside the device's own, once", () => {
   const resources = [device("power", { pcmk_host_list: "c", pcmk_delay_base: "3s" }), device("other")];
   const story = new Story({ resources });
-  story.fence("c", { delays: [{ ms: 10_000, why: "priority-fencing-delay" }] });
+  story.fence("c", { delays: [{ ms: 10_000, code: "test", why: "priority-fencing-delay" }] });
   assert.equal(fencerDeadline(story.state), 13_000);
   assert.deepEqual(story.lines.splice(0), ["a runs power status c"]);
   assert.deepEqual(story.at(13_000).ends(1).ends(1).lines, [

@@ -121,5 +121,5 @@ test("the timeout covers two timeouts of the device, the lease, and clocks that 
   assert.equal(neededTimeout(10_000, 1000), 22_575);
   const reliance = { deviceMs: 10_000, tokenMs: 1000, twoNode: false };
   assert.equal(whyNotRelied({ ...reliance, timeoutMs: 22_575 }), undefined);
-  assert.match(whyNotRelied({ ...reliance, timeoutMs: 22_574 }) ?? "", /needs 22575ms at least/);
+  assert.match(whyNotRelied({ ...reliance, timeoutMs: 22_574 })?.text ?? "", /needs 22575ms at least/);
 });

@@ -51,7 +51,7 @@ function live(played: (beat: number) => readonly NodeInput[]): readonly string[]
   const note = (now: number, all: readonly NodeEffect[]) => {
     for (const effect of all) {
       if (effect.kind === "persist") waiting.push({ kind: "persisted", ticket: effect.ticket });
-      const text = effect.kind === "trace" && effect.event.machine === "membership" ? effect.event.text : "";
+      const text = effect.kind === "trace" && effect.event.name.startsWith("membership.") ? effect.event.text : "";
       if (text.startsWith("view ")) installed.push(`${now}: ${text}`);
     }
   };

@@ -18,7 +18,7 @@ function cluster() {
     const from = world.trace.length;
     world.request("b", "result", request);
     world.runFor(ms);
-    return world.trace.slice(from).find(({ machine }) => machine === "command")?.text ?? "no answer";
+    return world.trace.slice(from).find(({ name }) => name.startsWith("command."))?.text ?? "no answer";
   };
   return { world, ask, state: () => world.stateOf("b") ?? assert.fail("b is down") };
 }
