@@ -116,11 +116,6 @@ export const HISTORY: Commands = {
     summary: "Read the journal from an archive made by `crm report`, or from the cluster (`live`).",
     run: source,
   },
-  session: {
-    arguments: "[what] [name]",
-    summary: "keep the journal under a name: save|load|update|delete|pack NAME, list",
-    run: async (call) => (await import("./history/sessions.js")).sessions(call),
-  },
   refresh: { arguments: "[force]", summary: "Has no effect: the journal is always up to date.", run: isCurrent },
   setnodes: { arguments: "[node...]", summary: "Has no effect: the journal covers all nodes.", run: isCurrent },
 };

@@ -31,6 +31,7 @@ const INSTEAD: Readonly<Record<string, string>> = {
   "corosync log": "use `crm history log`, or `journalctl -u quorated` for the daemon's log",
   "corosync add-node": "use `crm cluster add NODE ADDRESSES`",
   "corosync del-node": "use `crm node delete NODE`",
+  "history session": "save the journal with `crm report NAME`, and read it with `crm -H NAME.tar.gz history`",
 };
 
 export function refusal(level: string | undefined, name: string): CommandError {

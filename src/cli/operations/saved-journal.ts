@@ -1,7 +1,6 @@
 /** The journal in a report that `crm report` made, for `crm -H REPORT history ...`: the past, looked at elsewhere. */
 import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync, statSync } from "node:fs";
-import { homedir } from "node:os";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { legacyReason } from "../../client/saved-journal.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
@@ -11,18 +10,8 @@ import { ExitCode } from "../common/exit-codes.js";
 export const JOURNAL_FILE = "entries.json";
 const LARGEST_BYTES = 256 * 1024 * 1024;
 
-/** Where `crm history session` keeps journals, each in a folder like that of a report. */
-export function keptJournals(): string {
-  return join(process.env.XDG_STATE_HOME || join(homedir(), ".local", "state"), "quorate", "sessions");
-}
-
-export function keptJournal(name: string): string {
-  return join(keptJournals(), name);
-}
-
-/** `given`: the archive or the folder, or the name of a kept journal. Throws CommandError. */
-export function readReportJournal(given: string): readonly JournalEntry[] {
-  const source = !existsSync(given) && existsSync(keptJournal(given)) ? keptJournal(given) : given;
+/** Reads the journal from a report archive or directory. Throws CommandError. */
+export function readReportJournal(source: string): readonly JournalEntry[] {
   try {
     const text = statSync(source).isDirectory() ? readFileSync(join(source, JOURNAL_FILE), "utf8") : unpacked(source);
     const entries: unknown = JSON.parse(text, upgradeReasons);
