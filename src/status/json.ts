@@ -3,7 +3,7 @@
  * fields may be added without it. Times are ISO 8601 in UTC.
  */
 
-import { clusterName } from "../cli/crm/cluster/name.js";
+import { clusterName } from "../cli/crm/cluster/rename.js";
 import { formatAgent } from "../core/cib/configuration.js";
 import { quorumValues } from "../core/cib/quorum-options.js";
 import { formatVersion } from "../core/cib/revision.js";

@@ -10,8 +10,8 @@ import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { clusterState } from "../unit/tui/cluster-states.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
+import { TypedTerminal } from "./support/pseudo-terminal.js";
 import { runTool } from "./support/run-tool.js";
-import { TypedTerminal } from "./support/typed-terminal.js";
 
 const home = mkdtempSync(join(tmpdir(), "quorate-shell-"));
 const launcher = fileURLToPath(new URL("../../../bin/crm.js", import.meta.url));

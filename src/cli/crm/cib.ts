@@ -12,8 +12,8 @@ import { readText } from "../operations/configuration-text.js";
 import type { Session } from "../operations/session.js";
 import { Shadow, shadowNames } from "../operations/shadow-cib.js";
 import type { Call, Commands } from "./command.js";
-import { readConfiguration } from "./configuration-reader.js";
 import { changeLines } from "./configure/change-lines.js";
+import { readConfiguration } from "./configure/reader.js";
 
 export const CIB: Commands = {
   new: {

@@ -13,7 +13,7 @@ import { ExitCode } from "../common/exit-codes.js";
 import { knownNode, knownResource } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 import type { Call, Commands } from "./command.js";
-import { onlyPlace } from "./placement-words.js";
+import { onlyPlace } from "./resource/placement-arguments.js";
 
 export const CIBSTATUS: Commands = {
   node: {
@@ -138,19 +138,19 @@ async function quorum({ words, session }: Call): Promise<number> {
 
 async function load({ words: [source = ""], session }: Call): Promise<number> {
   const file = source === "live" ? undefined : resolve(source);
-  if (file !== undefined) await (await import("./configure/what-if.js")).statusIn(file);
+  if (file !== undefined) await (await import("./configure/plan.js")).statusIn(file);
   session.statusFile = file;
   session.whatIf = [];
   return ExitCode.ok;
 }
 
 async function save({ words: [file = ""], session }: Call): Promise<number> {
-  await (await import("./configure/what-if.js")).simulated(session, [`--save-input=${resolve(file)}`]);
+  await (await import("./configure/plan.js")).simulated(session, [`--save-input=${resolve(file)}`]);
   session.info(`saved the status to ${file}`);
   return ExitCode.ok;
 }
 
 async function simulate({ session }: Call, how: string): Promise<number> {
-  session.print(await (await import("./configure/what-if.js")).simulated(session, [how, "--why"]));
+  session.print(await (await import("./configure/plan.js")).simulated(session, [how, "--why"]));
   return ExitCode.ok;
 }

@@ -8,9 +8,9 @@ import { quorumToolLines } from "../../status/text/quorum-lines.js";
 import { qdeviceLines } from "../../status/text/witness-lines.js";
 import { noSuchObject, notSupported, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { matchWord } from "./abbreviations.js";
+import { membershipChangeRequest } from "./cluster/membership-requests.js";
 import type { Commands } from "./command.js";
-import { membershipChangeRequest } from "./membership-requests.js";
+import { matchWord } from "./command-line/abbreviations.js";
 
 const WITNESS = "use `crm corosync status qdevice` here, or `journalctl -u quorate-witness` on the witness host";
 

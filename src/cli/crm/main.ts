@@ -4,9 +4,9 @@ import { ExitCode } from "../common/exit-codes.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";
 import { Session } from "../operations/session.js";
 import type { Call } from "./command.js";
-import { effectiveOptions, type GivenOptions, parseGlobalLine } from "./command-line.js";
-import { loadCommand } from "./levels.js";
-import { complain, runLine } from "./line.js";
+import { complain, runLine } from "./command-line/dispatch.js";
+import { loadCommand } from "./command-line/levels.js";
+import { effectiveOptions, type GivenOptions, parseGlobalLine } from "./command-line/parser.js";
 
 /** Returns the exit code of the process. */
 export async function crm(argv: readonly string[]): Promise<number> {

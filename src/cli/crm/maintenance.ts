@@ -55,7 +55,7 @@ function maintenance(state: "on" | "off", summary: string): Command {
 async function change(call: Call, state: "on" | "off"): Promise<number> {
   const [resource] = call.words;
   if (resource !== undefined) {
-    const { maintenance } = await import("./resource.js");
+    const { maintenance } = await import("./resource/commands.js");
     return maintenance({ ...call, words: [resource, state] });
   }
   const { options } = await import("./configure/options.js");

@@ -10,9 +10,9 @@ import {
 } from "../../status/display-options.js";
 import type { StatusForm } from "../../status/render.js";
 import { notSupported, SITES, usageError } from "../common/command-error.js";
-import { matchWord } from "./abbreviations.js";
 import type { Call, CommandOption, Commands } from "./command.js";
-import { EXPLAIN, WHY } from "./explanation.js";
+import { matchWord } from "./command-line/abbreviations.js";
+import { EXPLAIN, WHY } from "./resource/explain.js";
 
 type Change = (options: DisplayOptions) => DisplayOptions;
 
@@ -112,7 +112,7 @@ export const TOP_LEVEL: Commands = {
   verify: {
     arguments: "[scores]",
     summary: "Validate the configuration and show what the cluster would do next.",
-    run: async (call) => (await import("./what-next.js")).verify(call),
+    run: async (call) => (await import("./preview.js")).verify(call),
   },
   simulate: {
     arguments: "",
@@ -122,13 +122,13 @@ export const TOP_LEVEL: Commands = {
       { flags: "--fail <node...>", summary: "Simulate the loss of this node, which requires fencing." },
       { flags: "--up <node...>", summary: "Simulate this node coming online." },
     ],
-    run: async (call) => (await import("./what-next.js")).simulate(call),
+    run: async (call) => (await import("./preview.js")).simulate(call),
   },
   report: {
     arguments: "[destination]",
     summary: "Collect the journal, configuration, status, versions and daemon log in an archive for troubleshooting.",
     options: REPORT_OPTIONS,
-    run: async (call) => (await import("./report.js")).report(call),
+    run: async (call) => (await import("./report/report.js")).report(call),
   },
   explain: EXPLAIN,
   why: WHY,

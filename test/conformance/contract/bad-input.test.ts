@@ -9,11 +9,11 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { stripVTControlCharacters } from "node:util";
 import { ExitCode } from "../../../src/cli/common/exit-codes.js";
-import { LEVELS } from "../../../src/cli/crm/command-table.js";
+import { LEVELS } from "../../../src/cli/crm/command-line/command-table.js";
+import { Typist } from "../../cli/support/command-runner.js";
 import type { ToolResult } from "../../cli/support/run-tool.js";
 import { SimulatedCluster } from "../../cli/support/simulated-cluster.js";
-import { Typist } from "../../cli/support/typist.js";
-import { CLUSTER, linesOf, STORIES, TYPED, wordsOf } from "./typed-lines.js";
+import { CLUSTER, linesOf, STORIES, TYPED, wordsOf } from "./scenario-files.js";
 
 const SEED = Number(process.env.TEST_SEED ?? 1);
 const HARMFUL = [

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readContract } from "./contract.js";
-import { judge } from "./judgement.js";
-import { STORIES } from "./typed-lines.js";
-import { type Answered, play } from "./typing.js";
+import { judge } from "./coverage.js";
+import { STORIES } from "./scenario-files.js";
+import { type Answered, play } from "./scenario-runner.js";
 
 const answered: Answered[] = [];
 

@@ -6,9 +6,9 @@
  */
 import { alignedLines } from "../ocf/table.js";
 import { readContract } from "./contract.js";
-import { type Judged, judge } from "./judgement.js";
-import { STORIES } from "./typed-lines.js";
-import { type Answered, play } from "./typing.js";
+import { type Judged, judge } from "./coverage.js";
+import { STORIES } from "./scenario-files.js";
+import { type Answered, play } from "./scenario-runner.js";
 
 const promises = readContract();
 if (!promises) throw new Error("the contract is not there: name its file in QUORATE_CONTRACT");

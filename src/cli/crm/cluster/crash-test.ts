@@ -17,7 +17,7 @@ import type { Call, Command } from "../command.js";
 import { FENCE } from "../fence.js";
 import { crashDaemon } from "./service.js";
 import { cutOff } from "./split-brain.js";
-import { untilMember } from "./starting.js";
+import { untilMember } from "./startup.js";
 
 /** Time allowed for the node to be fenced or its daemon to restart. */
 const LIMIT_MS: Millis = 120_000;

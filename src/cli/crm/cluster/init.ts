@@ -14,7 +14,7 @@ import { CommandError, notSupported, usageError } from "../../common/command-err
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import type { Call, Command } from "../command.js";
-import { readClusterName } from "./name.js";
+import { chooseAddresses, machineName } from "./local-identity.js";
 import {
   configStep,
   keyStep,
@@ -24,10 +24,10 @@ import {
   refuseOtherWatchdog,
   refuseWithoutKey,
 } from "./node-files.js";
+import { readClusterName } from "./rename.js";
 import { answers } from "./service.js";
-import { startStep, untilMember } from "./starting.js";
+import { startStep, untilMember } from "./startup.js";
 import { type Say, type Step, takeSteps } from "./steps.js";
-import { chooseAddresses, machineName } from "./this-machine.js";
 import { createToken } from "./token.js";
 import { addWitness } from "./witness.js";
 

@@ -23,8 +23,9 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { readText } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
 import type { Call, Command } from "../command.js";
-import { membershipChangeRequest } from "../membership-requests.js";
 import { ALL_STAGES } from "./init.js";
+import { chooseAddresses, machineName } from "./local-identity.js";
+import { membershipChangeRequest } from "./membership-requests.js";
 import {
   configStep,
   keyStep,
@@ -35,9 +36,8 @@ import {
 } from "./node-files.js";
 import { answers } from "./service.js";
 import { overSsh } from "./ssh.js";
-import { startStep, untilMember } from "./starting.js";
+import { startStep, untilMember } from "./startup.js";
 import { type Say, takeSteps } from "./steps.js";
-import { chooseAddresses, machineName } from "./this-machine.js";
 
 const BUSY_MS: Millis = 30_000;
 /** Repeating a join is harmless, even if its outcome is unknown. */

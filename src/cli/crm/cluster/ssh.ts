@@ -10,8 +10,8 @@ import type { NodeName } from "../../../core/model/names.js";
 import { CommandError, noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
+import { machineName } from "./local-identity.js";
 import { readNodeConfig } from "./node-files.js";
-import { machineName } from "./this-machine.js";
 
 export interface Elsewhere {
   readonly node: NodeName;

@@ -8,7 +8,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import { formatTable } from "../columns.js";
 import type { Call, Command } from "../command.js";
-import { wholeNumber } from "../membership-requests.js";
+import { wholeNumber } from "./membership-requests.js";
 
 export const TOKEN: Command = {
   arguments: "[create|list|revoke] [id]",

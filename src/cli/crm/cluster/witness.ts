@@ -11,7 +11,7 @@ import { CommandError, noSuchObject, usageError } from "../../common/command-err
 import { ExitCode } from "../../common/exit-codes.js";
 import { QUORATED } from "../../common/installation.js";
 import type { Call } from "../command.js";
-import { membershipChangeRequest } from "../membership-requests.js";
+import { membershipChangeRequest } from "./membership-requests.js";
 
 /** Maps crmsh's options to quorum options. */
 const SETTINGS = {

@@ -13,11 +13,11 @@ import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import type { Call } from "../command.js";
-import { readConfiguration } from "../configuration-reader.js";
-import { takeChecked } from "./change.js";
+import { readConfiguration } from "./reader.js";
 import { removal } from "./removal.js";
 import { select } from "./selection.js";
 import { configurationText } from "./show.js";
+import { takeChecked } from "./staging.js";
 
 export async function edit(call: Call): Promise<number> {
   const { words, session } = call;

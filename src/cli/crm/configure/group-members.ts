@@ -6,7 +6,7 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { knownResource } from "../../operations/object-names.js";
 import type { Call } from "../command.js";
-import { changeDraft } from "./change.js";
+import { changeDraft } from "./staging.js";
 
 /** `ID add RSC [after|before RSC]`, `ID remove RSC` */
 export async function modifyGroup(call: Call): Promise<number> {

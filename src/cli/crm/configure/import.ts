@@ -18,9 +18,9 @@ import { ALERT_AGENTS } from "../../common/installation.js";
 import { readText, textForm } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
 import type { Call } from "../command.js";
-import { readConfiguration } from "../configuration-reader.js";
 import { includedFiles, scriptText } from "./keepalived-files.js";
-import { takeText } from "./texts.js";
+import { takeText } from "./load.js";
+import { readConfiguration } from "./reader.js";
 
 export async function importFiles(call: Call): Promise<number> {
   const files = await Promise.all(call.words.map(readNamed));

@@ -13,10 +13,10 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { issuesIn } from "../../operations/configuration-issues.js";
 import { objectIds } from "../../operations/object-names.js";
 import type { Call, Command } from "../command.js";
-import { mergeConfiguration } from "../configuration-merge.js";
-import { readConfiguration } from "../configuration-reader.js";
-import { crmLine } from "../typed-line.js";
-import { takeChecked } from "./change.js";
+import { crmLine } from "../command-line/join-arguments.js";
+import { mergeConfiguration } from "./merge.js";
+import { readConfiguration } from "./reader.js";
+import { takeChecked } from "./staging.js";
 
 /** Defines the command for the statement that starts with `keyword`. `expected` is its syntax, for the help text. */
 export function defining(keyword: string, expected: string, summary: string): Command {

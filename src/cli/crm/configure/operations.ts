@@ -8,7 +8,7 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { knownResource } from "../../operations/object-names.js";
 import type { Call } from "../command.js";
-import { changeDraft } from "./change.js";
+import { changeDraft } from "./staging.js";
 
 /** `RSC[:ROLE] INTERVAL[:TIMEOUT]` */
 export async function monitor(call: Call): Promise<number> {

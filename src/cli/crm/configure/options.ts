@@ -13,8 +13,8 @@ import { nearestName } from "../../../core/model/nearest-name.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Call } from "../command.js";
-import { changeDraft } from "./change.js";
 import { addStatement } from "./objects.js";
+import { changeDraft } from "./staging.js";
 
 const USUAL_SETS = {
   property: "cib-bootstrap-options",

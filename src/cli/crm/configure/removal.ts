@@ -10,7 +10,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { objectIds, unknownObject } from "../../operations/object-names.js";
 import { placesOf } from "../../operations/resource-location.js";
 import type { Call } from "../command.js";
-import { changeDraft } from "./change.js";
+import { changeDraft } from "./staging.js";
 
 export async function deleteObjects(call: Call): Promise<number> {
   const { words, session } = call;

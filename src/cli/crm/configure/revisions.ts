@@ -4,8 +4,8 @@ import { formatVersion, type Revision } from "../../../core/cib/revision.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Call } from "../command.js";
-import { changeDraft } from "./change.js";
 import { changeLines } from "./change-lines.js";
+import { changeDraft } from "./staging.js";
 
 /** `diff [A [B]]`. B defaults to the current revision, and A to its parent. */
 export async function diff({ words, session }: Call): Promise<number> {

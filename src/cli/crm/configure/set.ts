@@ -20,9 +20,9 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { unknownObject } from "../../operations/object-names.js";
 import type { Call } from "../command.js";
-import { changeDraft } from "./change.js";
 import { duration, withOption } from "./operations.js";
 import { changedOptions, type OptionKeyword } from "./options.js";
+import { changeDraft } from "./staging.js";
 
 export async function set(call: Call): Promise<number> {
   const [path = "", value = ""] = call.words;

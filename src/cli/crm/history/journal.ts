@@ -5,8 +5,8 @@ import type { FindEntry } from "../../../status/text/journal-words.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import type { Call } from "../command.js";
-import { parseTime } from "../history-time.js";
-import { entryJson, entryLines, json, print, wantsJson } from "./telling.js";
+import { entryJson, entryLines, json, print, wantsJson } from "./format.js";
+import { parseTime } from "./time.js";
 
 const HOUR_MS = 3_600_000;
 

@@ -8,8 +8,8 @@ import { type Line, line } from "../../../status/text/lines.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Call } from "../command.js";
+import { entryJson, entryLines, iso, json, print, stamp, wantsJson } from "./format.js";
 import { finder, inWindow, readJournal, sayIfEmpty, show } from "./journal.js";
-import { entryJson, entryLines, iso, json, print, stamp, wantsJson } from "./telling.js";
 
 export async function transitions({ session, options }: Call): Promise<number> {
   const all = await readJournal(session);

@@ -10,9 +10,9 @@ import { sortedNames } from "../../../core/model/names.js";
 import { splitStatements } from "../../../formats/crm/lexer.js";
 import { CommandError } from "../../common/command-error.js";
 import type { Command } from "../command.js";
-import { findTarget, optionNames, type Target } from "../command-line.js";
-import { LEVELS, SHELL_WORDS, spellings, TOP_COMMANDS } from "../command-table.js";
-import { LEVELS_HERE, loadLevel } from "../levels.js";
+import { LEVELS, SHELL_WORDS, spellings, TOP_COMMANDS } from "../command-line/command-table.js";
+import { LEVELS_HERE, loadLevel } from "../command-line/levels.js";
+import { findTarget, optionNames, type Target } from "../command-line/parser.js";
 import { configurationCandidates } from "./configuration-completion.js";
 
 /** The source of the names that can be completed. */

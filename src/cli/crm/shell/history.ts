@@ -6,7 +6,7 @@
 import { appendFileSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
-import type { KeptLines } from "./typed-lines.js";
+import type { KeptLines } from "./readline-input.js";
 
 const MOST_LINES = 1000;
 const LONGEST_LINE = 4096;

@@ -8,9 +8,9 @@
 import { ExitCode } from "../../common/exit-codes.js";
 import { processTerminal } from "../../common/terminal.js";
 import { Session } from "../../operations/session.js";
-import { effectiveOptions, type GivenOptions } from "../command-line.js";
-import { complain, type Outcome, runLine, waitIfAsked } from "../line.js";
-import { type Lines, linesOf, nextWords } from "./lines.js";
+import { complain, type Outcome, runLine, waitIfAsked } from "../command-line/dispatch.js";
+import { effectiveOptions, type GivenOptions } from "../command-line/parser.js";
+import { type Lines, linesOf, nextWords } from "./input.js";
 
 export interface Start {
   readonly options: GivenOptions;
@@ -33,7 +33,7 @@ export interface Manner {
 export async function openShell(start: Start): Promise<number> {
   const { options, file } = start;
   if (file === undefined && process.stdin.isTTY && process.stdout.isTTY) {
-    return (await import("./typed-shell.js")).openTypedShell(start);
+    return (await import("./interactive.js")).openTypedShell(start);
   }
   const manner: Manner = {
     stopsAtErrors: !options.force,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { reportProjection } from "../../../../src/cli/crm/report-redaction.js";
+import { reportProjection } from "../../../../src/cli/crm/report/redaction.js";
 import { metricsText } from "../../../../src/cli/metrics/metrics.js";
 import { PUBLIC, project } from "../../../../src/core/access/projection.js";
 import { RefusalBudget } from "../../../../src/core/access/refusal-budget.js";

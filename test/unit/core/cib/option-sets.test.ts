@@ -1,7 +1,7 @@
 /** Editing, reading, obscuring and merging options that are stored in several attribute sets. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { mergeConfiguration } from "../../../../src/cli/crm/configuration-merge.js";
+import { mergeConfiguration } from "../../../../src/cli/crm/configure/merge.js";
 import {
   type AttributeSet,
   type Configuration,

@@ -1,0 +1,109 @@
+/** `crm cluster`: sets up a cluster, controls the daemon, and changes membership and quorum options at run time. */
+import { quorumForSize } from "../../../core/joining/admission.js";
+import { quorumLines } from "../../../status/text/quorum-lines.js";
+import { usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Call, Commands } from "../command.js";
+import { removeNode } from "../node/removal.js";
+import { CRASH_TEST } from "./crash-test.js";
+import { RUNNING } from "./daemon-commands.js";
+import { DRILL } from "./drill.js";
+import { INIT } from "./init.js";
+import { JOIN } from "./join.js";
+import { addNodeEdit, knownOption, membershipChangeRequest, quorumSettings } from "./membership-requests.js";
+import { EVERYWHERE } from "./remote-commands.js";
+import { RENAME } from "./rename.js";
+import { ROTATE_KEY } from "./rotate-key.js";
+import { TOKEN } from "./token.js";
+import { removeWitness } from "./witness.js";
+
+export const CLUSTER: Commands = {
+  init: INIT,
+  join: JOIN,
+  token: TOKEN,
+  "rotate-key": ROTATE_KEY,
+  ...RUNNING,
+  ...EVERYWHERE,
+  drill: DRILL,
+  crash_test: CRASH_TEST,
+  rename: RENAME,
+  quorum: {
+    arguments: "[show|set|unset|cancel-wait] [words...]",
+    summary: "Show or change the quorum options: set NAME VALUE..., unset NAME..., or cancel-wait to end wait_for_all.",
+    run: quorum,
+  },
+  add: {
+    arguments: "<node> <addresses> [id] [votes]",
+    summary: "Add a node, with one address per link (A,B). Its vote counts once it has joined.",
+    run: add,
+  },
+  remove: {
+    arguments: "[nodes...]",
+    summary: "Remove stopped nodes from the cluster and rotate the cluster key. Asks for confirmation.",
+    options: [{ flags: "--qdevice", summary: "Stop using the witness." }],
+    run: async (call) => {
+      const exitCode = call.options.qdevice === true ? await removeWitness(call) : await removeNodes(call);
+      if (exitCode === ExitCode.ok && quorumForSize((await call.session.state()).layout)) {
+        call.session.info(
+          "two nodes remain; to let one continue without the other, run: crm cluster quorum set two_node=true",
+        );
+      }
+      return exitCode;
+    },
+  },
+};
+
+async function removeNodes(call: Call): Promise<number> {
+  if (call.words.length === 0) throw usageError("specify the nodes to remove, or --qdevice");
+  for (const node of call.words) {
+    const exitCode = await removeNode(call, node);
+    if (exitCode !== ExitCode.ok) return exitCode;
+  }
+  return ExitCode.ok;
+}
+
+async function quorum({ words, session, line }: Call): Promise<number> {
+  const [action = "show", ...rest] = words;
+  switch (action) {
+    case "show":
+      if (rest.length > 0) throw usageError(`unexpected argument '${rest[0]}' after show`);
+      session.print(quorumLines(await session.state()));
+      return ExitCode.ok;
+    case "set":
+      return change({ set: quorumSettings(rest), remove: [] });
+    case "unset":
+      if (rest.length === 0) throw usageError("specify the options to reset: crm cluster quorum unset NAME...");
+      return change({ set: {}, remove: rest.map(knownOption) });
+    case "cancel-wait":
+      return cancelWait();
+    default:
+      throw usageError(`unknown action '${action}': use show, set, unset or cancel-wait`);
+  }
+
+  async function change(options: { set: Readonly<Record<string, string>>; remove: readonly string[] }) {
+    const said = await session.request(
+      membershipChangeRequest({ kind: "quorum", ...options }, line, session.options.force),
+    );
+    if (said) session.info(said);
+    return ExitCode.ok;
+  }
+
+  async function cancelWait() {
+    const danger = "If one of the missing nodes is running, two partitions may start resources at the same time.";
+    if (!(await session.confirm("Do you confirm that all missing nodes are powered off", [danger]))) {
+      session.info("nothing was done");
+      return ExitCode.error;
+    }
+    session.info(await session.request({ kind: "cancel-wait-for-all" }));
+    return ExitCode.ok;
+  }
+}
+
+async function add({ words, session, line }: Call): Promise<number> {
+  const said = await session.request(membershipChangeRequest(addNodeEdit(words), line, session.options.force));
+  if (said) session.info(said);
+  session.info(
+    `added ${words[0]} to the cluster; give it the current key file and a quorate.yaml that lists all nodes, then run \`crm cluster start\` there`,
+  );
+  return ExitCode.ok;
+}

@@ -1,0 +1,55 @@
+/**
+ * Parses command arguments into changes of the membership configuration: nodes, addresses, votes and quorum options.
+ */
+import type { Values } from "../../../core/cib/configuration.js";
+import { QUORUM_OPTION_NAMES, QUORUM_OPTIONS, UNSUPPORTED_OPTIONS } from "../../../core/cib/quorum-options.js";
+import { nearestName } from "../../../core/model/nearest-name.js";
+import type { Request } from "../../../core/protocol/client-api.js";
+import type { MembershipEdit } from "../../../core/quorum/membership-edits.js";
+import { notSupported, usageError } from "../../common/command-error.js";
+
+export function membershipChangeRequest(edit: MembershipEdit, comment: string, force = false): Request {
+  return { kind: "change-layout", edits: [edit], force, comment };
+}
+
+/** `NAME ADDRESS[,ADDRESS] [ID] [VOTES]` */
+export function addNodeEdit(words: readonly string[]): MembershipEdit {
+  const [node = "", addresses = "", id, votes] = words;
+  return {
+    kind: "add-node",
+    node,
+    addresses: addresses.split(","),
+    ...(id === undefined ? {} : { id: wholeNumber("the node ID", id) }),
+    ...(votes === undefined ? {} : { votes: wholeNumber("the number of votes", votes) }),
+  };
+}
+
+export function wholeNumber(what: string, text: string): number {
+  if (/^\d{1,10}$/.test(text)) return Number(text);
+  throw usageError(`${what} must be a whole number, not '${text}'`);
+}
+
+/** Parses `NAME VALUE [NAME VALUE...]` or `NAME=VALUE...`. A value with spaces must be a single argument. */
+export function quorumSettings(words: readonly string[]): Values {
+  if (words.length === 0) throw usageError("specify the options to set: set NAME VALUE");
+  const values: Record<string, string> = {};
+  let rest = words;
+  while (rest.length > 0) {
+    const [word = "", ...more] = rest;
+    const at = word.indexOf("=");
+    const name = knownOption(at < 0 ? word : word.slice(0, at));
+    const value = at < 0 ? more[0] : word.slice(at + 1);
+    if (value === undefined) throw usageError(`the value of ${name} is missing: set NAME VALUE`);
+    values[name] = value;
+    rest = at < 0 ? more.slice(1) : more;
+  }
+  return values;
+}
+
+export function knownOption(name: string): string {
+  if (Object.hasOwn(QUORUM_OPTIONS, name)) return name;
+  if (Object.hasOwn(UNSUPPORTED_OPTIONS, name)) throw notSupported(name, UNSUPPORTED_OPTIONS[name]);
+  const nearest = nearestName(name, QUORUM_OPTION_NAMES);
+  const hint = nearest === undefined ? `known: ${QUORUM_OPTION_NAMES.join(", ")}` : `nearest: ${nearest}`;
+  throw usageError(`unknown quorum option '${name}', ${hint}`);
+}

@@ -1,0 +1,112 @@
+/**
+ * Runs one command line, given either as the arguments of `crm` or in the shell.
+ *
+ * Configuration changes are committed after each line, except at the shell's `configure` level, where they wait for
+ * `commit`.
+ */
+import { asCommandError, errorLines } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Terminal } from "../../common/terminal.js";
+import type { Session } from "../../operations/session.js";
+import { commandName } from "../command.js";
+import { preference } from "../preferences.js";
+import { shownLine } from "./join-arguments.js";
+import { loadCommand } from "./levels.js";
+import {
+  bothSides,
+  commandHelp,
+  effectiveOptions,
+  findTarget,
+  type GivenOptions,
+  parseCommandLine,
+  type Target,
+} from "./parser.js";
+
+export interface Place {
+  /** The current level, or undefined at the top. */
+  readonly level?: string;
+  /** The options that apply to every line. */
+  readonly options: GivenOptions;
+}
+
+export type Outcome =
+  | { readonly kind: "done"; readonly exitCode: number }
+  /** Enters a level, or the top level. */
+  | { readonly kind: "go"; readonly level?: string }
+  | { readonly kind: "leave" };
+
+/** Never throws: an error is printed and becomes the exit code. */
+export async function runLine(words: readonly string[], place: Place, session: Session): Promise<Outcome> {
+  let at = place.level ?? "crm";
+  try {
+    const target = findTarget(words, place.level);
+    if (target.kind === "command") at = [target.level, target.name].filter(Boolean).join(".");
+    return await carryOut(target, place, session);
+  } catch (error) {
+    return { kind: "done", exitCode: complain(error, at, session.terminal) };
+  }
+}
+
+/** Prints an error as `ERROR: AT: message` and returns its exit code. */
+export function complain(error: unknown, at: string, terminal: Terminal): number {
+  const known = asCommandError(error);
+  for (const line of errorLines(known)) terminal.complain(`ERROR: ${at}: ${line}`);
+  return known.exitCode;
+}
+
+async function carryOut(target: Target, place: Place, session: Session): Promise<Outcome> {
+  switch (target.kind) {
+    case "go":
+    case "leave":
+      return target;
+    case "help":
+      session.print(await (await import("./help.js")).helpLines(target.words));
+      return { kind: "done", exitCode: ExitCode.ok };
+    case "list":
+      session.print((await import("./help.js")).nameLines(place.level));
+      return { kind: "done", exitCode: ExitCode.ok };
+    case "command":
+      return { kind: "done", exitCode: await runCommand(target, place, session) };
+  }
+}
+
+async function runCommand(
+  { level, name, rest }: Extract<Target, { kind: "command" }>,
+  place: Place,
+  session: Session,
+): Promise<number> {
+  const fullName = commandName(level, name);
+  const command = await loadCommand(level, name);
+  const parsed = parseCommandLine(fullName, command, rest);
+  if (parsed.help) {
+    session.print([commandHelp(fullName, command).trimEnd()]);
+    return ExitCode.ok;
+  }
+  session.begin(effectiveOptions(bothSides(place.options, parsed.common)));
+  // Child processes and `configure edit` find the editor in VISUAL.
+  process.env.VISUAL = preference("editor") || process.env.VISUAL || "";
+  const line = session.options.comment ?? shownLine([fullName, ...rest]);
+  const call = { words: parsed.words, line, options: parsed.own, session };
+  return session.runCommand(async () => {
+    const exitCode =
+      place.level === "configure" ? await command.run(call) : await runAndCommit(() => command.run(call), session);
+    await waitIfAsked(session);
+    return exitCode;
+  });
+}
+
+export async function waitIfAsked(session: Session): Promise<void> {
+  if (session.options.wait && session.hasChanged)
+    await (await import("../../operations/wait-idle.js")).waitUntilSettled(session);
+}
+
+/** Discards the changes on failure, because outside the `configure` level they cannot be corrected. */
+async function runAndCommit(run: () => Promise<number>, session: Session): Promise<number> {
+  try {
+    const exitCode = await run();
+    await session.draft.commit();
+    return exitCode;
+  } finally {
+    session.draft.discard();
+  }
+}

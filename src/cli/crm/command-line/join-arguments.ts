@@ -1,0 +1,30 @@
+/** Joins command arguments back into a line, either for the crm syntax parser or for the configuration history. */
+import { isSecretName, OBSCURED } from "../../../core/cib/secrets.js";
+
+/** Restores the quotes that the user's shell removed. In `name=value`, only the value is quoted. */
+export function crmLine(words: readonly string[]): string {
+  return words.map(quotedAgain).join(" ");
+}
+
+function quotedAgain(word: string): string {
+  if (/^[^\s"'\\]+$/.test(word)) return word;
+  const [, name = "", value = ""] = /^([^\s"'\\=]+=)?(.*)$/s.exec(word) ?? [];
+  return `${name}"${value.replace(/["\\]/g, "\\$&")}"`;
+}
+
+/** Masks passwords, because everyone who can read the configuration can read its history. */
+export function shownLine(words: readonly string[]): string {
+  return words.map((word, index) => (isSecretValue(words[index - 1]) ? OBSCURED : withoutSecret(word))).join(" ");
+}
+
+/**
+ * Whether the previous word names a secret, as in `param fence-lb1 set password XYZ` or `set fence-lb1.password XYZ`.
+ */
+function isSecretValue(before = ""): boolean {
+  return isSecretName(before.split(".").at(-1) ?? "") && !before.includes("=");
+}
+
+function withoutSecret(word: string): string {
+  const at = word.indexOf("=");
+  return at > 0 && isSecretName(word.slice(0, at)) ? `${word.slice(0, at)}=${OBSCURED}` : word;
+}

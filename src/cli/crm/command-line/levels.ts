@@ -1,0 +1,66 @@
+/** Loads the commands of each level on demand, to keep start-up fast. */
+import type { Command, Commands } from "../command.js";
+
+interface Level {
+  /** The description in the overview of `crm help`. */
+  readonly about: string;
+  load(): Promise<Commands>;
+}
+
+/** The supported levels. */
+export const LEVELS_HERE: Readonly<Record<string, Level>> = {
+  node: {
+    about: "Manage node states and attributes.",
+    load: async () => (await import("../node/commands.js")).NODE,
+  },
+  resource: {
+    about: "Start, stop, move and inspect resources.",
+    load: async () => (await import("../resource/commands.js")).RESOURCE,
+  },
+  configure: {
+    about: "Show and change the configuration.",
+    load: async () => (await import("../configure/commands.js")).CONFIGURE,
+  },
+  cib: {
+    about: "Test changes in shadow copies of the configuration.",
+    load: async () => (await import("../cib.js")).CIB,
+  },
+  cibstatus: {
+    about: "Simulate node and operation failures.",
+    load: async () => (await import("../cibstatus.js")).CIBSTATUS,
+  },
+  cluster: {
+    about: "Set up the cluster and manage its membership and quorum.",
+    load: async () => (await import("../cluster/commands.js")).CLUSTER,
+  },
+  fence: { about: "Inspect and test fencing.", load: async () => (await import("../fence.js")).FENCE },
+  corosync: {
+    about: "Show links and quorum in corosync's formats.",
+    load: async () => (await import("../corosync.js")).COROSYNC,
+  },
+  history: {
+    about: "Query the journal of cluster events.",
+    load: async () => (await import("../history/commands.js")).HISTORY,
+  },
+  ra: { about: "List and inspect the installed resource agents.", load: async () => (await import("../ra.js")).RA },
+  maintenance: {
+    about: "Suspend and resume resource management.",
+    load: async () => (await import("../maintenance.js")).MAINTENANCE,
+  },
+  options: {
+    about: "Set preferences such as the editor, pager and colors.",
+    load: async () => (await import("../options.js")).OPTIONS,
+  },
+};
+
+/** Loads the top-level commands if `level` is undefined. An unsupported level has no commands. */
+export async function loadLevel(level: string | undefined): Promise<Commands> {
+  if (level === undefined) return (await import("../status.js")).TOP_LEVEL;
+  return (await LEVELS_HERE[level]?.load()) ?? {};
+}
+
+export async function loadCommand(level: string | undefined, name: string): Promise<Command> {
+  const command = (await loadLevel(level))[name];
+  if (!command) throw (await import("./unsupported.js")).refusal(level, name);
+  return command;
+}

@@ -1,0 +1,46 @@
+/** Error messages for the crmsh commands that Quorate does not support, each with an alternative. */
+import { CommandError, notSupported, SITES } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { commandName } from "../command.js";
+
+const EXAMPLES = "adapt a file from examples/ and load it with `crm configure load update FILE`";
+const SAME_EVERYWHERE = "the configuration is replicated to all nodes automatically";
+
+/** Keyed by level, or by level and command. */
+const INSTEAD: Readonly<Record<string, string>> = {
+  site: SITES,
+  script: EXAMPLES,
+  template: EXAMPLES,
+  assist:
+    "use `crm configure rsc_template` for shared settings, or `crm configure colocation ID 100: A B` for a weak bond",
+  "configure bundle": "run the container with ocf:heartbeat:podman, ocf:heartbeat:docker or a systemd unit",
+  "configure rsc_ticket": SITES,
+  "configure user": "use `crm configure role` and `crm configure acl_target`",
+  "configure filter": "run `crm configure save FILE`, edit the file, then run `crm configure load replace FILE`",
+  "configure graph": "use `crm_simulate -L -R -D FILE` to write the transition graph",
+  "configure rsctest": "use `crm configure validate-all RSC` to validate a resource without starting it",
+  "configure template": EXAMPLES,
+  "configure xml": "use `crm configure load xml update FILE`",
+  "cluster geo_init": SITES,
+  "cluster geo_join": SITES,
+  "cluster geo_init_arbitrator": "use quorate-witness as the arbitrator",
+  "corosync edit": "use `crm corosync set PATH VALUE`",
+  "corosync diff": SAME_EVERYWHERE,
+  "corosync push": SAME_EVERYWHERE,
+  "corosync pull": SAME_EVERYWHERE,
+  "corosync log": "use `crm history log`, or `journalctl -u quorated` for the daemon's log",
+  "corosync add-node": "use `crm cluster add NODE ADDRESSES`",
+  "corosync del-node": "use `crm node delete NODE`",
+  "history session": "save the journal with `crm report NAME`, and read it with `crm -H NAME.tar.gz history`",
+};
+
+export function refusal(level: string | undefined, name: string): CommandError {
+  const what = `\`${commandName(level, name)}\``;
+  const instead = insteadOf(level, name);
+  if (instead === undefined) return notSupported(what);
+  return new CommandError(ExitCode.unimplemented, `${what} is not supported: ${instead}`);
+}
+
+function insteadOf(level = "", name = ""): string | undefined {
+  return INSTEAD[`${level} ${name}`] ?? INSTEAD[level];
+}

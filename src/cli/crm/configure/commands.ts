@@ -1,0 +1,225 @@
+/**
+ * `crm configure`: shows and changes the configuration. All commands work on the pending changes
+ * (cli/operations/pending-changes.ts), which are committed when the command returns or, at this level of the shell, by
+ * `commit`.
+ */
+import { usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { issuesIn, issueText } from "../../operations/configuration-issues.js";
+import type { Call, Command, Commands } from "../command.js";
+import { edit } from "./edit.js";
+import { modifyGroup } from "./group-members.js";
+import { history } from "./history.js";
+import { load } from "./load.js";
+import { addStatement, defineNode, defining } from "./objects.js";
+import { defaultTimeouts, monitor, validateAll } from "./operations.js";
+import { getProperty, type OptionKeyword, options } from "./options.js";
+import { agentIssues } from "./reader.js";
+import { deleteObjects, erase, rename } from "./removal.js";
+import { diff, rollback } from "./revisions.js";
+import { set } from "./set.js";
+import { save, show } from "./show.js";
+
+const BODY = "[params NAME=VALUE...] [meta NAME=VALUE...] [op NAME interval=TIME timeout=TIME...]...";
+
+const SIMULATE: Command = {
+  arguments: "[what...]",
+  summary: "Show what the cluster would do after the pending changes. Syntax: [scores] [actions] [utilization]",
+  run: async (call) => (await import("./plan.js")).simulate(call),
+};
+
+export const CONFIGURE: Commands = {
+  primitive: defining("primitive", `ID [CLASS:[PROVIDER:]]TYPE ${BODY}`, "Define a resource"),
+  rsc_template: defining(
+    "rsc_template",
+    `ID [CLASS:[PROVIDER:]]TYPE ${BODY}`,
+    "Define a template with settings that primitives can share",
+  ),
+  group: defining(
+    "group",
+    "ID RSC... [meta NAME=VALUE...]",
+    "Define a group of resources that run on one node and start in order",
+  ),
+  clone: defining(
+    "clone",
+    "ID RSC [meta NAME=VALUE...]",
+    "Define a clone, which runs instances of a resource on several nodes",
+  ),
+  ms: defining("ms", "ID RSC [meta NAME=VALUE...]", "Define a promotable clone"),
+  location: defining("location", "ID RSC SCORE: NODE", "Define a location constraint"),
+  colocation: defining(
+    "colocation",
+    "ID SCORE: RSC WITH",
+    "Define a colocation constraint, which places RSC relative to WITH",
+  ),
+  order: defining("order", "ID [Mandatory|Optional|Serialize:] FIRST THEN", "Define an ordering constraint"),
+  tag: defining("tag", "ID: RSC...", "Define a tag, which names a set of objects"),
+  role: defining("role", "ID {read|write|deny} {cib|status|meta:RSC[:NAME]|ref:ID...}...", "Define an ACL role"),
+  acl_target: defining("acl_target", "USER ROLE...", "Assign ACL roles to a user (effective when enable-acl is true)"),
+  alert: defining(
+    "alert",
+    "ID PATH [select nodes|fencing|resources|attributes...] [to RECIPIENT]...",
+    "Define an alert agent and its recipients",
+  ),
+  node: {
+    arguments: "<name> [words...]",
+    summary: "Set node attributes. Syntax: NAME attributes NAME=VALUE...",
+    run: defineNode,
+  },
+  fencing_topology: {
+    arguments: "<words...>",
+    summary: "Define fencing levels. Syntax: [NODE:] DEVICE[,DEVICE] [DEVICE]...",
+    run: (call) => addStatement("fencing_topology", call),
+  },
+  property: settings("property", "cluster properties"),
+  rsc_defaults: settings("rsc_defaults", "default meta-attributes of resources"),
+  op_defaults: settings("op_defaults", "default options of operations"),
+  get_property: {
+    arguments: "[name]",
+    summary: "Show the value of a cluster property, or list all property names.",
+    options: [{ flags: "-t, --true", summary: "Print the value as true or false." }],
+    run: getProperty,
+  },
+  delete: {
+    arguments: "<id...>",
+    summary: "Delete resources, constraints, templates, tags, alerts or roles.",
+    run: deleteObjects,
+  },
+  rename: { arguments: "<old> <new>", summary: "Change the ID of an object.", run: rename },
+  set: {
+    arguments: "<path> <value>",
+    summary: "Set one value. The path is ID.NAME, ID.OP.NAME or ID.OP.INTERVAL.NAME.",
+    run: set,
+  },
+  monitor: {
+    arguments: "<rsc> <interval>",
+    summary: "Add a recurring monitor. Syntax: RSC[:ROLE] INTERVAL[:TIMEOUT]",
+    run: monitor,
+  },
+  "default-timeouts": {
+    arguments: "<rsc...>",
+    summary: "Set operation timeouts to the values that the agent recommends.",
+    run: defaultTimeouts,
+  },
+  modgroup: {
+    arguments: "<id> <action> <rsc> [where] [neighbour]",
+    summary: "Change the members of a group. Syntax: ID add RSC [after|before RSC], or ID remove RSC",
+    run: modifyGroup,
+  },
+  erase: {
+    arguments: "[nodes]",
+    summary: "Delete the whole configuration except node attributes; with `nodes`, delete those too.",
+    run: erase,
+  },
+  show: {
+    arguments: "[what...]",
+    summary:
+      "Show the configuration. Syntax: [yaml|xml] [ID|changed|type:T|tag:T|related:ID]... [and|or ...] [obscure:NAME]",
+    run: show,
+  },
+  save: {
+    arguments: "<what...>",
+    summary: "Save the configuration, including passwords, to a file. Takes the filters of `show`, then FILE.",
+    run: save,
+  },
+  edit: {
+    arguments: "[what...]",
+    summary: "Edit the configuration in $EDITOR. Takes the filters of `show`.",
+    run: edit,
+  },
+  load: {
+    arguments: "<method...>",
+    summary:
+      "Load YAML, crm syntax or CIB XML from FILE (- for standard input). Syntax: [xml] replace|update|push FILE",
+    run: load,
+  },
+  import: {
+    arguments: "<file...>",
+    summary:
+      "Convert keepalived.conf (NODE=FILE for each node), corosync.conf, CIB XML or crm syntax to YAML. " +
+      "With --force, unsupported parts are skipped.",
+    options: [{ flags: "--apply", summary: "Apply the result instead of printing it." }],
+    run: async (call) => (await import("./import.js")).importFiles(call),
+  },
+  verify: { arguments: "", summary: "Validate the configuration.", run: verify },
+  "validate-all": {
+    arguments: "<rsc>",
+    summary: "Ask the agent to validate a resource's parameters on this node.",
+    run: validateAll,
+  },
+  schema: { arguments: "[name]", summary: "Show the XML schema version.", run: schema },
+  upgrade: {
+    arguments: "[force]",
+    summary: "Show the XML schema version. The configuration always uses the newest schema.",
+    run: schema,
+  },
+  commit: { arguments: "[how...]", summary: "Commit the pending changes.", run: commit },
+  refresh: { arguments: "", summary: "Discard the pending changes and reload the configuration.", run: refresh },
+  plan: {
+    arguments: "[file]",
+    summary: "Preview FILE or the pending changes: the differences, the resulting actions and the expected downtime.",
+    run: async (call) => (await import("./plan.js")).plan(call),
+  },
+  apply: {
+    arguments: "<file>",
+    summary: "Replace the configuration with FILE (idempotent).",
+    options: [{ flags: "--base <version>", summary: "Fail unless the current configuration has this version." }],
+    run: async (call) => (await import("./plan.js")).apply(call),
+  },
+  simulate: SIMULATE,
+  ptest: SIMULATE,
+  diff: { arguments: "[a] [b]", summary: "Compare two revisions (default: the last two).", run: diff },
+  rollback: { arguments: "<version>", summary: "Restore an earlier revision.", run: rollback },
+  history: {
+    arguments: "",
+    summary: "List the revisions with time, author and comment, including those orphaned by a network partition.",
+    options: [{ flags: "--output-as <form>", summary: "Output format: text or json." }],
+    run: history,
+  },
+};
+
+function settings(keyword: OptionKeyword, what: string): Command {
+  return {
+    arguments: "[settings...]",
+    summary: `Show or set ${what}. NAME= restores the default. Syntax: [SET:] [rule ...] NAME=VALUE...`,
+    run: (call) => options(keyword, call),
+  };
+}
+
+async function verify({ session }: Call): Promise<number> {
+  const state = await session.draft.state();
+  const { configuration } = state.revision;
+  const issues = [
+    ...issuesIn(configuration, state),
+    ...(session.options.force ? [] : await agentIssues(configuration)),
+  ];
+  for (const issue of issues)
+    session.terminal.complain(`${issue.severity === "error" ? "ERROR" : "WARNING"}: ${issueText(issue)}`);
+  return issues.some(({ severity }) => severity === "error") ? ExitCode.invalidConfiguration : ExitCode.ok;
+}
+
+/** `force` and `replace` are accepted for crmsh compatibility and ignored: a concurrent change is never overwritten. */
+async function commit({ words, session }: Call): Promise<number> {
+  const surplus = words.find((word) => word !== "force" && word !== "replace");
+  if (surplus !== undefined) throw usageError(`expected: commit [force] [replace], not '${surplus}'`);
+  const { isChanged } = session.draft;
+  await session.draft.commit();
+  if (!isChanged) session.info("there is nothing to commit");
+  return ExitCode.ok;
+}
+
+async function refresh({ session }: Call): Promise<number> {
+  if (session.draft.isChanged && !(await session.confirm("Do you want to discard all pending changes")))
+    return ExitCode.error;
+  session.draft.discard();
+  return ExitCode.ok;
+}
+
+/** Only one schema is supported. Older ones are upgraded when they are read. */
+async function schema({ words, session }: Call): Promise<number> {
+  const { SCHEMA } = await import("../../../formats/cib-xml/printer.js");
+  const [name = SCHEMA] = words.filter((word) => word !== "force");
+  if (name !== SCHEMA) throw usageError(`cannot switch to schema ${name}: the configuration always uses ${SCHEMA}`);
+  session.print([SCHEMA]);
+  return ExitCode.ok;
+}

@@ -1,0 +1,114 @@
+/** Parses and validates a configuration in any supported format, reporting all errors with their source positions. */
+
+import { isDeepStrictEqual } from "node:util";
+import type { Configuration } from "../../../core/cib/configuration.js";
+import { nodeIdsByName } from "../../../core/cib/membership-config.js";
+import type { Path } from "../../../core/cib/path.js";
+import type { Issue } from "../../../core/cib/validation.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import type { ConfigurationContext, ConfigurationResult } from "../../../formats/common/configuration-result.js";
+import { formatProblem, type Problem, problemText, sortedProblems } from "../../../formats/common/problem.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { type TextForm, textForm } from "../../operations/configuration-text.js";
+import { mergeConfiguration } from "./merge.js";
+
+/**
+ * - `replace`: the text becomes the whole configuration.
+ * - `update`: the text is merged into the current configuration.
+ * - `push`: like `update`, but objects missing from the text are deleted.
+ */
+export const LOAD_METHODS = ["replace", "update", "push"] as const;
+export type LoadMethod = (typeof LOAD_METHODS)[number];
+
+export interface ReadOptions {
+  /** The file name for messages (`-` is standard input). Omitted for a command line, whose errors have no position. */
+  readonly file?: string;
+  readonly method: LoadMethod;
+  /** Whether to check parameters against the metadata of the locally installed agents. */
+  readonly askAgents: boolean;
+  /** Whether to skip unsupported or invalid objects with a warning instead of failing. */
+  readonly leaveOut?: boolean;
+  /** The required format. By default it is detected from the text. */
+  readonly form?: TextForm;
+}
+
+export interface ReadConfiguration {
+  readonly configuration: Configuration;
+  readonly warnings: readonly string[];
+  /** Finds the source position of a part of the configuration. */
+  readonly place: (path: Path) => Problem;
+}
+
+/** Throws CommandError with one line per error. */
+export async function readConfiguration(
+  text: string,
+  state: ClusterState,
+  { file, method, askAgents, leaveOut = false, form }: ReadOptions,
+): Promise<ReadConfiguration> {
+  const base = state.revision.configuration;
+  const merge = method === "update" ? { merge: (read: Configuration) => mergeConfiguration(base, read) } : {};
+  const context = { nodeIds: nodeIdsByName(state.layout), base, leaveOut, ...merge };
+  const written = file === undefined ? problemText : formatProblem;
+  const result = await parse(text, file === "-" ? "stdin" : (file ?? ""), form ?? textForm(text), context);
+  if (result.kind === "problems") throw refusal(result.problems, written, result.data ? ExitCode.data : undefined);
+  const configuration = method === "push" ? pushed(base, result.configuration) : result.configuration;
+  const issues = askAgents ? await agentIssues(changedResources(configuration, base), configuration) : [];
+  const errors = issues.filter(({ severity }) => severity === "error");
+  if (errors.length > 0) throw refusal(errors.map(result.place), written);
+  const warnings = [...result.warnings, ...issues.map(result.place)];
+  const place = (path: Path) => result.place({ severity: "warning", path, part: "key", message: "" });
+  return { configuration, warnings: sortedProblems(warnings).map(written), place };
+}
+
+/** Keeps the options and node attributes of `base`, and takes all other objects from `read`. */
+function pushed(base: Configuration, read: Configuration): Configuration {
+  const { templates: _1, tags: _2, alerts: _3, aclRoles: _4, aclTargets: _5, ...options } = base;
+  return mergeConfiguration({ ...options, resources: [], constraints: [], fencingTopology: [] }, read);
+}
+
+async function parse(
+  text: string,
+  file: string,
+  form: TextForm,
+  context: ConfigurationContext,
+): Promise<ConfigurationResult> {
+  switch (form) {
+    case "yaml": {
+      const { parseClusterYaml } = await import("../../../formats/cluster-yaml/parser.js");
+      return parseClusterYaml(text, file, context);
+    }
+    case "xml": {
+      const { parseCibXml } = await import("../../../formats/cib-xml/parser.js");
+      return parseCibXml(text, file, context);
+    }
+    case "crm": {
+      const { parseCrmText } = await import("../../../formats/crm/parser.js");
+      return parseCrmText(text, file, context);
+    }
+  }
+}
+
+function refusal(
+  problems: readonly Problem[],
+  written: (problem: Problem) => string,
+  exitCode: number = ExitCode.invalidConfiguration,
+): CommandError {
+  const lines = sortedProblems(problems).map(written);
+  return new CommandError(exitCode, lines.join("\n"));
+}
+
+/** Keeps only new and changed resources. The others were checked when they were added, possibly on another node. */
+export function changedResources(configuration: Configuration, base: Configuration): Configuration {
+  const known = (id: string) => base.resources.find((resource) => resource.id === id);
+  const resources = configuration.resources.filter((resource) => !isDeepStrictEqual(resource, known(resource.id)));
+  return { ...configuration, resources };
+}
+
+/** Runs each agent that is named, once, for its description of itself. `whole`: what it is a part of. */
+export async function agentIssues(configuration: Configuration, whole = configuration): Promise<readonly Issue[]> {
+  if (configuration.resources.length === 0) return [];
+  const { checkAgainstAgents, lookUpAgents } = await import("../../../agents/agent-checks.js");
+  const { cachedAgentMetadata: agentKnowledge } = await import("../../../agents/metadata-cache.js");
+  return checkAgainstAgents(configuration, await lookUpAgents(configuration, agentKnowledge), whole);
+}

@@ -1,0 +1,250 @@
+/** `crm node`: standby, maintenance, fencing and attributes of nodes. */
+
+import type { Values } from "../../../core/cib/configuration.js";
+import { allResources } from "../../../core/cib/configuration.js";
+import { plainValues } from "../../../core/cib/plain-values.js";
+import { parseBoolean } from "../../../core/model/boolean.js";
+import { type NodeName, sortedKeys } from "../../../core/model/names.js";
+import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
+import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { permanentAttribute, standbyRequest, withoutAttribute } from "../../operations/node-attributes.js";
+import { knownNode } from "../../operations/object-names.js";
+import type { Session } from "../../operations/session.js";
+import { membershipChangeRequest, wholeNumber } from "../cluster/membership-requests.js";
+import type { Call, Commands } from "../command.js";
+import { removeNode } from "./removal.js";
+
+const ALL = [{ flags: "--all", summary: "Apply to all nodes." }];
+
+export const NODE: Commands = {
+  standby: {
+    arguments: "[nodes...]",
+    summary:
+      "Move all resources off the given nodes (default: this node). Add `reboot` to end standby when the node restarts.",
+    options: ALL,
+    run: async ({ words, options, session, line }) => {
+      const { nodes, reboot } = readNodes(words, options.all === true, await session.state());
+      for (const node of nodes) {
+        await session.request(standbyRequest(node, reboot, line));
+        session.info(`standby node ${node}`);
+      }
+      return ExitCode.ok;
+    },
+  },
+  online: {
+    arguments: "[nodes...]",
+    summary: "Take the given nodes (default: this node) out of standby.",
+    options: ALL,
+    run: async ({ words, options, session, line }) => {
+      const state = await session.state();
+      for (const node of readNodes(words, options.all === true, state).nodes) {
+        for (const request of withoutAttribute(state, node, "standby", line)) await session.request(request);
+        session.info(`online node ${node}`);
+      }
+      return ExitCode.ok;
+    },
+  },
+  maintenance: {
+    arguments: "[node]",
+    summary: "Stop managing the resources on a node (default: this node), leaving them running.",
+    run: async ({ words, session, line }) => {
+      const node = oneNode(words, await session.state());
+      await session.request(permanentAttribute(node, { maintenance: "on" }, [], line));
+      return ExitCode.ok;
+    },
+  },
+  ready: { arguments: "[node]", summary: "Take a node (default: this node) out of maintenance mode.", run: ready },
+  fence: { arguments: "<node>", summary: "Fence a node. Asks for confirmation.", run: fence },
+  clearstate: {
+    arguments: "[node]",
+    summary: "Declare that a lost node is powered off, so that its resources can be recovered. Asks for confirmation.",
+    run: clearState,
+  },
+  delete: {
+    arguments: "<node>",
+    summary:
+      "Remove a stopped node from the cluster. Asks for confirmation. With --force, also delete references to it.",
+    run: (call) => removeNode(call, call.words[0] ?? ""),
+  },
+  votes: {
+    arguments: "<node> <votes>",
+    summary: "Set the number of quorum votes of a node.",
+    run: async ({ words, session, line }) => {
+      const node = knownNode(await session.state(), words[0] ?? "");
+      const edit = { kind: "node-votes", node, votes: wholeNumber("the number of votes", words[1] ?? "") } as const;
+      const said = await session.request(membershipChangeRequest(edit, line, session.options.force));
+      if (said) session.info(said);
+      return ExitCode.ok;
+    },
+  },
+  show: {
+    arguments: "[node]",
+    summary: "Show nodes and their attributes.",
+    run: async ({ words, session }) => {
+      const state = await session.state();
+      const nodes = words[0] === undefined ? sortedKeys(state.layout.nodes) : [knownNode(state, words[0])];
+      session.print(nodes.flatMap((node) => nodeDescription(node, state)));
+      return ExitCode.ok;
+    },
+  },
+  attribute: {
+    arguments: "<node> <set|delete|show> <attribute> [value]",
+    summary: "Show, set or delete a permanent node attribute.",
+    run: (call) => attribute(call, "nodes"),
+  },
+  "status-attr": {
+    arguments: "<node> <set|delete|show> <attribute> [value]",
+    summary: "Show, set or delete a transient node attribute, which lasts until the node restarts.",
+    run: (call) => attribute(call, "status"),
+  },
+  utilization: {
+    arguments: "<node> <set|delete|show> <capacity> [number]",
+    summary: "Show, set or delete a utilization capacity of a node.",
+    run: (call) => attribute(call, "utilization"),
+  },
+  server: {
+    arguments: "[nodes...]",
+    summary: "Show the link addresses of the given nodes, or list all node names.",
+    run: async ({ words, session }) => {
+      const state = await session.state();
+      const { nodes } = state.layout;
+      const lines = words.flatMap((word) => nodes[knownNode(state, word)]?.addresses ?? []);
+      session.print(words.length > 0 ? lines : sortedKeys(nodes));
+      return ExitCode.ok;
+    },
+  },
+};
+
+/** Parses `[--all | NODE...] [reboot|forever]`. The default is the local node. */
+export function readNodes(words: readonly string[], all: boolean, state: ClusterState) {
+  const last = words.at(-1);
+  const lifetime = last === "reboot" || last === "forever" ? last : undefined;
+  const names = lifetime ? words.slice(0, -1) : words;
+  if (all && names.length > 0) throw usageError(`--all cannot be combined with a node name ('${names[0]}')`);
+  const nodes = all ? sortedKeys(state.layout.nodes) : names.map((name) => knownNode(state, name));
+  return { nodes: nodes.length > 0 ? [...new Set(nodes)] : [state.self], reboot: lifetime === "reboot" };
+}
+
+function oneNode(words: readonly string[], state: ClusterState): NodeName {
+  return words[0] === undefined ? state.self : knownNode(state, words[0]);
+}
+
+async function ready({ words, session, line }: Call): Promise<number> {
+  const state = await session.state();
+  const node = oneNode(words, state);
+  for (const { id, name } of ownFlags(state)) {
+    if (
+      !(await session.offer(
+        `Resource ${id} has its own ${name} setting and would stay unmanaged. Do you want to remove the setting`,
+      ))
+    ) {
+      session.warn(`${id} stays unmanaged because of its own ${name} setting`);
+      continue;
+    }
+    const edit = { kind: "resource-meta" as const, resource: id, set: {}, remove: [name] };
+    await session.request({ kind: "edit", edit, comment: line });
+  }
+  for (const request of withoutAttribute(state, node, "maintenance", line)) await session.request(request);
+  return ExitCode.ok;
+}
+
+/** Finds the meta-attributes that keep a resource unmanaged regardless of its node's maintenance mode. */
+export function ownFlags(state: ClusterState): { readonly id: string; readonly name: string }[] {
+  return allResources(state.revision.configuration).flatMap(({ id, meta }) => [
+    ...(parseBoolean(meta["is-managed"] ?? "") === false ? [{ id, name: "is-managed" }] : []),
+    ...(parseBoolean(meta.maintenance ?? "") === true ? [{ id, name: "maintenance" }] : []),
+  ]);
+}
+
+async function fence({ words, session }: Call): Promise<number> {
+  const node = knownNode(await session.state(), words[0] ?? "");
+  const notice = [`Fencing stops ${node} immediately. Its resources will be recovered on other nodes.`];
+  if (!(await session.confirm(`Do you want to fence ${node}`, notice))) return declined(session);
+  session.info(await session.request({ kind: "fence", node }));
+  return ExitCode.ok;
+}
+
+async function clearState({ words, session }: Call): Promise<number> {
+  const state = await session.state();
+  const node = oneNode(words, state);
+  const { nodeEvidence } = await import("./last-known-state.js");
+  const danger = `If ${node} is still running, its resources will run on two nodes and data may be lost.`;
+  const notice = [...nodeEvidence(node, state, Date.now()), danger];
+  if (!(await session.confirm(`Do you confirm that ${node} is off`, notice))) return declined(session);
+  session.info(await session.request({ kind: "confirm-off", node }));
+  return ExitCode.ok;
+}
+
+function declined(session: Session): number {
+  session.info("nothing was done");
+  return ExitCode.error;
+}
+
+/** Formats a node as `lb1(1): member`, followed by its permanent attributes. */
+export function nodeDescription(node: NodeName, state: ClusterState): string[] {
+  const status = state.status.nodes[node]?.state;
+  const offline = status === "member" ? "" : "(offline)";
+  const attributes = state.revision.configuration.nodes[node]?.attributes ?? {};
+  return [
+    `${node}(${state.layout.nodes[node]?.id}): member${offline}`,
+    ...sortedKeys(attributes).map((name) => `\t${name}=${attributes[name]}`),
+  ];
+}
+
+type Scope = "nodes" | "status" | "utilization";
+
+async function attribute({ words, session, line }: Call, scope: Scope): Promise<number> {
+  const [nodeWord = "", action = "", name = "", value] = words;
+  const state = await session.state();
+  const node = knownNode(state, nodeWord);
+  if (action === "show") session.print([shownAttribute(state, node, name, scope)]);
+  else await session.request(attributeRequest(node, action, name, value, scope, line));
+  return ExitCode.ok;
+}
+
+export function shownAttribute(state: ClusterState, node: NodeName, name: string, scope: Scope): string {
+  const values = valuesOf(state, node, scope);
+  const value = Object.hasOwn(values, name) ? values[name] : undefined;
+  if (value === undefined) throw noSuchObject(`Attribute '${name}' not found for '${node}'`);
+  return `scope=${scope === "status" ? scope : "nodes"}  name=${name} value=${value}`;
+}
+
+function valuesOf({ revision, status }: ClusterState, node: NodeName, scope: Scope): Values {
+  const config = revision.configuration.nodes[node];
+  switch (scope) {
+    case "nodes":
+      return plainValues(config?.attributes, config?.attributeSets);
+    case "status":
+      return status.nodes[node]?.attributes ?? {};
+    case "utilization":
+      return plainValues(config?.utilization, config?.utilizationSets);
+  }
+}
+
+export function attributeRequest(
+  node: NodeName,
+  action: string,
+  name: string,
+  value: string | undefined,
+  scope: Scope,
+  comment: string,
+): Request {
+  const { set, remove } = attributeChange(action, name, value);
+  if (scope === "nodes") return permanentAttribute(node, set, remove, comment);
+  if (scope === "status") return { kind: "set-status-attributes", node, set, remove };
+  return { kind: "edit", edit: { kind: "node-utilization", node, set, remove }, comment };
+}
+
+function attributeChange(action: string, name: string, value: string | undefined) {
+  switch (action) {
+    case "set":
+      if (value === undefined) throw usageError(`the value of ${name} is missing: set ATTRIBUTE VALUE`);
+      return { set: { [name]: value }, remove: [] };
+    case "delete":
+      if (value !== undefined) throw usageError(`unexpected argument '${value}' after delete ${name}`);
+      return { set: {}, remove: [name] };
+    default:
+      throw new CommandError(ExitCode.usage, `unknown action '${action}': use set, delete or show`);
+  }
+}

@@ -1,0 +1,22 @@
+/**
+ * Shows the last known state of a node, so that the administrator can review it before confirming that the node is off.
+ */
+import type { NodeName } from "../../../core/model/names.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { DEFAULT_DISPLAY, withFencingLevel } from "../../../status/display-options.js";
+import { takePicture } from "../../../status/model.js";
+import { fencingLines } from "../../../status/text/fencing-lines.js";
+import { plainText } from "../../../status/text/lines.js";
+import { nodeLines } from "../../../status/text/node-lines.js";
+import { resourcesOnNode } from "../../../status/text/resource-lines.js";
+
+export function nodeEvidence(node: NodeName, state: ClusterState, now: number): string[] {
+  const picture = takePicture(state, now);
+  const options = { ...withFencingLevel(DEFAULT_DISPLAY, 3), onlyNode: node };
+  const active = resourcesOnNode(node, picture, options);
+  return [
+    ...nodeLines(picture, options),
+    ...(active.length > 0 ? [[{ text: "Resources that may still be active there:" }], ...active] : []),
+    ...fencingLines(picture, options),
+  ].map(plainText);
+}

@@ -1,0 +1,59 @@
+/**
+ * `crm verify` and `crm simulate`: show what the cluster would do next, now or after simulated node events. Both run
+ * the scheduler locally and change nothing.
+ */
+
+import type { Run } from "../../core/scheduler/explain/context.js";
+import { usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+import { issuesIn, issueText } from "../operations/configuration-issues.js";
+import { currentRun } from "../operations/explanation.js";
+import { knownNode } from "../operations/object-names.js";
+import type { Call } from "./command.js";
+import { agentIssues } from "./configure/reader.js";
+
+/** Exits with 1 if there are any errors or warnings. */
+export async function verify({ words, session }: Call): Promise<number> {
+  if (words[0] !== undefined && words[0] !== "scores")
+    throw usageError(`unexpected argument '${words[0]}'; expected [scores]`);
+  const state = await session.state();
+  const { configuration } = state.revision;
+  const issues = [
+    ...issuesIn(configuration, state),
+    ...(session.options.force ? [] : await agentIssues(configuration)),
+  ];
+  for (const issue of issues) {
+    session.terminal.complain(`${issue.severity === "error" ? "ERROR" : "WARNING"}: ${issueText(issue)}`);
+  }
+  const run = await currentRun(state);
+  if (words[0] === "scores") {
+    const { scoreLines } = await import("../../core/scheduler/explain/scores.js");
+    session.print(scoreLines(run));
+  }
+  session.print(await nextLines(run));
+  return issues.length > 0 ? ExitCode.error : ExitCode.ok;
+}
+
+export async function simulate({ options, session }: Call): Promise<number> {
+  const state = await session.state();
+  const named = (option: string) =>
+    ((options[option] ?? []) as readonly string[]).map((name) => knownNode(state, name));
+  const nodes = { down: named("down"), fail: named("fail"), up: named("up") };
+  if (Object.values(nodes).every(({ length }) => length === 0)) {
+    throw usageError("specify an event with --down NODE, --fail NODE or --up NODE; crm_simulate supports more events");
+  }
+  const [{ modify }, { runScheduler }, { schedulerInput }] = await Promise.all([
+    import("../operations/simulation/modifications.js"),
+    import("../../core/scheduler/pipeline.js"),
+    import("../../client/scheduler-input.js"),
+  ]);
+  const { input, lines } = modify(schedulerInput(state, Date.now()), nodes);
+  session.print([...lines, ...(await nextLines(runScheduler(input)))]);
+  return ExitCode.ok;
+}
+
+async function nextLines(run: Run): Promise<readonly string[]> {
+  const { transitionSummary } = await import("../../core/scheduler/explain/summary.js");
+  const lines = transitionSummary(run, { why: true });
+  return lines.length === 0 ? ["The cluster would take no action."] : ["Planned actions:", ...lines];
+}

@@ -1,0 +1,194 @@
+/**
+ * `crm report`: collects diagnostic data in one archive.
+ *
+ * Most files hold the output of a `crm` command. The journal, configuration and status are replicated, so one report
+ * covers the whole cluster; only the daemon's log is local. Values are redacted (redaction.ts). If an item
+ * cannot be collected, its file holds the error, because reports are needed most when something is broken.
+ */
+
+import { spawnSync } from "node:child_process";
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { arch, hostname, release } from "node:os";
+import { basename, dirname, join, resolve } from "node:path";
+import { type Projection, PUBLIC, project, projectJournal } from "../../../core/access/projection.js";
+import { asCommandError, CommandError, notSupported, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { packageVersion } from "../../common/installation.js";
+import { JOURNAL_FILE } from "../../operations/saved-journal.js";
+import { Session } from "../../operations/session.js";
+import type { Call } from "../command.js";
+import { runLine } from "../command-line/dispatch.js";
+import { parseTime } from "../history/time.js";
+import { reportProjection } from "./redaction.js";
+import { secretMask } from "./secret-mask.js";
+
+/** A time range in local time, in a format that both `crm history` and journalctl accept. */
+interface Window {
+  readonly from: string;
+  readonly to: string;
+}
+
+/** Maps file names to their contents. */
+type Parts = Readonly<Record<string, string>>;
+
+const OTHER_NODES = "one report covers the whole cluster; for another node's daemon log, run `crm report` there";
+const REFUSED: Readonly<Record<string, string>> = {
+  nodes: OTHER_NODES,
+  user: OTHER_NODES,
+  lookFor: "search the log in the report with grep",
+};
+
+export async function report({ words, options, session }: Call): Promise<number> {
+  for (const [option, instead] of Object.entries(REFUSED)) {
+    if (options[option] !== undefined)
+      throw notSupported(`the option --${option.replace("lookFor", "look-for")}`, instead);
+  }
+  const window = readWindow(options);
+  const mask = secretMask(list(options.secret));
+  const folder = resolve(words[0] ?? `crm_report-${hostname()}-${localTime(Date.now()).replaceAll(":", "")}`);
+  const archive = `${folder}.tar.gz`;
+  for (const path of [folder, archive])
+    if (existsSync(path)) throw usageError(`${path} already exists; specify another destination`);
+  const files = [...list(options.log), ...list(options.extra)];
+  const projection = await projectionFor(session);
+  const maskLog = projection === PUBLIC ? (text: string) => text : projection.output;
+  const parts: Parts = {
+    ...(await saidByCommands(window, projection)),
+    [JOURNAL_FILE]: await journalOf(session, projection),
+    "versions.txt": await versions(),
+    ...(options.ownLog === false ? {} : { "quorated.log": maskLog(daemonLog(window)) }),
+    ...Object.fromEntries(files.map((file) => [basename(file), maskLog(readOther(file))])),
+  };
+  mkdirSync(folder, { mode: 0o700 });
+  for (const [name, text] of Object.entries(parts)) writeFileSync(join(folder, name), mask(text), { mode: 0o600 });
+  if (options.directory !== true) pack(folder, archive);
+  session.info(`saved the report to ${options.directory === true ? folder : archive}`);
+  return ExitCode.ok;
+}
+
+async function projectionFor(session: Session): Promise<Projection> {
+  try {
+    return reportProjection(await session.revisions(), Object.keys((await session.liveState()).layout.nodes));
+  } catch {
+    session.warn(
+      "the configuration cannot be read, so logs are masked by parameter name only: check them before sharing",
+    );
+    return PUBLIC;
+  }
+}
+
+function list(option: unknown): readonly string[] {
+  return Array.isArray(option) ? option.map(String) : [];
+}
+
+function readWindow({ from = "12h", to = "now" }: Call["options"]): Window {
+  const now = Date.now();
+  const [since, until] = [parseTime(String(from), now), parseTime(String(to), now)];
+  if (since >= until) throw usageError("the start time (-f) must be earlier than the end time (-t)");
+  return { from: localTime(since), to: localTime(until + 1000) };
+}
+
+/** Formats local time as `2026-11-21T09:28:33`. */
+function localTime(time: number): string {
+  return new Date(time - new Date(time).getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
+}
+
+// ---- output of crm commands ----
+
+function commandsOf({ from, to }: Window): Parts {
+  const journal = `history log --from ${from} --to ${to}`;
+  return {
+    "status.txt": "status full",
+    "status.xml": "status xml",
+    "next.txt": "verify",
+    "configuration.crm": "configure show",
+    "configuration.yaml": "configure show yaml",
+    "configuration.xml": "configure show xml",
+    "revisions.txt": "configure history",
+    "journal.txt": `${journal} --detail`,
+    "journal.json": `${journal} --output-as json`,
+    "layout.txt": "corosync show",
+    "links.txt": "corosync status ring",
+    "quorum.txt": "corosync status quorum",
+    "fencing.txt": "fence show",
+  };
+}
+
+async function saidByCommands(window: Window, projection: Projection): Promise<Parts> {
+  const said: Record<string, string> = {};
+  for (const [file, line] of Object.entries(commandsOf(window))) said[file] = await output(line, projection);
+  return said;
+}
+
+/** Runs a command without prompts and returns its output, including errors. */
+async function output(line: string, projection: Projection): Promise<string> {
+  const lines: string[] = [];
+  const write = (text: string) => void lines.push(text);
+  const terminal = { isTty: false, print: write, complain: write, ask: async () => undefined };
+  const options = { force: false, yes: false, no: true, wait: false, display: "plain" };
+  const session = new Session(terminal, { ...options, colour: false });
+  session.filter = (response) => project(response, projection);
+  try {
+    await runLine(line.split(" "), { options }, session);
+  } finally {
+    session.close();
+  }
+  return `${lines.join("\n")}\n`;
+}
+
+/** The journal in the form that `crm -H` reads. */
+async function journalOf(session: Session, projection: Projection): Promise<string> {
+  try {
+    return JSON.stringify(projectJournal(await session.journal(), projection));
+  } catch (error) {
+    return asCommandError(error).message;
+  }
+}
+
+// ---- local information ----
+
+async function versions(): Promise<string> {
+  return [
+    `quorate ${await packageVersion()}`,
+    `node ${process.version}`,
+    `kernel ${release()} ${arch()}`,
+    readOther("/etc/os-release"),
+    printed("dpkg-query", ["-W", "resource-agents*", "fence-agents*", "haproxy", "nginx*", "keepalived"]),
+  ].join("\n");
+}
+
+function daemonLog({ from, to }: Window): string {
+  const span = ["--since", from.replace("T", " "), "--until", to.replace("T", " ")];
+  return printed("journalctl", ["--unit", "quorated", "--no-pager", "--output", "short-iso-precise", ...span]);
+}
+
+const LARGEST_OUTPUT = 256 * 1024 * 1024;
+
+function printed(program: string, args: readonly string[]): string {
+  const { stdout, stderr, error } = spawnSync(program, args, { encoding: "utf8", maxBuffer: LARGEST_OUTPUT });
+  return error ? `cannot run ${program}: ${error.message}\n` : stdout + stderr;
+}
+
+function readOther(file: string): string {
+  try {
+    return readFileSync(file, "utf8");
+  } catch (error) {
+    return `cannot read ${file}: ${error instanceof Error ? error.message : String(error)}\n`;
+  }
+}
+
+/** Archives the directory and removes it. The archive is readable by its owner only. */
+function pack(folder: string, archive: string): void {
+  // Created exclusively, because tar would follow a link that another user has planted.
+  const file = openSync(archive, "wx", 0o600);
+  const args = ["-czf", "-", "-C", dirname(folder), "--", basename(folder)];
+  const { status, stderr, error } = spawnSync("tar", args, { encoding: "utf8", stdio: ["ignore", file, "pipe"] });
+  closeSync(file);
+  if (status !== 0) {
+    throw new CommandError(
+      ExitCode.error,
+      `tar failed: ${error?.message ?? stderr.trim()}; the report files are in ${folder}`,
+    );
+  }
+  rmSync(folder, { recursive: true });
+}

@@ -1,0 +1,37 @@
+/**
+ * `crm explain RSC [NODE]` and `crm why RSC`: the causes of a placement, each with the command that changes it.
+ *
+ * The command runs the scheduler on the local node's copy of the cluster state. It does not contact the DC.
+ */
+
+import { ExitCode } from "../../common/exit-codes.js";
+import { currentRun, explanationLines, whyAnswer } from "../../operations/explanation.js";
+import { knownHistory, knownNode } from "../../operations/object-names.js";
+import type { Call, Command } from "../command.js";
+
+export const EXPLAIN: Command = {
+  arguments: "<rsc> [node]",
+  summary: "Explain why a resource runs where it does and not on the other nodes, or on NODE.",
+  run: explain,
+};
+
+export const WHY: Command = {
+  arguments: "<rsc>",
+  summary: "Summarize why a resource is running or stopped, and what will happen next.",
+  run: why,
+};
+
+async function explain({ words, session }: Call): Promise<number> {
+  const state = await session.state();
+  const resource = knownHistory(state, words[0] ?? "");
+  const node = words[1] === undefined ? undefined : knownNode(state, words[1]);
+  const { explainNode, explainPlacement } = await import("../../../core/scheduler/explain/explain.js");
+  const run = await currentRun(state);
+  session.print(explanationLines(node ? explainNode(run, resource, node) : explainPlacement(run, resource)));
+  return ExitCode.ok;
+}
+
+async function why({ words, session }: Call): Promise<number> {
+  session.print((await whyAnswer(await session.state(), words[0] ?? "")).lines);
+  return ExitCode.ok;
+}

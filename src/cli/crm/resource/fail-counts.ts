@@ -1,0 +1,56 @@
+/**
+ * `crm resource failcount`. Failures are counted per operation, and `show` prints their sum. `set` replaces all of the
+ * resource's counts on that node.
+ */
+
+import { allResources } from "../../../core/cib/configuration.js";
+import { failureAttributes } from "../../../core/cib/failure-attributes.js";
+import { formatScore, parseScore } from "../../../core/model/score.js";
+import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
+import { failCountAttributes } from "../../../core/transition/clear-history.js";
+import { usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { countedResource, failCount, failedOperation } from "../../operations/fail-counts.js";
+import { knownNode } from "../../operations/object-names.js";
+import type { Call } from "../command.js";
+
+/** `RSC show|delete NODE`, `RSC set NODE COUNT [OPERATION] [INTERVAL]`. */
+export async function failCountCommand({ words, session }: Call): Promise<number> {
+  const [id = "", action = "", nodeWord = "", ...more] = words;
+  const state = await session.state();
+  const resource = countedResource(state, id);
+  const node = knownNode(state, nodeWord);
+  if (action !== "set" && more.length > 0) throw usageError(`unexpected argument '${more[0]}' after ${action} ${node}`);
+  switch (action) {
+    case "show":
+      session.print([`scope=status  name=fail-count-${resource} value=${failCount(state, resource, node)}`]);
+      return ExitCode.ok;
+    case "delete":
+      session.info(await session.request({ kind: "cleanup", resource, node }));
+      return ExitCode.ok;
+    case "set":
+      await session.request(countRequest(state, resource, node, more));
+      return ExitCode.ok;
+    default:
+      throw usageError(`unknown action '${action}': use set, delete or show`);
+  }
+}
+
+function countRequest(state: ClusterState, resource: string, node: string, words: readonly string[]): Request {
+  const [text, operation, interval] = words;
+  const count = text === undefined ? undefined : parseScore(text);
+  if (count === undefined || count < 0)
+    throw usageError(`invalid fail count '${text ?? ""}': use a non-negative integer or INFINITY`);
+  const key = failedOperation(operation, interval) ?? monitorOf(state, resource);
+  const { count: name } = failureAttributes(`${resource}#${key}`);
+  const before = failCountAttributes(state.status.nodes[node]?.attributes ?? {}, (id) => id === resource);
+  const set = count === 0 ? {} : { [name]: formatScore(count) };
+  return { kind: "set-status-attributes", node, set, remove: before.filter((each) => !Object.hasOwn(set, each)) };
+}
+
+/** The key of the resource's first monitor, which gets the count when no operation is given. */
+function monitorOf({ revision }: ClusterState, id: string): string {
+  const resource = allResources(revision.configuration).find((each) => each.id === id);
+  const monitors = resource?.kind === "primitive" ? resource.operations.filter(({ name }) => name === "monitor") : [];
+  return `monitor_${monitors[0]?.interval ?? 0}`;
+}

@@ -1,0 +1,70 @@
+/** `crm resource restart`: requests a restart and reports its progress until it has finished. */
+import { allResources, primitivesOf } from "../../../core/cib/configuration.js";
+import type { OperationRecord } from "../../../core/cib/status.js";
+import { type NodeName, sortedKeys } from "../../../core/model/names.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { placesOf } from "../../operations/resource-location.js";
+import type { Session } from "../../operations/session.js";
+import { followStates, underWay } from "../../operations/wait-idle.js";
+
+export async function restartResource(id: string, before: ClusterState, session: Session): Promise<void> {
+  if (placesOf(id, before, Date.now()).length === 0) {
+    throw new CommandError(ExitCode.error, `${id} is not running; to start it, run: crm resource start ${id}`);
+  }
+  session.info(await session.request({ kind: "restart", resource: id }));
+  const progress = new Progress(id, before);
+  const after = await followStates(session, (state) => {
+    for (const step of progress.news(state)) session.info(step);
+    return restartUnderWay(id, state) ?? underWay(state);
+  });
+  const places = placesOf(id, after, Date.now());
+  if (places.length === 0)
+    throw new CommandError(ExitCode.error, `${id} did not start again; for the reason, run: crm why ${id}`);
+  session.info(`${id} is running on ${places.join(" ")}`);
+}
+
+function restartUnderWay(id: string, state: ClusterState): string | undefined {
+  const wished = state.status.wishes.some((wish) => wish.kind === "restart" && wish.resource === id);
+  return wished ? `restart ${id}` : undefined;
+}
+
+/** Tracks the starts and stops of a resource's primitives since construction, and reports each one once. */
+export class Progress {
+  private readonly ids: ReadonlySet<string>;
+  private readonly told = new Set<string>();
+
+  constructor(id: string, before: ClusterState) {
+    const resource = allResources(before.revision.configuration).find((candidate) => candidate.id === id);
+    this.ids = new Set(resource ? primitivesOf(resource).map((primitive) => primitive.id) : []);
+    this.news(before);
+  }
+
+  news(state: ClusterState): string[] {
+    return this.steps(state)
+      .filter(({ key }) => !this.told.has(key))
+      .map(({ key, text }) => {
+        this.told.add(key);
+        return text;
+      });
+  }
+
+  private steps(state: ClusterState): { readonly key: string; readonly text: string }[] {
+    return sortedKeys(state.status.nodes).flatMap((node) =>
+      Object.values(state.status.nodes[node]?.operations ?? {})
+        .filter((record) => this.concerns(record))
+        .sort((a, b) => a.callId - b.callId)
+        .map((record) => step(node, record)),
+    );
+  }
+
+  private concerns({ resource, operation }: OperationRecord): boolean {
+    return this.ids.has(resource.replace(/:\d+$/, "")) && (operation === "start" || operation === "stop");
+  }
+}
+
+function step(node: NodeName, { resource, operation, callId }: OperationRecord) {
+  const key = JSON.stringify([node, callId, resource, operation]);
+  return { key, text: `${operation === "start" ? "starting" : "stopping"} ${resource} on ${node}` };
+}

@@ -1,0 +1,54 @@
+/**
+ * `crm resource secret`: manages parameters that are stored outside the configuration (core/cib/secret-values.ts). The
+ * value `-` reads the first line of standard input, which keeps the secret out of the process list.
+ */
+import { SECRET_CHANGES, secretNames, secretOf } from "../../../core/cib/secret-values.js";
+import { OBSCURED } from "../../../core/cib/secrets.js";
+import { nearestName } from "../../../core/model/nearest-name.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { readText } from "../../operations/configuration-text.js";
+import { knownResource } from "../../operations/object-names.js";
+import type { Call } from "../command.js";
+
+export async function secretCommand({ words, session }: Call): Promise<number> {
+  const [id = "", action = "", name = "", typed, ...surplus] = words;
+  if (surplus.length > 0 || (typed !== undefined) !== (action === "set")) {
+    throw usageError(
+      action === "set" ? "expected: set NAME VALUE (quote a value that contains spaces)" : `expected: ${action} NAME`,
+    );
+  }
+  const state = await session.state();
+  const resource = knownResource(state, id);
+  if (action === "show" || action === "check") {
+    const value = secretIn(state, resource, name);
+    session.print(action === "show" ? [value] : []);
+    return ExitCode.ok;
+  }
+  const change = SECRET_CHANGES.find((each) => each === action);
+  if (!change) throw unknownAction(action);
+  const value = typed === "-" ? ((await readText("-")).split("\n")[0] ?? "") : typed;
+  const line = ["crm resource secret", resource, action, name, ...(typed === undefined ? [] : [OBSCURED])].join(" ");
+  const request = { kind: "change-secret", resource, name, change, comment: session.options.comment ?? line } as const;
+  await session.request(value === undefined ? request : { ...request, value });
+  return ExitCode.ok;
+}
+
+function unknownAction(action: string): CommandError {
+  const known = [...SECRET_CHANGES, "show", "check"];
+  const nearest = nearestName(action, known);
+  return usageError(`unknown action '${action}'${nearest ? `, nearest: ${nearest}` : ""}; known: ${known.join(", ")}`);
+}
+
+function secretIn({ revision }: ClusterState, resource: string, name: string): string {
+  if (!secretNames(revision.configuration, resource).includes(name)) {
+    throw noSuchObject(`parameter ${name} of ${resource} is not a secret`);
+  }
+  const value = secretOf(revision.secrets, resource, name);
+  if (value !== undefined) return value;
+  throw new CommandError(
+    ExitCode.error,
+    "only root and members of haclient can read secrets; with enable-acl, the `write cib` permission is required",
+  );
+}

@@ -1,0 +1,127 @@
+/**
+ * `crm resource trace RSC [OP [INTERVAL] [LOGDIR]]` and `untrace`: record the environment and execution of a resource's
+ * agent in files.
+ *
+ * The setting is a meta-attribute, so it applies on every node until it is removed, and restarts nothing. For a group
+ * or clone, it applies to all primitives inside.
+ */
+import { allResources, type Primitive, type Values } from "../../../core/cib/configuration.js";
+import { plainOptions } from "../../../core/cib/plain-values.js";
+import { ALL_RUNS, TRACE, TRACE_DIRECTORY, TRACEABLE, tracedRun, tracedRuns } from "../../../core/cib/tracing.js";
+import { formatDuration, type Millis, parseDuration } from "../../../core/model/duration.js";
+import { nearestName } from "../../../core/model/nearest-name.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { knownResource } from "../../operations/object-names.js";
+import type { Call, Commands } from "../command.js";
+
+export const TRACING: Commands = {
+  trace: {
+    arguments: "<rsc> [op] [interval] [logdir]",
+    summary: "Record the runs of a resource's agent: all of them, or those of one operation (or `probe`).",
+    run: trace,
+  },
+  untrace: {
+    arguments: "<rsc> [op] [interval]",
+    summary: "Stop recording the runs of a resource's agent.",
+    run: untrace,
+  },
+};
+
+const DEFAULT_PLACE = "/var/lib/quorate/trace";
+
+async function trace(call: Call): Promise<number> {
+  const state = await call.session.state();
+  const words = [...call.words];
+  const directory = words.at(-1)?.startsWith("/") ? words.pop() : undefined;
+  const [id = "", operation, ...more] = words;
+  for (const primitive of primitivesOf(state, id)) {
+    const run = readRun(primitive, state, operation, more);
+    const known = runsOf(primitive, state);
+    const runs = run === ALL_RUNS || known.includes(ALL_RUNS) ? [ALL_RUNS] : [...new Set([...known, run])];
+    await setRuns(call, primitive, runs, directory);
+    const place = directory ?? metaOf(primitive, state)[TRACE_DIRECTORY] ?? `${DEFAULT_PLACE}/${primitive.id}`;
+    call.session.info(`Trace for ${nameOf(primitive, run)} is written to ${place} on each node that runs it`);
+  }
+  return ExitCode.ok;
+}
+
+async function untrace(call: Call): Promise<number> {
+  const state = await call.session.state();
+  const [id = "", operation, ...more] = call.words;
+  for (const primitive of primitivesOf(state, id)) {
+    const run = readRun(primitive, state, operation, more);
+    const known = runsOf(primitive, state);
+    if (run !== ALL_RUNS && !known.includes(run)) throw notTraced(primitive, run, known);
+    await setRuns(call, primitive, run === ALL_RUNS ? [] : known.filter((each) => each !== run));
+    call.session.info(`Stop tracing ${nameOf(primitive, run)}`);
+  }
+  return ExitCode.ok;
+}
+
+function notTraced({ id }: Primitive, run: string, known: readonly string[]): CommandError {
+  const hint = known.length > 0 ? `; traced operations: ${known.join(" ")}` : "";
+  return new CommandError(ExitCode.alreadySo, `${run} of ${id} is not traced individually${hint}`);
+}
+
+function nameOf({ id }: Primitive, run: string): string {
+  return run === ALL_RUNS ? id : `${id}:${run}`;
+}
+
+function runsOf(primitive: Primitive, state: ClusterState): readonly string[] {
+  return tracedRuns(metaOf(primitive, state)[TRACE]);
+}
+
+function metaOf(primitive: Primitive, { revision }: ClusterState): Values {
+  return plainOptions(primitive, revision.configuration).meta;
+}
+
+async function setRuns(
+  { session, line }: Call,
+  { id: resource }: Primitive,
+  runs: readonly string[],
+  directory?: string,
+): Promise<void> {
+  const place = directory === undefined ? {} : { [TRACE_DIRECTORY]: directory };
+  const set = runs.length > 0 ? { [TRACE]: runs.join(" "), ...place } : {};
+  const remove = runs.length > 0 ? [] : [TRACE, TRACE_DIRECTORY];
+  await session.request({ kind: "edit", edit: { kind: "resource-meta", resource, set, remove }, comment: line });
+}
+
+function primitivesOf(state: ClusterState, id: string): readonly Primitive[] {
+  const { configuration } = state.revision;
+  const known = knownResource(state, id);
+  const found = allResources(configuration).filter((resource) => resource.id === known);
+  return allResources({ ...configuration, resources: found }).filter((resource) => resource.kind === "primitive");
+}
+
+/** Returns the name of the traced run. A monitor with interval 0 is a probe. */
+function readRun(
+  primitive: Primitive,
+  state: ClusterState,
+  operation: string | undefined,
+  [every, surplus]: readonly string[],
+): string {
+  if (operation === undefined) return ALL_RUNS;
+  if (!TRACEABLE.includes(operation)) throw unknownOperation(operation);
+  const interval = parseDuration(every ?? "0");
+  if (interval === undefined || surplus !== undefined)
+    throw usageError(`'${surplus ?? every}' is neither an interval (such as 10s) nor an absolute directory path`);
+  if (interval > 0) checkInterval(primitive, state, operation, interval);
+  return operation === "monitor" && every !== undefined && interval === 0 ? "probe" : tracedRun(operation, interval);
+}
+
+function unknownOperation(word: string): CommandError {
+  const nearest = nearestName(word, TRACEABLE);
+  return usageError(`unknown operation '${word}'${nearest === undefined ? "" : `, nearest: ${nearest}`}`);
+}
+
+function checkInterval(primitive: Primitive, { revision }: ClusterState, operation: string, interval: Millis): void {
+  const template = revision.configuration.templates?.find(({ id }) => id === primitive.template);
+  const recurring = [...primitive.operations, ...(template?.operations ?? [])].filter((each) => each.interval > 0);
+  if (recurring.some((each) => each.name === operation && each.interval === interval)) return;
+  const known = recurring.map((each) => `${each.name} ${formatDuration(each.interval)}`);
+  const hint = known.length > 0 ? `its recurring operations are ${known.join(", ")}` : "it has no recurring operations";
+  throw noSuchObject(`${primitive.id} has no ${operation} with interval ${formatDuration(interval)}; ${hint}`);
+}

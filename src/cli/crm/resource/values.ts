@@ -1,0 +1,21 @@
+/** `crm resource param`, `meta` and `utilization`: show, set or delete one value of a resource. */
+
+import { usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { changeValue, type ValueKind, valueAnswer } from "../../operations/resource-values.js";
+import type { Call } from "../command.js";
+
+/** `RSC show|delete NAME` and `RSC set NAME VALUE`. */
+export async function valueCommand({ words, session, line }: Call, kind: ValueKind): Promise<number> {
+  const [id = "", action = "", name = "", value] = words;
+  if (action === "set") {
+    if (value === undefined) throw usageError(`the value of ${name} is missing: set ${name} VALUE`);
+    session.print(await changeValue(session, { kind, id, name, value }, line));
+    return ExitCode.ok;
+  }
+  if (action !== "show" && action !== "delete") throw usageError(`unknown action '${action}': use set, delete or show`);
+  if (value !== undefined) throw usageError(`unexpected argument '${value}' after ${action} ${name}`);
+  if (action === "delete") session.print(await changeValue(session, { kind, id, name }, line));
+  else session.print(valueAnswer(await session.state(), kind, id, name).lines);
+  return ExitCode.ok;
+}

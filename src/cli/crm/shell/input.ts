@@ -1,0 +1,56 @@
+/** Reads shell input and splits it into words. Quotes, comments and continuation lines follow crm syntax. */
+import { createReadStream } from "node:fs";
+import { createInterface } from "node:readline";
+import { goesOn, splitStatements } from "../../../formats/crm/lexer.js";
+import { CommandError, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { refuseControlCharacters } from "../command-line/parser.js";
+
+export interface Lines {
+  /** Returns undefined at the end of input. `begun` is the text of the lines that this one continues. */
+  next(prompt: string, begun: string): Promise<string | undefined>;
+  close(): void;
+}
+
+/** Returned in place of a line that was cancelled with Ctrl-C. */
+export const GIVEN_UP = "\u0003";
+
+const CONTINUED = "> ";
+
+/** Reads the next command. Returns no words for a blank or cancelled line, and undefined at the end of input. */
+export async function nextWords(lines: Lines, prompt: string): Promise<readonly string[] | undefined> {
+  let text = "";
+  for (let open = true; open; ) {
+    const line = await lines.next(text === "" ? prompt : CONTINUED, text);
+    if (line === GIVEN_UP) return [];
+    if (line === undefined && text === "") return undefined;
+    open = line !== undefined && goesOn(line, text !== "");
+    text += `${line ?? ""}\n`;
+  }
+  return wordsOf(text);
+}
+
+function wordsOf(text: string): readonly string[] {
+  const [statement = []] = splitStatements(text, (_at, message) => {
+    throw usageError(message);
+  });
+  const words = statement.map((word) => word.text);
+  for (const word of words) refuseControlCharacters(word);
+  return words;
+}
+
+/** Reads lines from a file (`-` for standard input) without prompting. */
+export function linesOf(file: string): Lines {
+  const input = file === "-" ? process.stdin : createReadStream(file);
+  const reader = createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY });
+  const each = reader[Symbol.asyncIterator]();
+  return {
+    next: async () => {
+      const line = await each.next().catch((error: Error) => {
+        throw new CommandError(ExitCode.noInput, `cannot read ${file}: ${error.message}`);
+      });
+      return line.done ? undefined : line.value;
+    },
+    close: () => reader.close(),
+  };
+}

@@ -1,0 +1,88 @@
+/**
+ * Types hundreds of commands in the time of a few: all run in one process, in a folder and a home of their own, without a terminal and
+ * without input.
+ */
+import { type ChildProcess, fork } from "node:child_process";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Readable } from "node:stream";
+import { fileURLToPath } from "node:url";
+import { END } from "./command-runner-process.js";
+import type { ToolResult } from "./run-tool.js";
+
+const PROCESS = fileURLToPath(new URL("./command-runner-process.js", import.meta.url));
+const TIMEOUT_MS = 60_000;
+const KEEPS_RUNNING_MS = 2000;
+
+export class Typist {
+  private ended: (exitCode: number | null) => void = () => undefined;
+
+  private constructor(
+    readonly folder: string,
+    private readonly child: ChildProcess,
+  ) {
+    child.on("message", (exitCode: number) => this.ended(exitCode));
+    child.once("exit", () => this.ended(null));
+  }
+
+  /** `folder`: where somebody sat before who did not come to an end. */
+  static async sitDown(socket: string, folder?: string): Promise<Typist> {
+    folder ??= await mkdtemp(join(tmpdir(), "quorate-typist-"));
+    const programs = { PATH: `${join(folder, "bin")}:${process.env.PATH}`, VISUAL: "true" };
+    const env = { ...process.env, ...programs, QUORATE_SOCKET: socket, HOME: folder, TZ: "UTC", NO_COLOR: "1" };
+    const child = fork(PROCESS, [], { cwd: folder, env, stdio: ["ignore", "pipe", "pipe", "ipc"], execArgv: [] });
+    return new Typist(folder, child);
+  }
+
+  /**
+   * Exit code null: the command was killed or crashed, and this typist is unusable. `stopWhen` is for commands that never
+   * exit: they are killed some time after it accepts their output.
+   */
+  async type(tool: string, argv: readonly string[], stopWhen?: (output: string) => boolean): Promise<ToolResult> {
+    const { stdout, stderr } = this.child as { stdout: Readable; stderr: Readable };
+    const said = Promise.all([untilEnd(stdout), untilEnd(stderr)]);
+    const end = new Promise<number | null>((resolve) => {
+      this.ended = resolve;
+    });
+    this.child.send({ tool, argv });
+    const kill = () => this.child.kill("SIGKILL");
+    const timer = setTimeout(kill, TIMEOUT_MS);
+    let output = "";
+    let stopTimer: NodeJS.Timeout | undefined;
+    const check = (piece: Buffer | string) => {
+      output += piece;
+      if (stopWhen?.(output)) stopTimer ??= setTimeout(kill, KEEPS_RUNNING_MS);
+    };
+    for (const stream of [stdout, stderr]) stream.on("data", check);
+    check("");
+    const exitCode = await end;
+    clearTimeout(timer);
+    clearTimeout(stopTimer);
+    for (const stream of [stdout, stderr]) stream.off("data", check);
+    const [out, err] = await said;
+    return { stdout: out, stderr: err, exitCode };
+  }
+
+  async getUp(): Promise<void> {
+    this.child.kill();
+    await rm(this.folder, { recursive: true, force: true });
+  }
+}
+
+async function untilEnd(stream: Readable): Promise<string> {
+  let text = "";
+  return new Promise((resolve) => {
+    const finish = () => {
+      stream.off("data", read);
+      stream.off("close", finish);
+      resolve(text.replace(END, ""));
+    };
+    const read = (piece: Buffer) => {
+      text += piece;
+      if (text.endsWith(END)) finish();
+    };
+    stream.on("data", read);
+    stream.once("close", finish);
+  });
+}

@@ -1,0 +1,41 @@
+/** Help for every level and command, and for what is refused; examples that can be typed as they stand. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { LEVELS } from "../../../../../src/cli/crm/command-line/command-table.js";
+import { EXAMPLES } from "../../../../../src/cli/crm/command-line/examples.js";
+import { helpLines } from "../../../../../src/cli/crm/command-line/help.js";
+import { LEVELS_HERE, loadCommand } from "../../../../../src/cli/crm/command-line/levels.js";
+import { findTarget, parseCommandLine } from "../../../../../src/cli/crm/command-line/parser.js";
+
+test("every level and every word of it has help, or an answer why not", async () => {
+  for (const [level, words] of Object.entries(LEVELS)) {
+    for (const name of ["", ...Object.keys(words)]) {
+      const [first = ""] = await helpLines([level, name].filter(Boolean));
+      assert.match(
+        first,
+        name === "" ? /^ {2}\w|is not supported/ : /^Usage: crm|is not supported/,
+        `${level} ${name}`,
+      );
+    }
+  }
+  const overview = (await helpLines([])).join("\n");
+  for (const level of Object.keys(LEVELS_HERE)) assert.match(overview, new RegExp(`^ {2}${level} +\\w`, "m"));
+});
+
+test("what will not come names what to use instead", async () => {
+  for (const words of [["site"], ["script", "run"], ["configure", "rsctest"], ["corosync", "push"]]) {
+    assert.match((await helpLines(words)).join(), /^`crm [\w ]+` is not supported: \w/);
+  }
+});
+
+test("each example is a line of the command that it is for", async () => {
+  for (const [command, lines] of Object.entries(EXAMPLES)) {
+    for (const line of lines) {
+      const target = findTarget(line.split(" ").slice(1));
+      assert.ok(target.kind === "command", line);
+      assert.equal([target.level, target.name].filter(Boolean).join(" "), command);
+      const parsed = parseCommandLine(command, await loadCommand(target.level, target.name), target.rest);
+      assert.equal(parsed.help, false);
+    }
+  }
+});

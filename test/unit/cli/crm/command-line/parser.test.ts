@@ -1,0 +1,151 @@
+/** What was typed, and which command that is. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { CommandError } from "../../../../../src/cli/common/command-error.js";
+import { LEVELS } from "../../../../../src/cli/crm/command-line/command-table.js";
+import {
+  effectiveOptions,
+  findHelpTopic,
+  findTarget,
+  parseCommandLine,
+  parseGlobalLine,
+} from "../../../../../src/cli/crm/command-line/parser.js";
+import { NODE } from "../../../../../src/cli/crm/node/commands.js";
+
+function typed(line: string, at?: string): string {
+  try {
+    const target = findTarget(parseGlobalLine(line.split(" ").filter(Boolean)).words, at);
+    if (target.kind === "command")
+      return [target.level, target.name, ...target.rest].filter((word) => word !== undefined).join(" ");
+    const words = target.kind === "help" ? target.words : target.kind === "go" ? [target.level ?? ".."] : [];
+    return [target.kind, ...words].join(" ");
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    return `${error.exitCode}: ${error.message}`;
+  }
+}
+
+test("levels and commands, whole and shortened", () => {
+  const lines: readonly (readonly [string, string])[] = [
+    ["status", "status"],
+    ["st", "status"],
+    ["status bynode", "status bynode"],
+    ["node standby lb1", "node standby lb1"],
+    ["cf show", "configure show"],
+    ["conf sh", "configure show"],
+    ["rsc cleanup", "resource cleanup"],
+    ["res mo vip lb2", "resource move vip lb2"],
+    ["resource migrate vip", "resource move vip"],
+    ["resource unmove vip", "resource clear vip"],
+    ["node list", "node show"],
+    ["-F node fence lb1", "node fence lb1"],
+    ["-w -D plain node online", "node online"],
+    ["help", "help"],
+    ["help node", "help node"],
+    ["node help fence", "help node fence"],
+    ["node -h", "help node"],
+    ["", "go .."],
+    ["node", "go node"],
+    ["quit", "leave"],
+  ];
+  for (const [line, command] of lines) assert.equal(typed(line), command, line);
+});
+
+test("at a level its own commands come first, then whatever can be typed at the top", () => {
+  const lines: readonly (readonly [string, string])[] = [
+    ["standby lb1", "node standby lb1"],
+    ["stan lb1", "node standby lb1"],
+    ["status", "status"],
+    ["resource stop vip", "resource stop vip"],
+    ["resource", "go resource"],
+    ["up", "go .."],
+    ["..", "go .."],
+    ["end", "go .."],
+    ["cd", "go .."],
+    ["cd ..", "go .."],
+    ["cd /", "go .."],
+    ["cd .", "go node"],
+    ["cd ../resource", "go resource"],
+    ["cd conf", "go configure"],
+    ["ls", "list"],
+    ["help", "help node"],
+    ["?", "help node"],
+    ["help standby", "help node standby"],
+    ["help status", "help status"],
+    ["bye", "leave"],
+    ["stnadby", "64: unknown command 'stnadby' of `crm node`, nearest: standby"],
+  ];
+  for (const [line, command] of lines) assert.equal(typed(line, "node"), command, line);
+  assert.equal(typed("node lb1 attributes rack=r1", "configure"), "configure node lb1 attributes rack=r1");
+});
+
+test("what is typed wrongly is refused before anything is asked", () => {
+  const lines: readonly (readonly [string, RegExp])[] = [
+    ["cd nod/xyz", /^64: unknown command 'xyz', known: /],
+    ["ndoe standby", /^64: unknown command 'ndoe', nearest: node$/],
+    ["standby lb1", /^64: unknown command 'standby': use `crm node standby`$/],
+    ["rename web2", /^64: unknown command 'rename': use `crm configure rename` or `crm cluster rename`$/],
+    ["node stnadby", /^64: unknown command 'stnadby' of `crm node`, nearest: standby$/],
+    ["node xyz", /^64: unknown command 'xyz' of `crm node`, known: standby online /],
+    ["resource st vip", /^64: ambiguous command 'st' of `crm resource`: it could be status, start, stop$/],
+    ["--frce node", /^64: unknown option '--frce' \(Did you mean --force\?\)$/],
+    ["-D pink status", /^64: unknown display style 'pink': use plain, color or color-always$/],
+    ["-D uppercase status", /^3: the display style uppercase is not supported yet: use plain, color, color-always$/],
+    ["node standby l\u0007b1", /^64: control character at position 2 of "l\\u0007b1"$/],
+  ];
+  for (const [line, refusal] of lines) assert.match(typed(line), refusal, line);
+});
+
+test("every command of the contract is known by its own name", () => {
+  for (const [level, words] of Object.entries(LEVELS)) {
+    for (const [name, aliases] of Object.entries(words)) {
+      for (const word of [name, ...aliases]) assert.equal(typed(`${level} ${word}`), `${level} ${name}`);
+    }
+  }
+});
+
+test("options stand before the level or behind the command", () => {
+  const fence = NODE.fence;
+  assert.ok(fence);
+  const line = parseCommandLine("crm node fence", fence, ["lb1", "--yes", "-w"]);
+  assert.deepEqual(line.words, ["lb1"]);
+  assert.equal(line.common.yes, true);
+  assert.equal(line.common.wait, true);
+  assert.equal(line.common.force, false);
+  assert.equal(parseGlobalLine(["--force", "status"]).options.force, true);
+});
+
+test("missing and surplus words", () => {
+  const fence = NODE.fence;
+  assert.ok(fence);
+  assert.throws(() => parseCommandLine("crm node fence", fence, []), /missing required argument 'node'/);
+  assert.throws(() => parseCommandLine("crm node fence", fence, ["a", "b"]), /too many arguments/);
+});
+
+test("colour where it is wanted", () => {
+  delete process.env.NO_COLOR;
+  process.env.TERM = "xterm";
+  const colour = (argv: readonly string[], isTty: boolean) =>
+    effectiveOptions(parseGlobalLine([...argv, "status"]).options, isTty).colour;
+  assert.equal(colour([], true), true);
+  assert.equal(colour([], false), false);
+  assert.equal(colour(["-D", "color-always"], false), true);
+  assert.equal(colour(["-D", "plain"], true), false);
+  assert.equal(colour(["-o", "output=plain"], true), false);
+  assert.equal(colour(["-o", "output=plain", "-D", "color"], true), true);
+});
+
+test("what is preferred is given with -o, or refused", () => {
+  const { options } = parseGlobalLine(["-o", "wait=yes", "-o", "core.pager=cat", "status"]);
+  assert.equal(effectiveOptions(options, false).wait, true);
+  assert.equal(effectiveOptions(parseGlobalLine(["status"]).options, false).wait, false);
+  assert.throws(() => parseGlobalLine(["-o", "wiat=yes"]), /unknown option in 'wiat=yes', nearest: wait/);
+  assert.throws(() => parseGlobalLine(["-o", "wait=perhaps"]), /wait must be true or false, not 'perhaps'/);
+});
+
+test("help topics", () => {
+  assert.deepEqual(findHelpTopic([]), { kind: "everything" });
+  assert.deepEqual(findHelpTopic(["nod"]), { kind: "level", level: "node" });
+  assert.deepEqual(findHelpTopic(["node", "fen"]), { kind: "command", level: "node", name: "fence", rest: [] });
+  assert.throws(() => findHelpTopic(["xyz"]), /unknown command 'xyz'/);
+});

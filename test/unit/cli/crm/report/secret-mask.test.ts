@@ -1,0 +1,26 @@
+/** Values of secrets are taken out of texts of any form, and nothing else is. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { secretMask } from "../../../../../src/cli/crm/report/secret-mask.js";
+
+test("passwords are masked wherever they are written", () => {
+  const mask = secretMask([]);
+  const cases: readonly (readonly [text: string, masked: string])[] = [
+    ["params ip=192.0.2.1 password=geheim lanplus=1", "params ip=192.0.2.1 password=****** lanplus=1"],
+    ['passwd="a \\" b" x', 'passwd="******" x'],
+    ["    password: geheim\n    ip: 1", "    password: ******\n    ip: 1"],
+    ['{"password": "a", "user": "b"}', '{"password": "******", "user": "b"}'],
+    ['<nvpair name="passwd" value="geheim"/>', '<nvpair name="passwd" value="******"/>'],
+    ["OCF_RESKEY_passwd='a b'", "OCF_RESKEY_passwd='******'"],
+    [JSON.stringify({ line: 'set passwd="a b" x' }), JSON.stringify({ line: 'set passwd="******" x' })],
+    [JSON.stringify({ line: "passwd=a" }), JSON.stringify({ line: "passwd=******" })],
+    ["no password is known", "no password is known"],
+  ];
+  for (const [text, masked] of cases) assert.equal(mask(text), masked);
+});
+
+test("others are named by patterns; what is none is refused", () => {
+  const mask = secretMask(["usern.*", "token"]);
+  assert.equal(mask("username=a token=b tokens=c"), "username=****** token=****** tokens=c");
+  assert.throws(() => secretMask(["(a+)+$"]), /invalid name pattern/);
+});
