@@ -43,7 +43,7 @@ const SRC = {
   formats: { folders: ["core"], packages: ["yaml", "zod"] },
   wire: { folders: ["core"], packages: ["protobufjs"] },
   agents: { folders: ["core", "formats"], packages: ["dbus-native"] },
-  client: { folders: ["core", "formats", "wire"], packages: [] },
+  client: { folders: ["core", "formats", "wire"], packages: ["zod"] },
   daemon: { folders: ["core", "formats", "agents", "wire"], packages: ["commander", "pino", "zod"] },
   sim: { folders: ["core", "formats", "wire"], packages: ["commander"] },
   status: { folders: ["core", "formats"], packages: [] },

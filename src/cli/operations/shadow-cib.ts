@@ -10,6 +10,7 @@ import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promise
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import type { SavedStatus } from "../../client/saved-json.js";
 import type { Configuration } from "../../core/cib/configuration.js";
 import { applyEdit } from "../../core/cib/edits.js";
 import { nodeIdsByName } from "../../core/cib/membership-config.js";
@@ -23,9 +24,6 @@ import { ExitCode, refusalExitCode } from "../common/exit-codes.js";
 
 const PREFIX = "shadow.";
 const STATUS_PREFIX = "status.";
-
-/** Where everything was. */
-type Standing = Pick<ClusterState, "status" | "quorate" | "quorumNote" | "view" | "dc">;
 
 export class Shadow {
   constructor(readonly name: string) {
@@ -52,10 +50,12 @@ export class Shadow {
     return { ...live, ...(await this.standing()), revision: { ...live.revision, configuration, version } };
   }
 
-  private async standing(): Promise<Partial<Standing>> {
-    const text = await readFile(this.statusPath, "utf8").catch(() => "{}");
+  private async standing(): Promise<Partial<SavedStatus>> {
+    const text = await readFile(this.statusPath, "utf8").catch(() => undefined);
+    if (text === undefined) return {};
+    const { parseSavedStatus } = await import("../../client/saved-json.js");
     try {
-      return JSON.parse(text) as Partial<Standing>;
+      return parseSavedStatus(text);
     } catch (error) {
       const again = `make it again: crm cib new ${this.name} withstatus force`;
       throw new CommandError(ExitCode.data, `${this.statusPath} is damaged (${(error as Error).message}): ${again}`);

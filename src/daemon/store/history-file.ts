@@ -9,6 +9,7 @@
  */
 
 import { link, readFile } from "node:fs/promises";
+import * as z from "zod/mini";
 import { BASE_FEATURE_LEVEL, supportedLevel } from "../../core/cib/feature-level.js";
 import { HISTORY_LIMIT, historyOf, isEmpty } from "../../core/cib/history.js";
 import { compareVersions, type Revision, type RevisionVersion } from "../../core/cib/revision.js";
@@ -18,6 +19,8 @@ import { AppendedFile } from "./appended-file.js";
 import { formatLine, type Line, splitLines } from "./checked-line.js";
 import { readOrSetAside, replaceFile } from "./durable-file.js";
 import { checkOwner, type Owner, StateRefused } from "./state-refused.js";
+
+const headerSchema = z.object({ history: z.object({ cluster: z.string(), node: z.string() }) });
 
 /** A kept revision, as it is on disk. */
 interface Entry {
@@ -141,9 +144,9 @@ function formatHeader(owner: Owner): Buffer {
 }
 
 function readHeader(path: string, owner: Owner, [first]: readonly Line[]): boolean {
-  const { history } = (first?.record ?? {}) as { history?: Partial<Owner> };
-  if (typeof history !== "object" || history === null) return false;
-  checkOwner(path, owner, history);
+  const header = headerSchema.safeParse(first?.record).data;
+  if (!header) return false;
+  checkOwner(path, owner, header.history);
   return true;
 }
 
@@ -151,11 +154,15 @@ function formatRevision(revision: Revision): Buffer {
   return Buffer.from(formatLine({ revision: revisionCodec.toWire(revision) }));
 }
 
+function isRevisionRecord(record: unknown): record is { readonly revision: unknown } {
+  return typeof record === "object" && record !== null && "revision" in record;
+}
+
 /** Shaped as on the wire and checked in the same way: a later version's record is refused, not misread. */
 function readRevision(record: unknown): Revision | undefined {
-  const { revision } = (record ?? {}) as { revision?: unknown };
+  if (!isRevisionRecord(record)) return undefined;
   try {
-    const read = revisionCodec.fromWire(revision);
+    const read = revisionCodec.fromWire(record.revision);
     return (read.featureLevel ?? BASE_FEATURE_LEVEL) <= supportedLevel() ? read : undefined;
   } catch {
     return undefined;
@@ -164,7 +171,7 @@ function readRevision(record: unknown): Revision | undefined {
 
 /** An unreadable revision with a valid checksum is not damage. Discarding it would lose an acknowledged change. */
 function refuseNewerFormat(path: string, { record, at }: Line): void {
-  if (typeof record !== "object" || record === null || !("revision" in record)) return;
+  if (!isRevisionRecord(record)) return;
   throw new StateRefused(
     `${path}: the revision at byte ${at} was written by a newer version of Quorate. Install that version again. ` +
       "To downgrade, remove the newer features from the configuration on another node, then move this state " +

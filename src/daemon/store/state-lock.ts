@@ -8,17 +8,16 @@
 import { randomUUID } from "node:crypto";
 import { link, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import * as z from "zod/mini";
 import { processStartTime } from "../system/process-start-time.js";
 import { StateRefused } from "./state-refused.js";
 
 const NAME = "lock";
 const TRIES = 5;
 
-interface Holder {
-  readonly pid: number;
-  readonly startTime: string;
-  readonly bootId: string;
-}
+const holderSchema = z.object({ pid: z.int(), startTime: z.string(), bootId: z.string() });
+
+type Holder = z.infer<typeof holderSchema>;
 
 export class StateDirectoryInUse extends Error {
   constructor(directory: string, pid: number) {
@@ -113,9 +112,7 @@ async function livePid(text: string): Promise<number | undefined> {
 
 function parseHolder(text: string): Holder | undefined {
   try {
-    const { pid, startTime, bootId } = JSON.parse(text) as Partial<Holder>;
-    const whole = Number.isSafeInteger(pid) && typeof startTime === "string" && typeof bootId === "string";
-    return whole ? ({ pid, startTime, bootId } as Holder) : undefined;
+    return holderSchema.parse(JSON.parse(text));
   } catch {
     return undefined;
   }

@@ -21,6 +21,7 @@
 
 import { randomInt } from "node:crypto";
 import { join } from "node:path";
+import * as z from "zod/mini";
 import { compareVersions, formatVersion, type RevisionVersion } from "../../core/cib/revision.js";
 import { assertNever } from "../../core/model/invariant.js";
 import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
@@ -29,11 +30,18 @@ import type { WorkerLogger } from "../log.js";
 import { claimDirectory } from "../system/claim-directory.js";
 import { type FoundHistory, HistoryFile } from "./history-file.js";
 import { JournalFile } from "./journal-file.js";
+import { countSchema, revisionVersionSchema } from "./schemas.js";
 import { lockStateDirectory, type StateLock } from "./state-lock.js";
 import { checkOwner, type Owner } from "./state-refused.js";
 import { type FoundRecord, TwoCopyFile } from "./two-copy-file.js";
 
-const MEMORIES: readonly StorageHealth[] = ["whole", "blank", "damaged"];
+const epochRecordSchema = z.object({
+  epoch: countSchema,
+  memory: z.enum(["whole", "blank", "damaged"]),
+  newest: z.optional(revisionVersionSchema),
+});
+
+const incarnationRecordSchema = z.object({ incarnation: countSchema });
 
 /** Of a disk that takes nothing any more; what comes then is refused at once. */
 const MOST_WAITING = 1000;
@@ -245,14 +253,7 @@ function judge(directory: string, epoch: FoundRecord, history: FoundHistory, sta
 }
 
 function readPromised(record: object | undefined): Promised | undefined {
-  const { epoch, memory, newest } = (record ?? {}) as Partial<Promised>;
-  const sound = isCount(epoch) && MEMORIES.some((known) => known === memory);
-  if (!sound || (newest && !(isCount(newest.epoch) && isCount(newest.number)))) return undefined;
-  return { epoch, memory: memory as StorageHealth, newest };
-}
-
-function isCount(value: unknown): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= 0;
+  return epochRecordSchema.safeParse(record).data;
 }
 
 /**
@@ -264,8 +265,7 @@ function nextIncarnation(last: number, wallMs: number): number {
 }
 
 function readIncarnation(record: object | undefined): number {
-  const { incarnation } = (record ?? {}) as { incarnation?: unknown };
-  return isCount(incarnation) ? incarnation : 0;
+  return incarnationRecordSchema.safeParse(record).data?.incarnation ?? 0;
 }
 
 function endsBefore(newest: RevisionVersion | undefined, recorded: RevisionVersion): boolean {

@@ -9,12 +9,15 @@
  * checksum is a fault of the disk, and may have been the newer one.
  */
 import { rename } from "node:fs/promises";
+import * as z from "zod/mini";
 import { formatLine, parseLine } from "./checked-line.js";
 import { overwrite, readOrSetAside, replaceFile } from "./durable-file.js";
 
 const COPIES = 2;
 /** A block of most file systems. */
 const COPY_BYTES = 4096;
+
+const copySchema = z.looseObject({ sequence: z.int() });
 
 export interface FoundRecord {
   readonly file: TwoCopyFile;
@@ -69,9 +72,9 @@ export class TwoCopyFile {
 function copiesIn(content: Buffer): (Copy | undefined)[] {
   return Array.from({ length: COPIES }, (_, index) => {
     const text = content.toString("utf8", index * COPY_BYTES, (index + 1) * COPY_BYTES);
-    const line = parseLine(text.trim());
-    if (typeof line !== "object" || line === null) return undefined;
-    const { sequence, ...record } = line as { sequence?: unknown };
-    return Number.isSafeInteger(sequence) ? { sequence: sequence as number, record } : undefined;
+    const copy = copySchema.safeParse(parseLine(text.trim())).data;
+    if (!copy) return undefined;
+    const { sequence, ...record } = copy;
+    return { sequence, record };
   });
 }

@@ -5,20 +5,23 @@
  */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { list, name, optional, record } from "../../wire/codec.js";
+import * as z from "zod/mini";
 import { keyId } from "../../wire/psk.js";
 import { replaceFile } from "../store/durable-file.js";
 
-interface Entry {
-  readonly cluster: string;
-  /** The id of the configured key that this entry supersedes. */
-  readonly configured: string;
-  /** Hexadecimal, like `next`. */
-  readonly current: string;
-  readonly next?: string;
-}
+const nonEmpty = z.string().check(z.minLength(1));
 
-const ENTRIES = list(record<Entry>({ cluster: name, configured: name, current: name, next: optional(name) }));
+const entrySchema = z.object({
+  cluster: nonEmpty,
+  /** The id of the configured key that this entry supersedes. */
+  configured: nonEmpty,
+  /** Hexadecimal, like `next`. */
+  current: nonEmpty,
+  next: z.exactOptional(nonEmpty),
+});
+
+type Entry = Readonly<z.infer<typeof entrySchema>>;
+
 const KEY_BYTES = 32;
 
 export class WitnessKeyStore {
@@ -34,7 +37,8 @@ export class WitnessKeyStore {
   static async open(directory: string, configured: ReadonlyMap<string, Buffer>): Promise<WitnessKeyStore> {
     const path = join(directory, "keys.json");
     try {
-      return new WitnessKeyStore(path, configured, ENTRIES.fromWire(JSON.parse(await readFile(path, "utf8"))));
+      const entries = z.array(entrySchema).parse(JSON.parse(await readFile(path, "utf8")));
+      return new WitnessKeyStore(path, configured, entries);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === "ENOENT") return new WitnessKeyStore(path, configured, []);

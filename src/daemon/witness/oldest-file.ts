@@ -7,9 +7,10 @@
 
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { RevisionVersion } from "../../core/cib/revision.js";
+import * as z from "zod/mini";
 import type { OldestRevisions } from "../../core/witness/arbiter.js";
 import { replaceFile } from "../store/durable-file.js";
+import { revisionVersionSchema } from "../store/schemas.js";
 import { claimDirectory } from "../system/claim-directory.js";
 
 const NAME = "revisions.json";
@@ -66,25 +67,11 @@ export class OldestFile {
 }
 
 function parse(path: string, text: string): OldestRevisions {
-  const entries = Object.entries(readJson(path, text));
-  for (const [, version] of entries) if (!isVersion(version)) throw refusal(path);
-  return Object.fromEntries(entries as [string, RevisionVersion][]);
-}
-
-function readJson(path: string, text: string): object {
   try {
-    const value: unknown = JSON.parse(text);
-    if (typeof value === "object" && value !== null && !Array.isArray(value)) return value;
+    return z.record(z.string(), revisionVersionSchema).parse(JSON.parse(text));
   } catch {
     throw refusal(path);
   }
-  throw refusal(path);
-}
-
-function isVersion(value: unknown): value is RevisionVersion {
-  if (typeof value !== "object" || value === null) return false;
-  const { epoch, number } = value as Partial<RevisionVersion>;
-  return [epoch, number].every((part) => Number.isSafeInteger(part) && Number(part) >= 0);
 }
 
 function refusal(path: string): OldestFileRefused {

@@ -10,12 +10,12 @@ export const reason: Codec<Reason> = {
   fromWire: (wire) => {
     const [kind, facts] = Object.entries(wire ?? {})[0] ?? [];
     if (kind === undefined || kind.startsWith("$") || !facts) throw new DecodeError("expected a reason");
-    return kind === "requested" ? textReason.fromWire(wire).requested.what : legacyReason(kind, facts);
+    return kind === "requested" ? textReason.fromWire(wire).requested.what : formatLegacyReason(kind, facts);
   },
 };
 
 /** Renders a structured reason of an earlier version, for example as `highest score (node: lb2, score: 100)`. */
-export function legacyReason(kind: string, facts: object): Reason {
+export function formatLegacyReason(kind: string, facts: object): Reason {
   const name = kind.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`).replaceAll("-", " ");
   const details = Object.entries(facts)
     .filter(([field, value]) => !field.startsWith("$") && String(value) !== "")

@@ -2,7 +2,7 @@
  * `transition N scores`, `showdot N`, `graph N` and `show N status`: rerun the scheduler on the saved input of a
  * transition. Only the node that was DC at the time has that input.
  */
-import { decidedOn } from "../../../client/decided-on.js";
+import { readSavedSchedulerInput } from "../../../client/saved-scheduler-input.js";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";
 import { tableInput } from "../../../core/scheduler/table-input.js";
 import { CommandError, noSuchObject } from "../../common/command-error.js";
@@ -45,9 +45,12 @@ async function inputOf(which: string, { session }: Call): Promise<ScheduleInput>
   const all = await readJournal(session);
   const decision = findTransition(which, all);
   const before = all.slice(0, all.indexOf(decision)).findLast(isDecision);
-  const facts = await decidedOn(before?.time ?? 0, decision.time).catch((error: NodeJS.ErrnoException) => {
-    throw new CommandError(ExitCode.notPermitted, `only root can read saved scheduler inputs: ${error.message}`);
-  });
+  const facts = await readSavedSchedulerInput(before?.time ?? 0, decision.time).catch(
+    (error: NodeJS.ErrnoException) => {
+      if (error.code === undefined) throw new CommandError(ExitCode.data, error.message);
+      throw new CommandError(ExitCode.notPermitted, `only root can read saved scheduler inputs: ${error.message}`);
+    },
+  );
   if (facts) return tableInput(facts);
   const { self } = await session.liveState();
   const where =

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { decidedOn } from "../../../../src/client/decided-on.js";
+import { readSavedSchedulerInput } from "../../../../src/client/saved-scheduler-input.js";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { runSchedulerJob, type SchedulerJob } from "../../../../src/core/planner/scheduler-job.js";
 import { SchedulerInputArchive } from "../../../../src/daemon/scheduler/scheduler-input-archive.js";
@@ -31,9 +31,9 @@ test("saves the last 100 inputs that led to actions", async (context) => {
 
   process.env.QUORATE_SOCKET = join(directory, "quorated.sock");
   assert.equal(readdirSync(join(directory, "decisions")).length, 100);
-  assert.equal(await decidedOn(0, START + 10), undefined);
-  assert.deepEqual(await decidedOn(START, START + 39), job(START + 30).input);
-  assert.equal((await decidedOn(START, START + 9000))?.now, START + 1010);
+  assert.equal(await readSavedSchedulerInput(0, START + 10), undefined);
+  assert.deepEqual(await readSavedSchedulerInput(START, START + 39), job(START + 30).input);
+  assert.equal((await readSavedSchedulerInput(START, START + 9000))?.now, START + 1010);
   assert.equal(statSync(join(directory, "decisions", `${START + 30}.json`)).mode & 0o777, 0o600);
 });
 

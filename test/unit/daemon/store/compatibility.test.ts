@@ -7,7 +7,7 @@ import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { readReportJournal } from "../../../../src/cli/operations/saved-journal.js";
-import { decidedOn } from "../../../../src/client/decided-on.js";
+import { readSavedSchedulerInput } from "../../../../src/client/saved-scheduler-input.js";
 import { Store } from "../../../../src/daemon/store/store.js";
 import { WitnessKeyStore } from "../../../../src/daemon/witness/key-store.js";
 import { OldestFile } from "../../../../src/daemon/witness/oldest-file.js";
@@ -35,7 +35,7 @@ test("a node loads its epoch, incarnation, revisions and journal", async (contex
 
 test("a saved scheduler input loads", async () => {
   process.env.QUORATE_SOCKET = join(FIXTURE, "node", "quorated.sock");
-  assert.deepEqual(await decidedOn(WRITTEN_AT, WRITTEN_AT), expected.schedulerInput);
+  assert.deepEqual(await readSavedSchedulerInput(WRITTEN_AT, WRITTEN_AT), expected.schedulerInput);
 });
 
 test("the journal of a report loads", () => {

@@ -1,0 +1,75 @@
+/**
+ * Parses the JSON files that hold core types in their TypeScript form: saved scheduler inputs, the journal in a report,
+ * and the status saved with a shadow CIB. Each function throws an Error that names the first invalid field.
+ */
+import * as z from "zod/mini";
+import type { JournalEntry } from "../core/journal/entry.js";
+import type { ClusterState } from "../core/protocol/client-api.js";
+import type { TableFacts } from "../core/scheduler/table-input.js";
+import { type Codec, DecodeError } from "../wire/codec.js";
+import { view } from "../wire/codecs/common.js";
+import { configuration } from "../wire/codecs/configuration.js";
+import { journalEntry } from "../wire/codecs/journal.js";
+import { clusterStatus } from "../wire/codecs/status.js";
+import { upgradeSavedEntry } from "../wire/legacy-names.js";
+
+/** The part of the cluster state that `crm cib new NAME withstatus` saves. */
+export type SavedStatus = Pick<ClusterState, "status" | "quorate" | "quorumNote" | "view" | "dc">;
+
+/** Validates a value by passing it through its wire codec, so that large types need no second schema. */
+function codecSchema<T>(codec: Codec<T>, upgrade = (value: object): object => value) {
+  return z.pipe(
+    z.looseObject({}),
+    z.transform((value, { issues }) => {
+      try {
+        return codec.fromWire(codec.toWire(upgrade(value) as T));
+      } catch (error) {
+        // Encoding assumes a well-formed value, and throws a TypeError otherwise.
+        const message = error instanceof DecodeError ? error.message : "a field is missing or has the wrong type";
+        issues.push({ code: "custom", message, input: value });
+        return z.NEVER;
+      }
+    }),
+  );
+}
+
+const statusSchema = codecSchema(clusterStatus);
+
+const schedulerInputSchema = z.object({
+  configuration: codecSchema(configuration),
+  status: statusSchema,
+  nodeIds: z.record(z.string(), z.number()),
+  quorate: z.boolean(),
+  leases: z.exactOptional(z.enum(["none", "running", "over"])),
+  dc: z.exactOptional(z.string()),
+  now: z.number(),
+});
+
+const savedStatusSchema = z.object({
+  status: statusSchema,
+  quorate: z.boolean(),
+  quorumNote: z.string(),
+  view: z.exactOptional(codecSchema(view)),
+  dc: z.exactOptional(z.string()),
+});
+
+const journalSchema = z.array(codecSchema(journalEntry, upgradeSavedEntry));
+
+export function parseSchedulerInput(json: string): TableFacts {
+  return parse(schedulerInputSchema, json);
+}
+
+export function parseSavedStatus(json: string): SavedStatus {
+  return parse(savedStatusSchema, json);
+}
+
+export function parseJournal(json: string): readonly JournalEntry[] {
+  return parse(journalSchema, json);
+}
+
+function parse<T>(schema: z.ZodMiniType<T>, json: string): T {
+  const result = schema.safeParse(JSON.parse(json));
+  if (result.success) return result.data;
+  const [issue] = result.error.issues;
+  throw new Error(`${issue?.path.join(".") || "top level"}: ${issue?.message}`);
+}

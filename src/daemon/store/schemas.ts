@@ -1,0 +1,6 @@
+/** Schemas of the values that several state files contain. */
+import * as z from "zod/mini";
+
+export const countSchema = z.int().check(z.gte(0));
+
+export const revisionVersionSchema = z.object({ epoch: countSchema, number: countSchema });
