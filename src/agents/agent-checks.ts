@@ -12,10 +12,10 @@ import {
   formatAgent,
   type Primitive,
 } from "../core/cib/configuration.js";
-import { type Issue, Issues, unknownName } from "../core/cib/issue.js";
+import { type Issue, Issues, reportUnknownName } from "../core/cib/issue.js";
 import { FENCE_DEVICE_PARAMS } from "../core/cib/option-tables.js";
 import type { Path } from "../core/cib/path.js";
-import { placedResources } from "../core/cib/placed-resource.js";
+import { resourcesWithPaths } from "../core/cib/placed-resource.js";
 import { parseIpAddress } from "../core/model/ip-address.js";
 import { installedAgents } from "./agent-files.js";
 import type { AgentMetadata } from "./metadata.js";
@@ -56,7 +56,7 @@ export function checkAgainstAgents(
 ): readonly Issue[] {
   const issues = new Issues();
   const warned = new Set<string>();
-  for (const { path, resource } of placedResources(configuration)) {
+  for (const { path, resource } of resourcesWithPaths(configuration)) {
     if (resource.kind !== "primitive") continue;
     const name = formatAgent(resource.agent);
     const result = lookup.known.get(name) ?? { kind: "not-installed" };
@@ -84,7 +84,7 @@ function reportMissingAgent(issues: Issues, path: Path, agent: AgentName, instal
   // Prefer suggesting the same type from another provider over a similarly spelt type.
   const sameType = installed.find((other) => other.split(":").at(-1) === agent.type);
   if (sameType) issues.error(path, `agent ${name} is not installed on this node`, sameType);
-  else unknownName(issues, path, "value", "agent (not installed on this node)", name, installed);
+  else reportUnknownName(issues, path, "value", "agent (not installed on this node)", name, installed);
 }
 
 /** The cluster supplies these parameters. */
@@ -114,7 +114,7 @@ function checkParameters(
   const others = fencing ? FENCE_DEVICE_PARAMS.map(({ name }) => name) : TRACE_PARAMS;
   for (const name of params) {
     if (known.includes(name) || others.includes(name) || (fencing && CLUSTER_SUPPLIED_PARAMS.includes(name))) continue;
-    unknownName(issues, [...path, "params", name], "key", `parameter of ${formatAgent(agent)}`, name, [
+    reportUnknownName(issues, [...path, "params", name], "key", `parameter of ${formatAgent(agent)}`, name, [
       ...known,
       ...others,
     ]);

@@ -8,7 +8,7 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect, type TLSSocket } from "node:tls";
-import type { Guest } from "../core/joining/admission.js";
+import type { JoiningNode } from "../core/joining/admission.js";
 import { NEW_TOKEN_HINT } from "../core/joining/tokens.js";
 import type { JoinFrame, JoinToken } from "../wire/codecs/join.js";
 import { firstFrame } from "../wire/first-frame.js";
@@ -29,7 +29,7 @@ export type JoinAnswer = Exclude<JoinFrame, { kind: "question" }>;
 
 export class NoMember extends Error {}
 
-export async function askToJoin(token: JoinToken, guest: Guest): Promise<JoinAnswer> {
+export async function askToJoin(token: JoinToken, guest: JoiningNode): Promise<JoinAnswer> {
   const troubles: string[] = [];
   for (const [link, address] of token.addresses.entries()) {
     const from = guest.addresses[link];
@@ -79,7 +79,7 @@ function call(token: JoinToken, host: string, localAddress: string): Promise<TLS
   });
 }
 
-async function ask(socket: TLSSocket, guest: Guest): Promise<JoinAnswer> {
+async function ask(socket: TLSSocket, guest: JoiningNode): Promise<JoinAnswer> {
   try {
     socket.write(frame(joinFrameCodec.encode({ kind: "question", ...PROTOCOL, ...guest })));
     const answer = joinFrameCodec.decode(await firstFrame(socket, ANSWER));

@@ -24,7 +24,7 @@ import { clusterProperty } from "../core/cib/option-tables.js";
 import { compareVersions, formatVersion, type Revision, type RevisionVersion } from "../core/cib/revision.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../core/cib/status.js";
 import { memberNames, type View } from "../core/membership/view.js";
-import { sameData } from "../core/model/deep-equal.js";
+import { deepEqual } from "../core/model/deep-equal.js";
 import { type NodeName, type ResourceId, sortedNames } from "../core/model/names.js";
 import { OcfRc } from "../core/model/ocf.js";
 import { compareViewIds, formatViewId, sameViewId, type ViewId, viewKey } from "../core/model/view-id.js";
@@ -225,7 +225,7 @@ export class Invariants {
   persists(node: NodeName, revision: Revision): void {
     const version = formatVersion(revision.version);
     const known = this.#revisions.get(version);
-    if (known && sameData(known, revision)) return;
+    if (known && deepEqual(known, revision)) return;
     if (known !== undefined) throw new Violation("S2: one version, two revisions", { node, version });
     this.#revisions.set(version, revision);
     this.#newRevision(node, revision);

@@ -16,7 +16,7 @@
 import type { OperationSpec } from "../core/cib/operation-spec.js";
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName, ResourceId } from "../core/model/names.js";
-import { type ExitCode, OcfRc, ocfWord } from "../core/model/ocf.js";
+import { describeExitCode, type ExitCode, OcfRc } from "../core/model/ocf.js";
 import type { OperationResult } from "../core/protocol/host-io.js";
 import type { EventQueue } from "./event-queue.js";
 
@@ -322,7 +322,7 @@ type Answer = Pick<OperationResult, "kind" | "rc" | "exitReason">;
 
 function exited(rc: ExitCode): Answer {
   const fine = rc === OcfRc.ok || rc === OcfRc.notRunning || rc === OcfRc.promoted;
-  return { kind: "exited", rc, exitReason: fine ? "" : `simulated: ${ocfWord(rc)}` };
+  return { kind: "exited", rc, exitReason: fine ? "" : `simulated: ${describeExitCode(rc)}` };
 }
 
 function isLeased({ params }: OperationSpec): boolean {

@@ -5,13 +5,13 @@
  * nothing left to do; what it places on a node must be truly active there, and what it places nowhere must be active on
  * no member.
  */
-import { historyOf } from "../core/cib/history.js";
+import { buildHistory } from "../core/cib/history.js";
 import { nodeIdsByName } from "../core/cib/membership-config.js";
 import { formatVersion, type Revision } from "../core/cib/revision.js";
 import { withSecretValues } from "../core/cib/secret-values.js";
 import type { JournalEntry } from "../core/journal/entry.js";
 import { memberNames } from "../core/membership/view.js";
-import { sameData } from "../core/model/deep-equal.js";
+import { deepEqual } from "../core/model/deep-equal.js";
 import { type NodeName, sortedNames } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { currentView, instanceViews } from "../core/scheduler/current.js";
@@ -57,7 +57,7 @@ export function differingHistories<State>(world: World<State>): readonly string[
 }
 
 function versionsIn(revisions: readonly Revision[]): string {
-  return historyOf(revisions)
+  return buildHistory(revisions)
     .map(({ version }) => formatVersion(version))
     .join(" ");
 }
@@ -144,5 +144,5 @@ export function differingJournals<State>(world: World<State>): readonly string[]
 }
 
 function isSame(a: JournalEntry, b: JournalEntry | undefined): boolean {
-  return JSON.stringify(a) === JSON.stringify(b) || sameData(a, b);
+  return JSON.stringify(a) === JSON.stringify(b) || deepEqual(a, b);
 }

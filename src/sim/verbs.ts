@@ -41,13 +41,13 @@
  */
 
 import type { Configuration } from "../core/cib/configuration.js";
-import { historyOf, orphansOf } from "../core/cib/history.js";
+import { buildHistory, findOrphans } from "../core/cib/history.js";
 import { nodeIdsByName, type QuorumOptions } from "../core/cib/membership-config.js";
 import { QUORUM_OPTIONS, readQuorumOptions } from "../core/cib/quorum-options.js";
 import { formatVersion } from "../core/cib/revision.js";
-import { admit, quorumForSize } from "../core/joining/admission.js";
+import { admitNode, quorumForSize } from "../core/joining/admission.js";
 import { memberNames } from "../core/membership/view.js";
-import { sameData } from "../core/model/deep-equal.js";
+import { deepEqual } from "../core/model/deep-equal.js";
 import { type NodeName, sortedKeys, sortedNames } from "../core/model/names.js";
 import { storedText } from "../core/model/trace.js";
 import { currentView, instanceViews } from "../core/scheduler/current.js";
@@ -245,7 +245,7 @@ function crm<State>(story: Story<State>, words: readonly string[]): readonly str
 function join<State>(story: Story<State>, node: NodeName, address: string): readonly string[] {
   const [dc] = coordinators(story.world);
   if (!dc) return ["no DC"];
-  const admission = admit(dc.layout, { node, addresses: [address] });
+  const admission = admitNode(dc.layout, { node, addresses: [address] });
   if (admission.kind === "known") return ["already a member"];
   if (admission.kind === "refused") return ["refused"];
   const request = { kind: "change-layout", edits: admission.edits, force: false, comment: `join ${node}` } as const;
@@ -407,8 +407,8 @@ function status<State>(story: Story<State>): readonly string[] {
 
 /** Newest first, as `crm configure history` shows it. */
 function history<State>(story: Story<State>, node: NodeName): readonly string[] {
-  const revisions = historyOf(story.world.machine(node).disk.state.revisions);
-  const orphans = orphansOf(revisions).map(({ revision }) => revision);
+  const revisions = buildHistory(story.world.machine(node).disk.state.revisions);
+  const orphans = findOrphans(revisions).map(({ revision }) => revision);
   const lines = revisions.map((revision) => {
     const { version, author, comment, layoutBefore } = revision;
     const flags = { joint: layoutBefore && true, orphaned: orphans.includes(revision) || undefined };
@@ -426,7 +426,7 @@ function each(nodes: readonly NodeName[], act: (node: NodeName) => void): readon
 function journal<State>(story: Story<State>, node: NodeName): readonly string[] {
   const { world } = story;
   const own = world.journalOf(node);
-  const same = world.machines.filter(({ daemon, name }) => daemon && sameData(world.journalOf(name), own));
+  const same = world.machines.filter(({ daemon, name }) => daemon && deepEqual(world.journalOf(name), own));
   const text = same.map(({ name }) => name).join(" ") || "none";
   return [...story.unshown(own).map((entry) => formatEntry(entry, story.formatter)), `identical on: ${text}`];
 }

@@ -6,7 +6,7 @@
  * of everything else somebody has said that it does no harm twice.
  */
 
-import { countsOnWatchdogs } from "../core/cib/option-tables.js";
+import { usesWatchdogFencing } from "../core/cib/option-tables.js";
 import { fencingPlan, lastProof } from "../core/fencing/facts.js";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
@@ -70,7 +70,7 @@ function howTo([node]: readonly NodeName[]): string {
 }
 
 function isGuarded(node: NodeName, { status, revision }: ClusterState): boolean {
-  return status.nodes[node]?.watchdogMs !== undefined && countsOnWatchdogs(revision.configuration);
+  return status.nodes[node]?.watchdogMs !== undefined && usesWatchdogFencing(revision.configuration);
 }
 
 function hasDevice(node: NodeName, { revision }: ClusterState): boolean {

@@ -5,7 +5,7 @@
 import { isDegraded, isFailedOperation, isProbe } from "../core/cib/operation-result.js";
 import type { OperationRecord } from "../core/cib/status.js";
 import { compareNames, type NodeName, sortedKeys } from "../core/model/names.js";
-import { OcfRc, ocfWord } from "../core/model/ocf.js";
+import { describeExitCode, OcfRc } from "../core/model/ocf.js";
 import { formatScore, INFINITY } from "../core/model/score.js";
 import type { FailureBan as ObservedBan, ObservedInstance } from "../core/scheduler/observe/observation.js";
 import type { DisplayOptions } from "./display-options.js";
@@ -108,7 +108,7 @@ export function failureBans({ view }: ViewPicture): FailureBan[] {
 
 function describeBan(ban: ObservedBan): string {
   if (ban.kind !== "threshold")
-    return `${isProbe(ban.record) ? "probe" : ban.record.operation}: ${ocfWord(ban.record.rc)}`;
+    return `${isProbe(ban.record) ? "probe" : ban.record.operation}: ${describeExitCode(ban.record.rc)}`;
   const limit = ban.threshold < INFINITY ? ` migration-threshold=${ban.threshold}` : "";
   return `fail-count=${formatScore(ban.count)}${limit}`;
 }

@@ -11,7 +11,7 @@ import type { OperationRecord } from "../core/cib/status.js";
 import { shownFencing } from "../core/fencing/facts.js";
 import { memberNames } from "../core/membership/view.js";
 import { sortedKeys, sortedNames } from "../core/model/names.js";
-import { ocfWord } from "../core/model/ocf.js";
+import { describeExitCode } from "../core/model/ocf.js";
 import { formatViewId } from "../core/model/view-id.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { votersOf } from "../core/quorum/quorum.js";
@@ -116,7 +116,7 @@ function recordJson(record: OperationRecord) {
     callId,
     outcome,
     rc,
-    rcText: ocfWord(rc),
+    rcText: describeExitCode(rc),
     exitReason,
     ...when,
     execMs,

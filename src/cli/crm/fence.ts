@@ -1,6 +1,6 @@
 /** `crm fence`: shows how each node is fenced, and tests fencing. */
 
-import { countsOnWatchdogs } from "../../core/cib/option-tables.js";
+import { usesWatchdogFencing } from "../../core/cib/option-tables.js";
 import type { FencingRecord } from "../../core/cib/status.js";
 import { fencingPlan, lastProof } from "../../core/fencing/facts.js";
 import { formatDuration, parseDuration } from "../../core/model/duration.js";
@@ -58,7 +58,7 @@ export function nodeFencing(node: NodeName, state: ClusterState): string {
 /** Describes the node's watchdog, or returns undefined if the cluster does not rely on one. */
 function watchdogOf(node: NodeName, { status, revision }: ClusterState): string | undefined {
   const deviceMs = status.nodes[node]?.watchdogMs;
-  if (deviceMs === undefined || !countsOnWatchdogs(revision.configuration)) return undefined;
+  if (deviceMs === undefined || !usesWatchdogFencing(revision.configuration)) return undefined;
   return `its ${formatDuration(deviceMs)} watchdog`;
 }
 

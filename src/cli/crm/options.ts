@@ -20,7 +20,7 @@ export const OPTIONS: Commands = {
     summary: "Set a preference.",
     run: async ({ words }) => set(words[0] ?? "", words[1] ?? ""),
   },
-  ...Object.fromEntries(PREFERENCES.map(({ name, about }) => [name, setter(name, about)])),
+  ...Object.fromEntries(PREFERENCES.map(({ name, description }) => [name, setter(name, description)])),
   reset: {
     arguments: "",
     summary: "Restore the default preferences.",

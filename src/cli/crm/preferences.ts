@@ -17,26 +17,26 @@ export const PREFERENCES = [
   {
     name: "editor",
     value: TEXT,
-    byDefault: "",
-    about: "Set the editor for `configure edit` (default: $VISUAL or $EDITOR).",
+    defaultValue: "",
+    description: "Set the editor for `configure edit` (default: $VISUAL or $EDITOR).",
   },
   {
     name: "pager",
     value: TEXT,
-    byDefault: "",
-    about: "Set the pager for long output in the shell (default: $PAGER or less). Use cat to disable paging.",
+    defaultValue: "",
+    description: "Set the pager for long output in the shell (default: $PAGER or less). Use cat to disable paging.",
   },
   {
     name: "output",
     value: oneOf(...DISPLAYS),
-    byDefault: "color",
-    about: "Set the output style: plain, color, or color-always (also when piped).",
+    defaultValue: "color",
+    description: "Set the output style: plain, color, or color-always (also when piped).",
   },
   {
     name: "wait",
     value: BOOLEAN,
-    byDefault: "false",
-    about: "Set whether every change waits for the cluster, as with --wait.",
+    defaultValue: "false",
+    description: "Set whether every change waits for the cluster, as with --wait.",
   },
 ] as const satisfies readonly OptionSpec[];
 
@@ -49,7 +49,7 @@ let kept: Values | undefined;
 
 export function preference(name: PreferenceName): string {
   kept ??= readKept();
-  return forThisRun[name] ?? kept[name] ?? PREFERENCES.find((each) => each.name === name)?.byDefault ?? "";
+  return forThisRun[name] ?? kept[name] ?? PREFERENCES.find((each) => each.name === name)?.defaultValue ?? "";
 }
 
 /** Overrides preferences for this run. Each setting is `NAME=VALUE`. */

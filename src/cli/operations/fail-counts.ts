@@ -1,7 +1,7 @@
 /** Reads and clears the fail counts of resources. */
 
 import { allResources, primitivesOf } from "../../core/cib/configuration.js";
-import { countedFailures } from "../../core/cib/failure-attributes.js";
+import { totalFailCount } from "../../core/cib/failure-attributes.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { formatScore } from "../../core/model/score.js";
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
@@ -21,7 +21,7 @@ export function countedResource(state: ClusterState, id: string): string {
 
 /** `operation`: `monitor_10000`; absent: all. */
 export function failCount(state: ClusterState, resource: string, node: string, operation?: string): string {
-  return formatScore(countedFailures(state.status.nodes[node]?.attributes ?? {}, resource, operation));
+  return formatScore(totalFailCount(state.status.nodes[node]?.attributes ?? {}, resource, operation));
 }
 
 /** `monitor_10000`; by default the operation is none that recurs. Undefined: all of them. */

@@ -4,7 +4,7 @@
  */
 import { allResources, formatAgent, type Primitive } from "../../core/cib/configuration.js";
 import { parseDuration } from "../../core/model/duration.js";
-import { ocfWord } from "../../core/model/ocf.js";
+import { describeExitCode } from "../../core/model/ocf.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
 import { CommandError, usageError } from "../common/command-error.js";
@@ -38,7 +38,7 @@ export async function runByHand(session: Session, wanted: RunWanted): Promise<An
     ...(timeoutMs === undefined ? {} : { timeoutMs }),
     ...(level ? { level } : {}),
   });
-  const word = timedOut ? "timed out" : ocfWord(rc);
+  const word = timedOut ? "timed out" : describeExitCode(rc);
   const said = reason ? `${word}: ${reason}` : word;
   const text = `Operation ${operation} for ${id} (${formatAgent(agent)}) returned ${rc} (${said})`;
   const xml = element("resource-agent-action", { action: operation, rsc: id, class: agent.class, type: agent.type }, [

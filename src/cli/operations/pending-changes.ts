@@ -9,7 +9,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../core/cib/configuration.js";
 import { formatPath } from "../../core/cib/path.js";
 import { compareVersions, formatVersion } from "../../core/cib/revision.js";
-import { reconcile } from "../../core/cib/three-way-merge.js";
+import { threeWayMerge } from "../../core/cib/three-way-merge.js";
 import { type ClusterState, confirmation, type Request } from "../../core/protocol/client-api.js";
 import { CommandError, RequestError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -121,7 +121,7 @@ export class Draft {
       return;
     }
     if (this.whole) throw refusal;
-    const together = reconcile(base.revision.configuration, ours, now.revision.configuration);
+    const together = threeWayMerge(base.revision.configuration, ours, now.revision.configuration);
     if (together.kind === "conflict") {
       const { author, comment, version } = now.revision;
       const what = together.paths.map(formatPath).join(", ");

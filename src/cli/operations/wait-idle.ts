@@ -6,7 +6,7 @@
  * resource that cannot run) is not waited for beyond the limit, and is named when the limit has passed.
  */
 
-import { schedulerText } from "../../core/cib/status.js";
+import { describeSchedulerError } from "../../core/cib/status.js";
 import { sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { wishText } from "../../status/text/status-screen.js";
@@ -20,7 +20,7 @@ const LIMIT_MS = 300_000;
 /** What is still under way as far as this node knows; undefined when nothing is. */
 export function underWay(state: ClusterState): string | undefined {
   if (state.dc === undefined) return "the cluster has no DC";
-  if (state.status.schedulerError !== undefined) return schedulerText(state.status.schedulerError);
+  if (state.status.schedulerError !== undefined) return describeSchedulerError(state.status.schedulerError);
   const [wish] = state.status.wishes;
   if (wish) return wishText(wish);
   const fencing = state.status.fencing.find((record) => record.state === "pending");

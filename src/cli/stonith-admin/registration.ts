@@ -1,6 +1,6 @@
 /** Fence devices and levels, registered by hand: they are a part of the configuration here, so that every node knows them, and keeps them. */
 import type { Configuration, FencingLevel } from "../../core/cib/configuration.js";
-import { targetName } from "../../core/cib/configuration.js";
+import { formatLevelTarget } from "../../core/cib/configuration.js";
 import { noSuchObject } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { runCrmLine } from "../crm/main.js";
@@ -41,10 +41,10 @@ export async function changeLevel(session: Session, task: Extract<AdminTask, { k
   const level: FencingLevel = { ...targetOf(target), index, devices };
   if (level.target !== "") knownNode(state, level.target);
   const others = configuration.fencingTopology.filter((other) => {
-    return other.index !== index || targetName(other) !== targetName(level);
+    return other.index !== index || formatLevelTarget(other) !== formatLevelTarget(level);
   });
   if (devices.length === 0 && others.length === configuration.fencingTopology.length) {
-    throw noSuchObject(`there is no level ${index} for ${targetName(level)}`);
+    throw noSuchObject(`there is no level ${index} for ${formatLevelTarget(level)}`);
   }
   const changed: Configuration = {
     ...configuration,

@@ -2,28 +2,33 @@
  * Undoes the side effects of converting a configuration to a CIB and back. The conversion gives every element an id, so
  * a user who resubmitted an ACL-filtered configuration unchanged would otherwise appear to have edited it.
  */
-import { sameData } from "../model/deep-equal.js";
+import { deepEqual } from "../model/deep-equal.js";
 
 /**
  * Restores the original spelling in `filtered`. `roundTripped` is all of `original` after the conversion, and
  * `filtered` is the part of it that the user may read.
  */
-export function asWritten<T>(left: T, through: T, written: T): T {
-  return restored(left, through, written) as T;
+export function restoreOriginal<T>(filtered: T, roundTripped: T, original: T): T {
+  return restoreValue(filtered, roundTripped, original) as T;
 }
 
-function restored(left: unknown, through: unknown, written: unknown): unknown {
-  if (sameData(left, through)) return written;
-  if (isList(left) && isList(through) && isList(written)) return restoredList(left, through, written);
-  if (!isRecord(left) || !isRecord(through) || !isRecord(written)) return left;
-  const kept = Object.entries(left).filter(([key]) => Object.hasOwn(written, key));
-  return Object.fromEntries(kept.map(([key, value]) => [key, restored(value, through[key], written[key])]));
+function restoreValue(filtered: unknown, roundTripped: unknown, original: unknown): unknown {
+  if (deepEqual(filtered, roundTripped)) return original;
+  if (isList(filtered) && isList(roundTripped) && isList(original))
+    return restoreList(filtered, roundTripped, original);
+  if (!isRecord(filtered) || !isRecord(roundTripped) || !isRecord(original)) return filtered;
+  const kept = Object.entries(filtered).filter(([key]) => Object.hasOwn(original, key));
+  return Object.fromEntries(kept.map(([key, value]) => [key, restoreValue(value, roundTripped[key], original[key])]));
 }
 
-function restoredList(left: readonly unknown[], through: readonly unknown[], written: readonly unknown[]): unknown {
-  return left.map((item) => {
-    const at = isRecord(item) ? through.findIndex((other) => isRecord(other) && other.id === item.id) : -1;
-    return at < 0 ? item : restored(item, through[at], written[at]);
+function restoreList(
+  filtered: readonly unknown[],
+  roundTripped: readonly unknown[],
+  original: readonly unknown[],
+): unknown {
+  return filtered.map((item) => {
+    const index = isRecord(item) ? roundTripped.findIndex((other) => isRecord(other) && other.id === item.id) : -1;
+    return index < 0 ? item : restoreValue(item, roundTripped[index], original[index]);
   });
 }
 

@@ -2,7 +2,7 @@
 import type { CibElement } from "../cib/xpath.js";
 
 /** Elements with stable ids from the configuration model. Other elements are identified by their position. */
-const NAMED: ReadonlySet<string> = new Set([
+const TAGS_WITH_IDS: ReadonlySet<string> = new Set([
   ...["primitive", "template", "group", "clone", "op", "fencing-level"],
   ...["rsc_location", "rsc_colocation", "rsc_order", "rsc_ticket", "resource_set", "resource_ref", "tag", "obj_ref"],
   ...["rule", "expression", "date_expression", "rsc_expression", "op_expression", "alert", "recipient"],
@@ -17,7 +17,7 @@ export function keyedChildren<T extends CibElement>(
   const result = new Map<string, T>();
   const counts = new Map<string, number>();
   for (const child of children) {
-    const key = keyOf(resolve(child));
+    const key = siblingKey(resolve(child));
     const count = (counts.get(key) ?? 0) + 1;
     counts.set(key, count);
     result.set(count === 1 ? key : `${key}~${count}`, child);
@@ -25,8 +25,8 @@ export function keyedChildren<T extends CibElement>(
   return result;
 }
 
-function keyOf({ tag, attributes }: CibElement): string {
+function siblingKey({ tag, attributes }: CibElement): string {
   if (tag === "nvpair") return `nvpair ${attributes.name}`;
   if (tag === "node") return `node ${attributes.uname ?? attributes.id}`;
-  return NAMED.has(tag) && attributes.id !== undefined ? `${tag} ${attributes.id}` : tag;
+  return TAGS_WITH_IDS.has(tag) && attributes.id !== undefined ? `${tag} ${attributes.id}` : tag;
 }

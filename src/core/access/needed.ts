@@ -1,6 +1,6 @@
 /** The permissions that each kind of request requires. */
 
-import { subjectOf } from "../cib/acl-permission.js";
+import { xpathToSubject } from "../cib/acl-permission.js";
 import type { Edit } from "../cib/edits.js";
 import type { CibElement } from "../cib/xpath.js";
 import { mapValues } from "../model/records.js";
@@ -14,11 +14,11 @@ import { isCoveredById } from "./rules.js";
  * CIB. An `Edit`: the request leaves the configuration unchanged, but needs the same access as this edit; for example,
  * a user who may add a location constraint for a resource may move it.
  */
-export type Needed = "read" | "status" | "cib" | Edit;
+export type RequiredAccess = "read" | "status" | "cib" | Edit;
 
-type Judged = Exclude<Request, { readonly kind: "edit" | "replace-configuration" }>;
+type NonEditRequest = Exclude<Request, { readonly kind: "edit" | "replace-configuration" }>;
 
-export function neededFor(request: Judged): Needed {
+export function requiredAccess(request: NonEditRequest): RequiredAccess {
   switch (request.kind) {
     case "confirm-configuration":
     case "get-state":
@@ -30,9 +30,19 @@ export function neededFor(request: Judged): Needed {
       return { kind: "pin", resource, node: to ?? from, score: to === undefined ? -INFINITY : INFINITY };
     }
     case "restart":
-      return { kind: "resource-meta", resource: request.resource, set: { "target-role": ANOTHER }, remove: [] };
+      return {
+        kind: "resource-meta",
+        resource: request.resource,
+        set: { "target-role": IMPOSSIBLE_VALUE },
+        remove: [],
+      };
     case "change-secret":
-      return { kind: "resource-params", resource: request.resource, set: { [request.name]: ANOTHER }, remove: [] };
+      return {
+        kind: "resource-params",
+        resource: request.resource,
+        set: { [request.name]: IMPOSSIBLE_VALUE },
+        remove: [],
+      };
     case "cleanup":
     case "refresh":
     case "fail":
@@ -52,10 +62,10 @@ export function neededFor(request: Judged): Needed {
 }
 
 /** Differs from every stored value, so that the permission is required whatever the current value is. */
-const ANOTHER = "\0";
+const IMPOSSIBLE_VALUE = "\0";
 
 /** The access that some requests need in addition to `requiredAccess`. */
-export function alsoNeededFor(request: Judged): Needed {
+export function additionalAccess(request: NonEditRequest): RequiredAccess {
   switch (request.kind) {
     case "change-secret":
       // Unstashing discloses the value.
@@ -65,26 +75,31 @@ export function alsoNeededFor(request: Judged): Needed {
         ? "cib"
         : "read";
     case "run-by-hand":
-      return neededFor({ kind: "restart", resource: request.resource });
+      return requiredAccess({ kind: "restart", resource: request.resource });
     default:
       return "read";
   }
 }
 
 /** Replaces an edit's values with ones that cannot be stored, so that the access check cannot confirm a guess. */
-export function withOtherValues(edit: Edit): Edit {
-  return "set" in edit ? { ...edit, set: mapValues(edit.set, () => ANOTHER) } : edit;
+export function withImpossibleValues(edit: Edit): Edit {
+  return "set" in edit ? { ...edit, set: mapValues(edit.set, () => IMPOSSIBLE_VALUE) } : edit;
 }
 
 /** Suggests a narrow permission subject, such as `meta:vip:target-role`, that covers the last element of `chain`. */
-export function subjectFor(chain: readonly CibElement[], cib: CibElement): string {
+export function suggestSubject(chain: readonly CibElement[], cib: CibElement): string {
   const [owner, set, element] = chain.slice(-3);
-  const subject = subjectOf(xpathFor(chain, owner, set, element));
+  const subject = xpathToSubject(suggestXPath(chain, owner, set, element));
   if (!subject.startsWith("ref:") || isCoveredById(chain, cib)) return subject;
   return `xpath://${element?.tag}[@id='${element?.attributes.id}']`;
 }
 
-function xpathFor(chain: readonly CibElement[], owner?: CibElement, set?: CibElement, element?: CibElement): string {
+function suggestXPath(
+  chain: readonly CibElement[],
+  owner?: CibElement,
+  set?: CibElement,
+  element?: CibElement,
+): string {
   const { name, id, rsc, uname } = element?.attributes ?? {};
   if (element?.tag === "nvpair") {
     const last = `nvpair[@name='${name}']`;

@@ -1,14 +1,14 @@
 /** Settings whose effect reaches beyond the object that holds them. Making one needs `write cib`. */
 import { type AttributeSet, allResources, type Configuration, type Values } from "../cib/configuration.js";
 import { TRACE_DIRECTORY } from "../cib/tracing.js";
-import { isControlled } from "./rules.js";
+import { isAclEnabled } from "./rules.js";
 
 /** Node attributes that fence or shut down their node. */
 export const PRIVILEGED_ATTRIBUTES: readonly string[] = ["terminate", "shutdown"];
 
 /** Describes the first privileged setting that `after` adds, as in "set trace-directory of db to /tmp". */
 export function privilegedChange(before: Configuration, after: Configuration): string | undefined {
-  if (!isControlled(after)) return "turn off enable-acl";
+  if (!isAclEnabled(after)) return "turn off enable-acl";
   const known = new Set(privilegedSettings(before));
   return privilegedSettings(after).find((setting) => !known.has(setting));
 }
@@ -18,16 +18,21 @@ function privilegedSettings(configuration: Configuration): readonly string[] {
   return [
     // Root creates this directory and writes files into it.
     ...[...allResources(configuration), ...templates].flatMap(({ id, meta, metaSets }) =>
-      settings(id, TRACE_DIRECTORY, meta, metaSets),
+      describeSettings(id, TRACE_DIRECTORY, meta, metaSets),
     ),
     ...Object.entries(nodes).flatMap(([node, { attributes, attributeSets }]) =>
-      PRIVILEGED_ATTRIBUTES.flatMap((name) => settings(node, name, attributes, attributeSets)),
+      PRIVILEGED_ATTRIBUTES.flatMap((name) => describeSettings(node, name, attributes, attributeSets)),
     ),
   ];
 }
 
 /** Includes values that another set overrides, because they can take effect later. */
-function settings(owner: string, name: string, plain: Values, sets: readonly AttributeSet[] = []): readonly string[] {
+function describeSettings(
+  owner: string,
+  name: string,
+  plain: Values,
+  sets: readonly AttributeSet[] = [],
+): readonly string[] {
   const all = [plain, ...sets.map(({ values }) => values)];
   return all.flatMap((values) => (values[name] === undefined ? [] : [`set ${name} of ${owner} to ${values[name]}`]));
 }

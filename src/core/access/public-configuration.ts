@@ -14,7 +14,7 @@ import type {
   Template,
   Values,
 } from "../cib/configuration.js";
-import { resourceOfFailures } from "../cib/failure-attributes.js";
+import { failureAttributeResource } from "../cib/failure-attributes.js";
 import {
   CLONE_META,
   FENCE_DEVICE_PARAMS,
@@ -22,25 +22,26 @@ import {
   propertyNames,
   RESOURCE_META,
 } from "../cib/option-tables.js";
-import { SECRET_MARK } from "../cib/secret-values.js";
+import { SECRET_PLACEHOLDER } from "../cib/secret-values.js";
 import { OBSCURED } from "../cib/secrets.js";
 import { mapValues, memoize, pick } from "../model/records.js";
 
 type Filter = (values: Values) => Values;
 
 /** Returns a filter that keeps only the named options. */
-function only(names: readonly string[]): Filter {
+function keepOnly(names: readonly string[]): Filter {
   return (values) => Object.fromEntries(Object.entries(values).filter(([name]) => names.includes(name)));
 }
 
 /** Keeps every name, because it can matter that a value is set, but shows only the public values. */
 function obscureUnless(isPublic: (name: string) => boolean): Filter {
-  return (values) => mapValues(values, (value, name) => (isPublic(name) || value === SECRET_MARK ? value : OBSCURED));
+  return (values) =>
+    mapValues(values, (value, name) => (isPublic(name) || value === SECRET_PLACEHOLDER ? value : OBSCURED));
 }
 
-const properties = only(propertyNames());
-const meta = only([...RESOURCE_META, ...CLONE_META].map(({ name }) => name));
-const operationOptions = only(OPERATION_OPTIONS.map(({ name }) => name).filter((name) => name !== "description"));
+const properties = keepOnly(propertyNames());
+const meta = keepOnly([...RESOURCE_META, ...CLONE_META].map(({ name }) => name));
+const operationOptions = keepOnly(OPERATION_OPTIONS.map(({ name }) => name).filter((name) => name !== "description"));
 
 /** Node attributes that the scheduler or the status display interprets. */
 const ATTRIBUTES = ["standby", "maintenance", "shutdown", "terminate", "site-name", "pingd", "#node-unfenced"];
@@ -74,7 +75,7 @@ export const publicAttributes = memoize((configuration: Configuration): Filter =
     (name) =>
       names.has(name) ||
       ATTRIBUTE_PREFIXES.some((prefix) => name.startsWith(prefix)) ||
-      resourceOfFailures(name) !== undefined,
+      failureAttributeResource(name) !== undefined,
   );
 });
 

@@ -6,80 +6,84 @@
  * group. root and hacluster are unrestricted.
  */
 
-import { type Permission, type PermissionKind, readPermission } from "../cib/acl-permission.js";
+import { type Permission, type PermissionKind, parsePermission } from "../cib/acl-permission.js";
 import type { Configuration } from "../cib/configuration.js";
 import { clusterProperty } from "../cib/option-tables.js";
 import { type CibElement, selects, type XPath } from "../cib/xpath.js";
-import { sameData } from "../model/deep-equal.js";
+import { deepEqual } from "../model/deep-equal.js";
 import { keyedChildren } from "./cib-element.js";
 
 const UNRESTRICTED = ["root", "hacluster"];
 
-export function isControlled(configuration: Configuration): boolean {
+export function isAclEnabled(configuration: Configuration): boolean {
   return clusterProperty(configuration, "enable-acl");
 }
 
 /** The permissions of all of a user's roles. Undefined if the user is unrestricted. */
-export function permissionsOf(user: string, configuration: Configuration): readonly Permission[] | undefined {
-  if (UNRESTRICTED.includes(user) || !isControlled(configuration)) return undefined;
+export function userPermissions(user: string, configuration: Configuration): readonly Permission[] | undefined {
+  if (UNRESTRICTED.includes(user) || !isAclEnabled(configuration)) return undefined;
   const { aclTargets = [], aclRoles = [] } = configuration;
   const { roles = [] } = aclTargets.find(({ id }) => id === user) ?? {};
   const texts = aclRoles.filter(({ id }) => roles.includes(id)).flatMap(({ permissions }) => permissions);
-  return texts.map(readPermission).filter((each) => "kind" in each);
+  return texts.map(parsePermission).filter((each) => "kind" in each);
 }
 
-const STRONGEST: readonly PermissionKind[] = ["deny", "write", "read"];
+const PRECEDENCE: readonly PermissionKind[] = ["deny", "write", "read"];
 
 /** The path from the root to an element, and the access that applies to that element. */
-interface Place {
+interface AclScope {
   readonly chain: readonly CibElement[];
   readonly access: PermissionKind;
 }
 
-const OUTSIDE: Place = { chain: [], access: "deny" };
+const ROOT_SCOPE: AclScope = { chain: [], access: "deny" };
 
-function enter(permissions: readonly Permission[], { chain: above, access }: Place, element: CibElement): Place {
-  const chain = [...above, element];
+function enter(permissions: readonly Permission[], { chain: parent, access }: AclScope, element: CibElement): AclScope {
+  const chain = [...parent, element];
   const own = permissions.filter(({ xpath }) => selects(xpath, chain)).map(({ kind }) => kind);
-  return { chain, access: STRONGEST.find((kind) => own.includes(kind)) ?? access };
+  return { chain, access: PRECEDENCE.find((kind) => own.includes(kind)) ?? access };
 }
 
 /** The access to the element at a path of tags, such as `"cib", "status"`. */
 export function accessAt(permissions: readonly Permission[], ...tags: readonly string[]): PermissionKind {
   const elements = tags.map((tag): CibElement => ({ tag, attributes: {}, children: [] }));
-  return elements.reduce((place, element) => enter(permissions, place, element), OUTSIDE).access;
+  return elements.reduce((scope, element) => enter(permissions, scope, element), ROOT_SCOPE).access;
 }
 
 /** Attributes that identify an element. They stay visible on a denied element that has readable descendants. */
-const IDENTITY = ["id", "uname", "class", "provider", "type", "template", "name", "interval"];
+const IDENTITY_ATTRIBUTES = ["id", "uname", "class", "provider", "type", "template", "name", "interval"];
 
 /**
  * Filters a CIB down to its readable elements, plus the identifying attributes of their ancestors. Returns `root`
  * itself if nothing is hidden, and undefined if everything is.
  */
-export function readable<T extends CibElement>(permissions: readonly Permission[], root: T): T | undefined {
-  return readablePart(permissions, OUTSIDE, root) as T | undefined;
+export function filterReadable<T extends CibElement>(permissions: readonly Permission[], root: T): T | undefined {
+  return filterElement(permissions, ROOT_SCOPE, root) as T | undefined;
 }
 
-function readablePart(permissions: readonly Permission[], above: Place, element: CibElement): CibElement | undefined {
-  const place = enter(permissions, above, element);
-  const children = element.children.flatMap((child) => readablePart(permissions, place, child) ?? []);
+function filterElement(
+  permissions: readonly Permission[],
+  parent: AclScope,
+  element: CibElement,
+): CibElement | undefined {
+  const scope = enter(permissions, parent, element);
+  const children = element.children.flatMap((child) => filterElement(permissions, scope, child) ?? []);
   const same =
     children.length === element.children.length && children.every((each, at) => each === element.children[at]);
-  if (place.access !== "deny") return same ? element : { ...element, children };
+  if (scope.access !== "deny") return same ? element : { ...element, children };
   if (children.length === 0) return undefined;
-  const shown = Object.entries(element.attributes).filter(([name]) => IDENTITY.includes(name));
+  const shown = Object.entries(element.attributes).filter(([name]) => IDENTITY_ATTRIBUTES.includes(name));
   return { ...element, attributes: Object.fromEntries(shown), children };
 }
 
 /** Finds the first changed element that the permissions do not allow writing, and returns its path from the root. */
-export function deniedChange(
+export function findDeniedChange(
   permissions: readonly Permission[],
   before: CibElement,
   after: CibElement,
 ): readonly CibElement[] | undefined {
   const bound = permissions.flatMap((permission) => bindToObjects(permission, before));
-  return denied(bound, { above: OUTSIDE, element: before }, { above: OUTSIDE, element: after });
+  return findDenied(bound, { above: ROOT_SCOPE, element: before }, { above: ROOT_SCOPE, element: after });
 }
 
 /** Resources keep their identity when they move into or out of a group or clone. */
@@ -103,8 +107,8 @@ function bindToObjects(permission: Permission, cib: CibElement): readonly Permis
   return heads.map((head) => ({ kind: "write", xpath: [...head, ...rest] }));
 }
 
-function selectedChains(xpath: XPath, above: readonly CibElement[], element: CibElement): CibElement[][] {
-  const chain = [...above, element];
+function selectedChains(xpath: XPath, parent: readonly CibElement[], element: CibElement): CibElement[][] {
+  const chain = [...parent, element];
   const below = element.children.flatMap((child) => selectedChains(xpath, chain, child));
   return selects(xpath, chain) ? [chain, ...below] : below;
 }
@@ -120,26 +124,34 @@ export function isCoveredById(chain: readonly CibElement[], cib: CibElement): bo
   return bindToObjects(byId, cib).some(({ xpath }) => selects(xpath, chain));
 }
 
-interface Side {
-  readonly above: Place;
+interface DiffSide {
+  readonly above: AclScope;
   readonly element: CibElement | undefined;
 }
 
-function denied(permissions: readonly Permission[], was: Side, is: Side): readonly CibElement[] | undefined {
-  const places = [was, is].flatMap(({ above, element }) => (element ? [enter(permissions, above, element)] : []));
-  const refused = places.find(({ access }) => access !== "write");
+function findDenied(
+  permissions: readonly Permission[],
+  before: DiffSide,
+  after: DiffSide,
+): readonly CibElement[] | undefined {
+  const scopes = [before, after].flatMap(({ above: parent, element }) =>
+    element ? [enter(permissions, parent, element)] : [],
+  );
+  const refused = scopes.find(({ access }) => access !== "write");
   if (
     refused &&
-    !(was.element && is.element ? sameItself(was.element, is.element) : isScaffold(was.element ?? is.element))
+    !(before.element && after.element
+      ? isShallowEqual(before.element, after.element)
+      : isPureContainer(before.element ?? after.element))
   )
     return refused.chain;
-  const [old, now] = [was, is].map(({ element }) => keyedChildren(element?.children ?? []));
-  const [first = OUTSIDE, last = first] = places;
-  for (const key of new Set([...(old?.keys() ?? []), ...(now?.keys() ?? [])])) {
-    const found = denied(
+  const [old, current] = [before, after].map(({ element }) => keyedChildren(element?.children ?? []));
+  const [first = ROOT_SCOPE, last = first] = scopes;
+  for (const key of new Set([...(old?.keys() ?? []), ...(current?.keys() ?? [])])) {
+    const found = findDenied(
       permissions,
       { above: first, element: old?.get(key) },
-      { above: last, element: now?.get(key) },
+      { above: last, element: current?.get(key) },
     );
     if (found) return found;
   }
@@ -147,14 +159,14 @@ function denied(permissions: readonly Permission[], was: Side, is: Side): readon
 }
 
 /** Compares attributes and the relative order of the children that both sides have, but not the children's content. */
-function sameItself(was: CibElement, is: CibElement): boolean {
-  const [old, now] = [was, is].map(({ children }) => [...keyedChildren(children).keys()]);
-  const kept = old?.filter((key) => now?.includes(key));
+function isShallowEqual(before: CibElement, after: CibElement): boolean {
+  const [old, current] = [before, after].map(({ children }) => [...keyedChildren(children).keys()]);
+  const kept = old?.filter((key) => current?.includes(key));
   return (
-    sameData(was.attributes, is.attributes) &&
-    sameData(
+    deepEqual(before.attributes, after.attributes) &&
+    deepEqual(
       kept,
-      now?.filter((key) => old?.includes(key)),
+      current?.filter((key) => old?.includes(key)),
     )
   );
 }
@@ -163,7 +175,7 @@ function sameItself(was: CibElement, is: CibElement): boolean {
  * Whether an element is only a container, which may be created and deleted by a user who may write its contents. That
  * includes a node's entry, which the configuration has only while the node has attributes.
  */
-function isScaffold(element: CibElement | undefined): boolean {
+function isPureContainer(element: CibElement | undefined): boolean {
   return (
     element !== undefined &&
     element.children.length > 0 &&

@@ -1,7 +1,7 @@
 /** Removes known secret values from places that they reach indirectly: agent output, comments and older revisions. */
 import type { Revision } from "../cib/revision.js";
-import { SECRET_MARK, secretOf } from "../cib/secret-values.js";
-import { OBSCURED, withParams } from "../cib/secrets.js";
+import { lookUpSecret, SECRET_PLACEHOLDER } from "../cib/secret-values.js";
+import { mapParams, OBSCURED } from "../cib/secrets.js";
 import type { JournalEvent } from "../journal/event.js";
 import { memoize } from "../model/records.js";
 import type { Response } from "../protocol/client-api.js";
@@ -24,8 +24,8 @@ export function valueMask(values: Iterable<string>): Mask {
  */
 export const credentialMask = memoize(({ configuration, secrets = {} }: Revision): Mask => {
   const values = Object.values(secrets).flatMap((each) => Object.values(each));
-  withParams(configuration, (_owner, name, value) => {
-    if (CREDENTIAL_NAME.test(name) && value !== SECRET_MARK) values.push(value);
+  mapParams(configuration, (_owner, name, value) => {
+    if (CREDENTIAL_NAME.test(name) && value !== SECRET_PLACEHOLDER) values.push(value);
     return value;
   });
   return valueMask(values);
@@ -49,8 +49,8 @@ export function withoutStashedValues(response: Response, current: Revision): Res
   const revisions = response.revisions.map((revision) => ({
     ...revision,
     comment: mask(revision.comment),
-    configuration: withParams(revision.configuration, (owner, name, value) =>
-      secretOf(current.secrets, owner, name) === value ? SECRET_MARK : value,
+    configuration: mapParams(revision.configuration, (owner, name, value) =>
+      lookUpSecret(current.secrets, owner, name) === value ? SECRET_PLACEHOLDER : value,
     ),
   }));
   return { ...response, revisions };

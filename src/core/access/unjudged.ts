@@ -8,7 +8,7 @@ import type { AttributeSet, Configuration } from "../cib/configuration.js";
 type Fields = Readonly<Record<string, unknown>>;
 
 /** The values of `model` that differ in `readBack`, by dotted path. Normally there are none. */
-export function unjudgedValues(model: Configuration, readBack: Configuration): ReadonlyMap<string, unknown> {
+export function valuesLostInCib(model: Configuration, readBack: Configuration): ReadonlyMap<string, unknown> {
   const found = new Map<string, unknown>();
   const { xmlNotes: _, ...effective } = model;
   compare(effective, readBack, [], found);

@@ -11,7 +11,7 @@ import type { FencingRecord, OperationRecord } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
-import { ocfWord } from "../model/ocf.js";
+import { describeExitCode } from "../model/ocf.js";
 import { statusOf } from "../scheduler/table-input.js";
 
 export type AlertEvent =
@@ -36,7 +36,7 @@ export interface AlertRun {
   readonly environment: Values;
 }
 
-export interface Telling {
+export interface AlertContext {
   readonly time: number;
   /** The Quorate version. */
   readonly version: string;
@@ -52,48 +52,48 @@ const SUBJECTS: Readonly<Record<AlertEvent["kind"], AlertSubject>> = {
   resource: "resources",
   attribute: "attributes",
 };
-const BY_DEFAULT: readonly AlertSubject[] = ["nodes", "fencing", "resources"];
-const NOBODY: AlertRecipient = { value: "", attributes: {}, meta: {} };
+const DEFAULT_SUBJECTS: readonly AlertSubject[] = ["nodes", "fencing", "resources"];
+const NO_RECIPIENT: AlertRecipient = { value: "", attributes: {}, meta: {} };
 
-export function alertRuns(alerts: readonly Alert[], event: AlertEvent, telling: Telling): readonly AlertRun[] {
+export function alertRuns(alerts: readonly Alert[], event: AlertEvent, context: AlertContext): readonly AlertRun[] {
   const runs = alerts
     .filter((alert) => selects(alert, event))
     .flatMap((alert) => {
-      const recipients = alert.recipients.length > 0 ? alert.recipients : [NOBODY];
+      const recipients = alert.recipients.length > 0 ? alert.recipients : [NO_RECIPIENT];
       return recipients.map((recipient) => ({ alert, recipient, meta: { ...alert.meta, ...recipient.meta } }));
     })
     .filter(({ meta }) => readOption(ALERT_META, meta, "enabled"));
-  const facts = factsOf(event);
+  const fields = eventFields(event);
   return runs.map(({ alert, recipient, meta }, index) => ({
     alert: alert.id,
     recipient: recipient.value,
     path: alert.path,
     timeoutMs: readOption(ALERT_META, meta, "timeout"),
-    time: telling.time,
+    time: context.time,
     timestampFormat: readOption(ALERT_META, meta, "timestamp-format"),
     environment: {
       ...alert.attributes,
       ...recipient.attributes,
-      QUORATE_ALERT_ONCE: telling.once ? "yes" : "no",
+      QUORATE_ALERT_ONCE: context.once ? "yes" : "no",
       ...alertVariables({
-        version: telling.version,
-        node_sequence: String(telling.sequence + index + 1),
-        ...(recipient === NOBODY ? {} : { recipient: recipient.value }),
-        ...facts,
+        version: context.version,
+        node_sequence: String(context.sequence + index + 1),
+        ...(recipient === NO_RECIPIENT ? {} : { recipient: recipient.value }),
+        ...fields,
       }),
     },
   }));
 }
 
 /** Exports each field as both `CRM_alert_NAME` and the legacy `CRM_notify_NAME`. */
-export function alertVariables(facts: Values): Values {
-  const named = (prefix: string) => Object.entries(facts).map(([name, value]) => [`${prefix}${name}`, value] as const);
+export function alertVariables(fields: Values): Values {
+  const named = (prefix: string) => Object.entries(fields).map(([name, value]) => [`${prefix}${name}`, value] as const);
   return Object.fromEntries([...named("CRM_alert_"), ...named("CRM_notify_")]);
 }
 
 /** A one-line summary of the event. */
 export function describeEvent(event: AlertEvent): string {
-  const { node = "", desc = "", task } = factsOf(event);
+  const { node = "", desc = "", task } = eventFields(event);
   switch (event.kind) {
     case "node":
       return `${node} is now ${desc}`;
@@ -106,12 +106,12 @@ export function describeEvent(event: AlertEvent): string {
   }
 }
 
-function selects({ select = BY_DEFAULT, selectAttributes }: Alert, event: AlertEvent): boolean {
+function selects({ select = DEFAULT_SUBJECTS, selectAttributes }: Alert, event: AlertEvent): boolean {
   if (!select.includes(SUBJECTS[event.kind])) return false;
   return event.kind !== "attribute" || (selectAttributes?.includes(event.name) ?? true);
 }
 
-function factsOf(event: AlertEvent): Values {
+function eventFields(event: AlertEvent): Values {
   const { kind } = event;
   switch (kind) {
     case "node": {
@@ -125,11 +125,11 @@ function factsOf(event: AlertEvent): Values {
         node: target,
         task: action,
         rc: state === "succeeded" ? "0" : "1",
-        desc: shotInWords(event.record),
+        desc: describeFencing(event.record),
       };
     }
     case "resource":
-      return { kind, node: event.node, ...operationFacts(event.record) };
+      return { kind, node: event.node, ...operationFields(event.record) };
     case "attribute": {
       const { node, name, value } = event;
       return { kind, node, attribute_name: name, attribute_value: value };
@@ -139,20 +139,25 @@ function factsOf(event: AlertEvent): Values {
   }
 }
 
-function shotInWords({ target, action, origin, delegate, state, progress }: FencingRecord): string {
+function describeFencing({ target, action, origin, delegate, state, progress }: FencingRecord): string {
   const by = delegate === "" ? "" : ` by ${delegate}`;
-  const how = state === "succeeded" ? "OK" : progress || "failed";
-  return `Operation ${action} of ${target}${by} for ${origin}: ${how}`;
+  const result = state === "succeeded" ? "OK" : progress || "failed";
+  return `Operation ${action} of ${target}${by} for ${origin}: ${result}`;
 }
 
-function operationFacts(record: OperationRecord): Values {
+function operationFields(record: OperationRecord): Values {
   const { resource, operation, interval, outcome, rc, expectedRc, execMs } = record;
-  const words = { complete: ocfWord(rc), "timed-out": "Timed Out", "not-run": "Error", pending: "pending" };
+  const descriptions = {
+    complete: describeExitCode(rc),
+    "timed-out": "Timed Out",
+    "not-run": "Error",
+    pending: "pending",
+  };
   return {
     rsc: resource,
     task: operation,
     interval: String(interval),
-    desc: words[outcome],
+    desc: descriptions[outcome],
     status: String(statusOf(record)),
     rc: String(rc),
     target_rc: String(expectedRc),

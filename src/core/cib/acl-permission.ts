@@ -40,55 +40,55 @@ const SHORT_FORMS: readonly (readonly [words: string, xpath: string])[] = [
 ];
 
 /** The valid subjects, for error messages. */
-export const SUBJECTS =
+export const PERMISSION_SUBJECTS =
   "cib, status, property, node, nodeattr, nodeutil, location, meta, params, utilization, ref, type, xpath";
 
 /** Parses a permission. On failure, `problem` completes a sentence that starts with the permission's text. */
-export function readPermission(text: string): Permission | { readonly problem: string } {
+export function parsePermission(text: string): Permission | { readonly problem: string } {
   const [, word = "", subject = ""] = /^(\S*) ?(.*)$/s.exec(text) ?? [];
   const kind = PERMISSION_KINDS.find((each) => each === word);
   if (!kind) return { problem: `must begin with ${PERMISSION_KINDS.join(", ")}` };
-  const written = xpathOf(subject);
-  if (written === undefined) return { problem: `must say what it is about: ${SUBJECTS}` };
+  const written = subjectToXPath(subject);
+  if (written === undefined) return { problem: `must say what it is about: ${PERMISSION_SUBJECTS}` };
   const xpath = parseXPath(written);
   if (xpath) return { kind, xpath };
   return { problem: "is about an XPath that is not supported: use steps such as //nvpair[@name='a' and @value]" };
 }
 
 /** Expands a subject to its XPath. Undefined if the subject is unknown. */
-export function xpathOf(subject: string): string | undefined {
+export function subjectToXPath(subject: string): string | undefined {
   if (subject.startsWith("xpath:")) return subject.slice("xpath:".length);
-  return rewritten(subject, SHORT_FORMS);
+  return rewriteForm(subject, SHORT_FORMS);
 }
 
 /** Converts an XPath to a subject, using a short form if there is one. */
-export function subjectOf(xpath: string): string {
-  const back = SHORT_FORMS.map(([words, path]) => [path, words] as const);
-  return rewritten(xpath, back) ?? `xpath:${xpath}`;
+export function xpathToSubject(xpath: string): string {
+  const inverse = SHORT_FORMS.map(([words, path]) => [path, words] as const);
+  return rewriteForm(xpath, inverse) ?? `xpath:${xpath}`;
 }
 
 /** Rewrites the ids that a permission refers to. */
-export function withNewIds(text: string, rename: (id: string) => string): string {
+export function renamePermissionIds(text: string, rename: (id: string) => string): string {
   const [kind = "", ...rest] = text.split(" ");
   const subject = rest.join(" ");
-  const xpath = xpathOf(subject);
+  const xpath = subjectToXPath(subject);
   if (xpath === undefined) return text;
   const renamed = xpath.replace(
     /(@(?:id|rsc)\s*=\s*)(["'])(.*?)\2/g,
     (_, name, quote, id) => `${name}${quote}${rename(id)}${quote}`,
   );
-  return renamed === xpath ? text : `${kind} ${subjectOf(renamed)}`;
+  return renamed === xpath ? text : `${kind} ${xpathToSubject(renamed)}`;
 }
 
-function rewritten(text: string, forms: readonly (readonly [from: string, to: string])[]): string | undefined {
+function rewriteForm(text: string, forms: readonly (readonly [from: string, to: string])[]): string | undefined {
   for (const [from, to] of forms) {
-    const names = pattern(from).exec(text)?.slice(1);
+    const names = formPattern(from).exec(text)?.slice(1);
     if (names) return to.replace(/%(\d)/g, (_, number) => names[number - 1] ?? "");
   }
   return undefined;
 }
 
-function pattern(form: string): RegExp {
+function formPattern(form: string): RegExp {
   const escaped = form.replace(/[[\]*/.]/g, "\\$&");
   return new RegExp(`^${escaped.replace(/%\d/g, "([\\w.#-]+)")}$`);
 }

@@ -4,33 +4,33 @@
  * cluster property is not an agent's set.
  */
 import type { AttributeSet, Configuration, Values } from "./configuration.js";
-import { changedValues, type ValueChanges } from "./option-changes.js";
+import { applyValueChanges, type ValueChanges } from "./option-changes.js";
 import { propertyNames } from "./option-tables.js";
-import { FOREMOST_SET } from "./plain-values.js";
+import { BOOTSTRAP_SET } from "./plain-values.js";
 
-export function isAgentsSet({ id, rule, values }: AttributeSet): boolean {
-  return id !== FOREMOST_SET && !rule && Object.keys(values).length > 0 && areAgents(Object.keys(values));
+export function isAgentPropertySet({ id, rule, values }: AttributeSet): boolean {
+  return id !== BOOTSTRAP_SET && !rule && Object.keys(values).length > 0 && areAgentProperties(Object.keys(values));
 }
 
 /** Whether none of the names is a cluster property. */
-export function areAgents(names: readonly string[]): boolean {
+export function areAgentProperties(names: readonly string[]): boolean {
   const options = propertyNames();
   return !names.some((name) => options.includes(name));
 }
 
 /** Applies changes to an agent's set, and removes the set if it becomes empty. Returns the same object if unchanged. */
 export function withAgentValues(configuration: Configuration, setId: string, changes: ValueChanges): Configuration {
-  const before = setsOf(configuration);
+  const before = propertySetsOrDefault(configuration);
   const own = before.find(({ id }) => id === setId) ?? { id: setId, score: 0, values: {} };
-  const values = changedValues(own.values, changes);
+  const values = applyValueChanges(own.values, changes);
   if (values === own.values) return configuration;
   const others = before.filter(({ id }) => id !== setId);
   const sets = Object.keys(values).length > 0 ? [...others, { ...own, values }] : others;
   return withSets(configuration, sets);
 }
 
-function setsOf({ properties, propertySets }: Configuration): readonly AttributeSet[] {
-  return propertySets ?? [{ id: FOREMOST_SET, score: 0, values: properties }];
+function propertySetsOrDefault({ properties, propertySets }: Configuration): readonly AttributeSet[] {
+  return propertySets ?? [{ id: BOOTSTRAP_SET, score: 0, values: properties }];
 }
 
 /** Stores the sets, as plain `properties` if only the bootstrap set is left. */
@@ -38,6 +38,6 @@ function withSets(configuration: Configuration, sets: readonly AttributeSet[]): 
   const { propertySets: _sets, ...plain } = configuration;
   const [only, ...more] = sets;
   const properties: Values | undefined =
-    only && more.length === 0 && only.id === FOREMOST_SET && !only.rule ? only.values : undefined;
+    only && more.length === 0 && only.id === BOOTSTRAP_SET && !only.rule ? only.values : undefined;
   return properties ? { ...plain, properties } : { ...plain, properties: {}, propertySets: sets };
 }

@@ -1,6 +1,6 @@
 /** Validates alerts. The alert agent need not exist yet, because it may be installed later. */
 import type { Alert, Values } from "./configuration.js";
-import { type Issues, shown, unknownName } from "./issue.js";
+import { type Issues, quoteInput, reportUnknownName } from "./issue.js";
 import { findOption } from "./option.js";
 import { checkFreeValues, checkId, checkOptionValue, checkText } from "./option-checks.js";
 import { ALERT_META } from "./option-tables.js";
@@ -10,17 +10,17 @@ export function checkAlert(issues: Issues, alert: Alert): void {
   const path = ["alerts", alert.id];
   const { path: program, select, selectAttributes = [], recipients } = alert;
   checkId(issues, path, "alert", alert.id);
-  const readable = checkText(issues, [...path, "path"], "path", program);
-  if (readable && !program.startsWith("/"))
-    issues.error([...path, "path"], `path is ${shown(program)}, but must be a whole path, such as /srv/alert.sh`);
+  const isValidText = checkText(issues, [...path, "path"], "path", program);
+  if (isValidText && !program.startsWith("/"))
+    issues.error([...path, "path"], `path is ${quoteInput(program)}, but must be a whole path, such as /srv/alert.sh`);
   if (selectAttributes.length > 0 && !select?.includes("attributes"))
     issues.error([...path, "select"], "names of attributes are given, but attributes are not selected");
   for (const name of selectAttributes) checkText(issues, [...path, "select"], "the name of an attribute", name);
   checkAlertOptions(issues, path, alert);
   for (const [index, recipient] of recipients.entries()) {
-    const place = [...path, "recipients", String(index)];
-    checkText(issues, place, "a recipient", recipient.value);
-    checkAlertOptions(issues, place, recipient);
+    const itemPath = [...path, "recipients", String(index)];
+    checkText(issues, itemPath, "a recipient", recipient.value);
+    checkAlertOptions(issues, itemPath, recipient);
   }
 }
 
@@ -31,12 +31,12 @@ function checkAlertOptions(
 ): void {
   checkFreeValues(issues, [...path, "attributes"], attributes);
   for (const [name, value] of Object.entries(meta)) {
-    const place = [...path, "meta", name];
+    const itemPath = [...path, "meta", name];
     const spec = findOption(ALERT_META, name);
-    if (spec) checkOptionValue(issues, place, name, spec.value, value);
+    if (spec) checkOptionValue(issues, itemPath, name, spec.value, value);
     else {
       const known = ALERT_META.map((option) => option.name);
-      unknownName(issues, place, "key", "meta attribute of an alert", name, known);
+      reportUnknownName(issues, itemPath, "key", "meta attribute of an alert", name, known);
     }
   }
 }

@@ -368,7 +368,7 @@ export interface FencingLevel {
 }
 
 /** Formats a level's target in crm syntax: `lb1`, `pattern:^lb` or `attr:rack=r1`. */
-export function targetName({ target, targetPattern, targetAttribute }: FencingLevel): string {
+export function formatLevelTarget({ target, targetPattern, targetAttribute }: FencingLevel): string {
   if (targetAttribute) return `attr:${targetAttribute.name}=${targetAttribute.value}`;
   return targetPattern === undefined ? target : `pattern:${targetPattern}`;
 }

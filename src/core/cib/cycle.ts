@@ -1,12 +1,12 @@
 /** Cycle detection in a directed graph of constraints. */
-export interface Arrow {
+export interface Edge {
   readonly from: string;
   readonly to: string;
   /** The constraint that the edge comes from. Absent for the implicit ordering within groups and clones. */
   readonly id?: string;
 }
 
-export interface Circle {
+export interface Cycle {
   /** The constraint that closes the cycle: of those in the cycle, the last one in the edge list. */
   readonly id: string;
   /** The vertices in order, with the first repeated at the end. */
@@ -14,53 +14,57 @@ export interface Circle {
 }
 
 /** Returns one cycle, if there is any. Iterative, because a chain can be as long as the number of resources. */
-export function findCircle(arrows: readonly Arrow[]): Circle | undefined {
-  const from = new Map<string, Arrow[]>();
-  for (const arrow of arrows) {
-    const known = from.get(arrow.from);
-    if (known) known.push(arrow);
-    else from.set(arrow.from, [arrow]);
+export function findCycle(edges: readonly Edge[]): Cycle | undefined {
+  const outgoing = new Map<string, Edge[]>();
+  for (const edge of edges) {
+    const known = outgoing.get(edge.from);
+    if (known) known.push(edge);
+    else outgoing.set(edge.from, [edge]);
   }
   const done = new Set<string>();
-  for (const start of from.keys()) {
-    const circle = walk(start, from, done);
-    if (circle) return describe(circle, arrows);
+  for (const start of outgoing.keys()) {
+    const cycle = searchFrom(start, outgoing, done);
+    if (cycle) return describeCycle(cycle, edges);
   }
   return undefined;
 }
 
-interface Stop {
+interface StackFrame {
   readonly name: string;
-  readonly by?: Arrow;
+  readonly via?: Edge;
   next: number;
 }
 
 /** Depth-first search from `start`. Returns the edges of a cycle, and adds fully explored vertices to `done`. */
-function walk(start: string, from: ReadonlyMap<string, readonly Arrow[]>, done: Set<string>): Arrow[] | undefined {
+function searchFrom(
+  start: string,
+  outgoing: ReadonlyMap<string, readonly Edge[]>,
+  done: Set<string>,
+): Edge[] | undefined {
   if (done.has(start)) return undefined;
-  const trail: Stop[] = [{ name: start, next: 0 }];
-  const onTrail = new Set([start]);
-  for (let stop = trail.at(-1); stop; stop = trail.at(-1)) {
-    const arrow = from.get(stop.name)?.[stop.next++];
-    if (!arrow) {
-      done.add(stop.name);
-      onTrail.delete(stop.name);
-      trail.pop();
-    } else if (onTrail.has(arrow.to)) {
-      const back = trail.findIndex(({ name }) => name === arrow.to);
-      return [...trail.slice(back + 1).flatMap(({ by }) => by ?? []), arrow];
-    } else if (!done.has(arrow.to)) {
-      trail.push({ name: arrow.to, by: arrow, next: 0 });
-      onTrail.add(arrow.to);
+  const stack: StackFrame[] = [{ name: start, next: 0 }];
+  const onStack = new Set([start]);
+  for (let frame = stack.at(-1); frame; frame = stack.at(-1)) {
+    const edge = outgoing.get(frame.name)?.[frame.next++];
+    if (!edge) {
+      done.add(frame.name);
+      onStack.delete(frame.name);
+      stack.pop();
+    } else if (onStack.has(edge.to)) {
+      const back = stack.findIndex(({ name }) => name === edge.to);
+      return [...stack.slice(back + 1).flatMap(({ via: by }) => by ?? []), edge];
+    } else if (!done.has(edge.to)) {
+      stack.push({ name: edge.to, via: edge, next: 0 });
+      onStack.add(edge.to);
     }
   }
   return undefined;
 }
 
-function describe(circle: readonly Arrow[], arrows: readonly Arrow[]): Circle {
-  const inCircle = new Set(circle);
-  const named = arrows.filter((arrow) => inCircle.has(arrow));
-  const id = named.findLast((arrow) => arrow.id !== undefined)?.id ?? "";
-  const [first] = circle;
-  return { id, names: [...(first ? [first.from] : []), ...circle.map((arrow) => arrow.to)] };
+function describeCycle(cycle: readonly Edge[], edges: readonly Edge[]): Cycle {
+  const inCycle = new Set(cycle);
+  const named = edges.filter((edge) => inCycle.has(edge));
+  const id = named.findLast((edge) => edge.id !== undefined)?.id ?? "";
+  const [first] = cycle;
+  return { id, names: [...(first ? [first.from] : []), ...cycle.map((edge) => edge.to)] };
 }

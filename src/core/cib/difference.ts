@@ -9,98 +9,111 @@ import {
   type Configuration,
   type Constraint,
   formatAgent,
+  formatLevelTarget,
   type OperationConfig,
   type Primitive,
   type Resource,
   type Rule,
   type Template,
-  targetName,
   type Values,
 } from "./configuration.js";
 import { isSecretName, OBSCURED } from "./secrets.js";
 
 /** Formatters for rules and complex constraints, which the core cannot print in crm syntax. The default is JSON. */
-export interface LongWords {
+export interface DiffFormatters {
   constraint(constraint: Constraint): string;
   rule(rule: Rule): string;
 }
 
-const AS_DATA: LongWords = { constraint: (each) => JSON.stringify(each), rule: (rule) => JSON.stringify(rule) };
+const JSON_FORMATTERS: DiffFormatters = {
+  constraint: (each) => JSON.stringify(each),
+  rule: (rule) => JSON.stringify(rule),
+};
 
 /** Returns lines such as `+ primitive vip (ocf:quorate:vip)` and `~ vip: params ip: 198.18.0.1 -> 198.18.0.2`. */
-export function diffConfigurations(before: Configuration, after: Configuration, words = AS_DATA): string[] {
+export function diffConfigurations(
+  before: Configuration,
+  after: Configuration,
+  formatters = JSON_FORMATTERS,
+): string[] {
   return [
-    ...diffFacts(optionFacts(before, words), optionFacts(after, words)),
-    ...diffFacts(nodeFacts(before, words), nodeFacts(after, words)),
-    ...diffResources(before, after, words),
-    ...diffFacts(constraintFacts(before, words), constraintFacts(after, words)),
-    ...diffFacts(topologyFacts(before), topologyFacts(after)),
-    ...diffFacts(alertFacts(before), alertFacts(after)),
-    ...diffFacts(accessFacts(before), accessFacts(after)),
+    ...diffEntries(optionEntries(before, formatters), optionEntries(after, formatters)),
+    ...diffEntries(nodeEntries(before, formatters), nodeEntries(after, formatters)),
+    ...diffResources(before, after, formatters),
+    ...diffEntries(constraintEntries(before, formatters), constraintEntries(after, formatters)),
+    ...diffEntries(topologyEntries(before), topologyEntries(after)),
+    ...diffEntries(alertEntries(before), alertEntries(after)),
+    ...diffEntries(aclEntries(before), aclEntries(after)),
   ];
 }
 
 /** A flattened part of a configuration: values by a descriptive label. */
-type Facts = ReadonlyMap<string, string>;
+type Entries = ReadonlyMap<string, string>;
 
-function diffFacts(before: Facts, after: Facts): string[] {
+function diffEntries(before: Entries, after: Entries): string[] {
   const lines: string[] = [];
   for (const [name, value] of before) {
-    const now = after.get(name);
-    if (now === undefined) lines.push(`- ${name}: ${shownSecret(name, value)}`);
-    else if (now !== value) lines.push(`~ ${name}: ${shownSecret(name, value)} -> ${shownSecret(name, now)}`);
+    const current = after.get(name);
+    if (current === undefined) lines.push(`- ${name}: ${displayValue(name, value)}`);
+    else if (current !== value) lines.push(`~ ${name}: ${displayValue(name, value)} -> ${displayValue(name, current)}`);
   }
-  for (const [name, value] of after) if (!before.has(name)) lines.push(`+ ${name}: ${shownSecret(name, value)}`);
+  for (const [name, value] of after) if (!before.has(name)) lines.push(`+ ${name}: ${displayValue(name, value)}`);
   return lines;
 }
 
 /** A changed password is reported, but its value is not. */
-function shownSecret(name: string, value: string): string {
+function displayValue(name: string, value: string): string {
   return isSecretName(name.split(" ").at(-1) ?? "") ? OBSCURED : value;
 }
 
-function valueFacts(what: string, values: Values): Facts {
-  return new Map(Object.entries(values).map(([name, value]) => [`${what} ${name}`, value]));
+function valueEntries(label: string, values: Values): Entries {
+  return new Map(Object.entries(values).map(([name, value]) => [`${label} ${name}`, value]));
 }
 
 /** Labels the values and the rule of each set with the set's id. */
-function setFacts(words: LongWords, what: string, plain: Values = {}, sets: readonly AttributeSet[] = []): Facts {
+function setEntries(
+  formatters: DiffFormatters,
+  label: string,
+  plain: Values = {},
+  sets: readonly AttributeSet[] = [],
+): Entries {
   const ofSets = sets.flatMap(({ id, rule, values }, index) => {
-    const set = `${what} (set ${id || index + 1})`;
-    return [...(rule ? [[`${set} rule`, words.rule(rule)] as const] : []), ...valueFacts(set, values)];
+    const set = `${label} (set ${id || index + 1})`;
+    return [...(rule ? [[`${set} rule`, formatters.rule(rule)] as const] : []), ...valueEntries(set, values)];
   });
-  return new Map([...valueFacts(what, plain), ...ofSets]);
+  return new Map([...valueEntries(label, plain), ...ofSets]);
 }
 
-function optionFacts(configuration: Configuration, words: LongWords): Facts {
+function optionEntries(configuration: Configuration, formatters: DiffFormatters): Entries {
   const { properties, rscDefaults, opDefaults, tags = [] } = configuration;
   return new Map([
-    ...setFacts(words, "property", properties, configuration.propertySets),
-    ...setFacts(words, "rsc_defaults", rscDefaults, configuration.rscDefaultSets),
-    ...setFacts(words, "op_defaults", opDefaults, configuration.opDefaultSets),
+    ...setEntries(formatters, "property", properties, configuration.propertySets),
+    ...setEntries(formatters, "rsc_defaults", rscDefaults, configuration.rscDefaultSets),
+    ...setEntries(formatters, "op_defaults", opDefaults, configuration.opDefaultSets),
     ...tags.map(({ id, members }) => [`tag ${id}`, members.join(" ")] as const),
   ]);
 }
 
-function nodeFacts({ nodes }: Configuration, words: LongWords): Facts {
+function nodeEntries({ nodes }: Configuration, formatters: DiffFormatters): Entries {
   return new Map(
     Object.entries(nodes).flatMap(([node, { attributes, attributeSets, utilization, utilizationSets }]) => [
-      ...setFacts(words, `node ${node}: attribute`, attributes, attributeSets),
-      ...setFacts(words, `node ${node}: utilization`, utilization, utilizationSets),
+      ...setEntries(formatters, `node ${node}: attribute`, attributes, attributeSets),
+      ...setEntries(formatters, `node ${node}: utilization`, utilization, utilizationSets),
     ]),
   );
 }
 
 // ---- resources ----
 
-function diffResources(before: Configuration, after: Configuration, words: LongWords): string[] {
-  const [old, now] = [resourcesById(before), resourcesById(after)];
+function diffResources(before: Configuration, after: Configuration, formatters: DiffFormatters): string[] {
+  const [old, current] = [resourcesById(before), resourcesById(after)];
   const lines: string[] = [];
-  for (const [id, resource] of old) if (now.get(id)?.kind !== resource.kind) lines.push(`- ${headline(resource)}`);
-  for (const [id, resource] of now) {
+  for (const [id, resource] of old)
+    if (current.get(id)?.kind !== resource.kind) lines.push(`- ${describeResource(resource)}`);
+  for (const [id, resource] of current) {
     const previous = old.get(id);
-    if (previous?.kind !== resource.kind) lines.push(`+ ${headline(resource)}`);
-    else lines.push(...diffFacts(resourceFacts(previous, words), resourceFacts(resource, words)));
+    if (previous?.kind !== resource.kind) lines.push(`+ ${describeResource(resource)}`);
+    else lines.push(...diffEntries(resourceEntries(previous, formatters), resourceEntries(resource, formatters)));
   }
   const tops = [before, after].map(({ resources }) => resources.map(({ id }) => id));
   const [order, newOrder] = tops.map((ids) => ids.filter((id) => tops.every((others) => others.includes(id))));
@@ -114,69 +127,72 @@ function resourcesById(configuration: Configuration): ReadonlyMap<string, Resour
   return new Map(all.map((resource) => [resource.id, resource]));
 }
 
-function headline(resource: Resource | Template): string {
+function describeResource(resource: Resource | Template): string {
   switch (resource.kind) {
     case "primitive":
     case "template":
       return `${resource.kind} ${resource.id} (${formatAgent(resource.agent)})`;
     case "group":
     case "clone":
-      return `${resource.kind} ${resource.id} (${below(resource)})`;
+      return `${resource.kind} ${resource.id} (${childIds(resource)})`;
     default:
       return assertNever(resource);
   }
 }
 
-function below(resource: Exclude<Resource, Primitive>): string {
+function childIds(resource: Exclude<Resource, Primitive>): string {
   return resource.kind === "group" ? resource.members.map(({ id }) => id).join(" ") : resource.child.id;
 }
 
-function resourceFacts(resource: Resource | Template, words: LongWords): Facts {
+function resourceEntries(resource: Resource | Template, formatters: DiffFormatters): Entries {
   const { id, description } = resource;
-  const params = setFacts(words, `${id}: params`, resource.params, resource.paramSets);
+  const params = setEntries(formatters, `${id}: params`, resource.params, resource.paramSets);
   return new Map([
     ...(description === undefined ? [] : ([[`${id}: description`, description]] as const)),
-    ...setFacts(words, `${id}: meta`, resource.meta, resource.metaSets),
+    ...setEntries(formatters, `${id}: meta`, resource.meta, resource.metaSets),
     ...params,
-    ...ownFacts(resource, words),
+    ...kindEntries(resource, formatters),
   ]);
 }
 
-function ownFacts(resource: Resource | Template, words: LongWords): readonly (readonly [string, string])[] {
+function kindEntries(
+  resource: Resource | Template,
+  formatters: DiffFormatters,
+): readonly (readonly [string, string])[] {
   const { id, kind } = resource;
-  if (kind === "primitive" || kind === "template") return bodyFacts(resource, words);
-  return [[`${id}: holds`, below(resource)]];
+  if (kind === "primitive" || kind === "template") return bodyEntries(resource, formatters);
+  return [[`${id}: holds`, childIds(resource)]];
 }
 
-function bodyFacts(body: Primitive | Template, words: LongWords): readonly (readonly [string, string])[] {
+function bodyEntries(body: Primitive | Template, formatters: DiffFormatters): readonly (readonly [string, string])[] {
   const { id, utilization, utilizationSets } = body;
   const template = body.kind === "primitive" ? body.template : undefined;
   return [
     [`${id}: agent`, formatAgent(body.agent)],
     ...(template === undefined ? [] : [[`${id}: template`, template] as const]),
-    ...setFacts(words, `${id}: utilization`, utilization, utilizationSets),
-    ...body.operations.map((operation) => operationFact(id, operation)),
+    ...setEntries(formatters, `${id}: utilization`, utilization, utilizationSets),
+    ...body.operations.map((operation) => operationEntry(id, operation)),
   ];
 }
 
-function operationFact(id: string, { name, interval, options, paramSets, metaSets }: OperationConfig) {
-  const words = Object.entries(options).map(([option, value]) => `${option}=${value}`);
+function operationEntry(id: string, { name, interval, options, paramSets, metaSets }: OperationConfig) {
+  const assignments = Object.entries(options).map(([option, value]) => `${option}=${value}`);
   const sets = paramSets || metaSets ? [JSON.stringify({ paramSets, metaSets })] : [];
   const every = interval > 0 ? ` every ${formatDuration(interval)}` : "";
-  return [`${id}: op ${name}${every}`, [...words, ...sets].join(" ") || "(defaults)"] as const;
+  return [`${id}: op ${name}${every}`, [...assignments, ...sets].join(" ") || "(defaults)"] as const;
 }
 
 // ---- constraints and fencing ----
 
-function constraintFacts({ constraints }: Configuration, words: LongWords): Facts {
-  return new Map(constraints.map((each) => [`constraint ${each.id}`, constraintWords(each, words)]));
+function constraintEntries({ constraints }: Configuration, formatters: DiffFormatters): Entries {
+  return new Map(constraints.map((each) => [`constraint ${each.id}`, describeConstraint(each, formatters)]));
 }
 
 /** Fields that the short form of a constraint cannot show. */
-const RARE = ["discovery", "nodeAttribute", "influence", "lifetime", "requireAll"];
+const LONG_FORM_FIELDS = ["discovery", "nodeAttribute", "influence", "lifetime", "requireAll"];
 
-function constraintWords(constraint: Constraint, words: LongWords): string {
-  if (RARE.some((key) => key in constraint)) return words.constraint(constraint);
+function describeConstraint(constraint: Constraint, formatters: DiffFormatters): string {
+  if (LONG_FORM_FIELDS.some((key) => key in constraint)) return formatters.constraint(constraint);
   switch (constraint.kind) {
     case "location": {
       const role = constraint.role === undefined ? "" : ` as ${constraint.role}`;
@@ -196,7 +212,7 @@ function constraintWords(constraint: Constraint, words: LongWords): string {
     case "colocation-set":
     case "order-set":
     case "ticket":
-      return words.constraint(constraint);
+      return formatters.constraint(constraint);
     default:
       return assertNever(constraint);
   }
@@ -206,36 +222,39 @@ function withRole(id: string, role: string | undefined): string {
   return role === undefined ? id : `${id}:${role}`;
 }
 
-function topologyFacts({ fencingTopology }: Configuration): Facts {
+function topologyEntries({ fencingTopology }: Configuration): Entries {
   return new Map(
-    fencingTopology.map((level) => [`fencing of ${targetName(level)}, level ${level.index}`, level.devices.join(",")]),
+    fencingTopology.map((level) => [
+      `fencing of ${formatLevelTarget(level)}, level ${level.index}`,
+      level.devices.join(","),
+    ]),
   );
 }
 
 // ---- alerts ----
 
-function alertFacts({ alerts = [] }: Configuration): Facts {
-  return new Map(alerts.flatMap(factsOfAlert));
+function alertEntries({ alerts = [] }: Configuration): Entries {
+  return new Map(alerts.flatMap(flattenAlert));
 }
 
-function factsOfAlert({ id, path, select, selectAttributes = [], recipients, ...options }: Alert) {
+function flattenAlert({ id, path, select, selectAttributes = [], recipients, ...options }: Alert) {
   const selected = select ? [[`alert ${id}: select`, [...select, ...selectAttributes].join(" ")] as const] : [];
   return [
     [`alert ${id}`, path] as const,
     ...selected,
-    ...alertOptionFacts(`alert ${id}:`, options),
+    ...alertOptionEntries(`alert ${id}:`, options),
     ...recipients.flatMap(({ value, ...own }) => [
       [`alert ${id}: recipient`, value] as const,
-      ...alertOptionFacts(`alert ${id} to ${value}:`, own),
+      ...alertOptionEntries(`alert ${id} to ${value}:`, own),
     ]),
   ];
 }
 
-function alertOptionFacts(what: string, { attributes, meta }: Pick<Alert, "attributes" | "meta">) {
-  return [...valueFacts(`${what} attribute`, attributes), ...valueFacts(`${what} meta`, meta)];
+function alertOptionEntries(label: string, { attributes, meta }: Pick<Alert, "attributes" | "meta">) {
+  return [...valueEntries(`${label} attribute`, attributes), ...valueEntries(`${label} meta`, meta)];
 }
 
-function accessFacts({ aclRoles = [], aclTargets = [] }: Configuration): Facts {
+function aclEntries({ aclRoles = [], aclTargets = [] }: Configuration): Entries {
   return new Map([
     ...aclRoles.map(({ id, permissions }) => [`role ${id}`, permissions.join("; ")] as const),
     ...aclTargets.map(({ id, roles }) => [`acl_target ${id}`, roles.join(" ")] as const),

@@ -5,8 +5,8 @@ import type { Configuration, Primitive, Resource } from "./configuration.js";
 /** Must return a resource of the same kind. */
 export type ResourceChange = (resource: Resource) => Resource;
 
-export function withEachResource(configuration: Configuration, change: ResourceChange): Configuration {
-  return { ...configuration, resources: configuration.resources.map((resource) => changedTree(resource, change)) };
+export function mapResources(configuration: Configuration, change: ResourceChange): Configuration {
+  return { ...configuration, resources: configuration.resources.map((resource) => mapTree(resource, change)) };
 }
 
 export function withPrimitive(
@@ -14,20 +14,20 @@ export function withPrimitive(
   id: ResourceId,
   change: (primitive: Primitive) => Primitive,
 ): Configuration {
-  return withEachResource(configuration, (each) => (each.id === id && each.kind === "primitive" ? change(each) : each));
+  return mapResources(configuration, (each) => (each.id === id && each.kind === "primitive" ? change(each) : each));
 }
 
-function changedTree<R extends Resource>(resource: R, change: ResourceChange): R {
-  return change(withBelow(resource, change)) as R;
+function mapTree<R extends Resource>(resource: R, change: ResourceChange): R {
+  return change(mapChildren(resource, change)) as R;
 }
 
-function withBelow(resource: Resource, change: ResourceChange): Resource {
+function mapChildren(resource: Resource, change: ResourceChange): Resource {
   switch (resource.kind) {
     case "primitive":
       return resource;
     case "group":
-      return { ...resource, members: resource.members.map((member) => changedTree(member, change)) };
+      return { ...resource, members: resource.members.map((member) => mapTree(member, change)) };
     case "clone":
-      return { ...resource, child: changedTree(resource.child, change) };
+      return { ...resource, child: mapTree(resource.child, change) };
   }
 }

@@ -9,7 +9,7 @@ import { assertNever } from "../model/invariant.js";
 import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
 import { nearestName } from "../model/nearest-name.js";
 import type { RefusalCode } from "../model/refusal.js";
-import { areAgents, isAgentsSet, withAgentValues } from "./agent-values.js";
+import { areAgentProperties, isAgentPropertySet, withAgentValues } from "./agent-values.js";
 import {
   allResources,
   type Configuration,
@@ -19,11 +19,11 @@ import {
   type Primitive,
   type Values,
 } from "./configuration.js";
-import { type ResourceChange, withEachResource } from "./each-resource.js";
-import { changedSets, changedValues, type ValueChanges } from "./option-changes.js";
+import { mapResources, type ResourceChange } from "./each-resource.js";
+import { applySetChanges, applyValueChanges, type ValueChanges } from "./option-changes.js";
 import { canonicalProperty } from "./option-tables.js";
-import { hasEnded } from "./pin-end.js";
-import { isPin, pin } from "./pins.js";
+import { hasExpired } from "./pin-end.js";
+import { cliConstraint, isCliConstraint } from "./pins.js";
 
 export { diffConfigurations } from "./difference.js";
 
@@ -39,18 +39,18 @@ export function applyEdit(configuration: Configuration, edit: Edit, nodes: reado
     case "node-attribute":
       return editNode(configuration, edit, nodes, withAttributes);
     case "node-utilization":
-      return editNode(configuration, edit, nodes, withCapacities);
+      return editNode(configuration, edit, nodes, withUtilization);
     case "resource-meta":
       return editResource(configuration, edit.resource, (resource) => ({
         ...resource,
         ...(resource.metaSets
-          ? { metaSets: changedSets(resource.metaSets, edit) }
-          : { meta: changedValues(resource.meta, edit) }),
+          ? { metaSets: applySetChanges(resource.metaSets, edit) }
+          : { meta: applyValueChanges(resource.meta, edit) }),
       }));
     case "resource-params":
       return editPrimitive(configuration, edit, "has parameters", withParams);
     case "resource-utilization":
-      return editPrimitive(configuration, edit, "uses capacities", withCapacities);
+      return editPrimitive(configuration, edit, "uses capacities", withUtilization);
     case "pin":
       return editPin(configuration, edit, nodes);
     case "clear-pins":
@@ -92,21 +92,22 @@ function refuseResource(id: ResourceId, configuration: Configuration): EditResul
 function editProperties(configuration: Configuration, edit: Extract<Edit, { kind: "property" }>): EditResult {
   const { properties, propertySets } = configuration;
   const names = [...Object.keys(edit.set), ...edit.remove];
-  const agents = areAgents(names);
-  if (agents && edit.agentsSet !== undefined) return changed(withAgentValues(configuration, edit.agentsSet, edit), "");
+  const isAgentEdit = areAgentProperties(names);
+  if (isAgentEdit && edit.agentsSet !== undefined)
+    return changed(withAgentValues(configuration, edit.agentsSet, edit), "");
   const named = new Set(names.map(canonicalProperty));
   const all = [properties, ...(propertySets ?? []).map(({ values }) => values)].flatMap((values) =>
     Object.keys(values),
   );
-  const twins = all.filter((name) => named.has(canonicalProperty(name)) && !Object.hasOwn(edit.set, name));
-  const changes = { set: edit.set, remove: [...edit.remove, ...twins] };
+  const aliases = all.filter((name) => named.has(canonicalProperty(name)) && !Object.hasOwn(edit.set, name));
+  const changes = { set: edit.set, remove: [...edit.remove, ...aliases] };
   if (propertySets) {
-    const home = agents ? propertySets : propertySets.filter((set) => !isAgentsSet(set));
-    const after = changedSets(home, changes);
-    const sets = [...after, ...propertySets.filter((set) => !home.includes(set))];
-    return changed(after === home ? configuration : { ...configuration, propertySets: sets }, "");
+    const targetSets = isAgentEdit ? propertySets : propertySets.filter((set) => !isAgentPropertySet(set));
+    const after = applySetChanges(targetSets, changes);
+    const sets = [...after, ...propertySets.filter((set) => !targetSets.includes(set))];
+    return changed(after === targetSets ? configuration : { ...configuration, propertySets: sets }, "");
   }
-  const after = changedValues(properties, changes);
+  const after = applyValueChanges(properties, changes);
   return changed(after === properties ? configuration : { ...configuration, properties: after }, "");
 }
 
@@ -128,24 +129,24 @@ function editNode(
 
 function withAttributes(node: NodeConfig, edit: ValueChanges): NodeConfig {
   if (node.attributeSets) {
-    const attributeSets = changedSets(node.attributeSets, edit);
+    const attributeSets = applySetChanges(node.attributeSets, edit);
     return attributeSets === node.attributeSets ? node : { ...node, attributeSets };
   }
-  const attributes = changedValues(node.attributes, edit);
+  const attributes = applyValueChanges(node.attributes, edit);
   return attributes === node.attributes ? node : { ...node, attributes };
 }
 
 /** Edits the utilization of a node or a primitive. */
-function withCapacities<Body extends Pick<NodeConfig, "utilization" | "utilizationSets">>(
+function withUtilization<Body extends Pick<NodeConfig, "utilization" | "utilizationSets">>(
   body: Body,
   edit: ValueChanges,
 ): Body {
   const { utilization: before = {}, utilizationSets, ...others } = body;
   if (utilizationSets) {
-    const sets = changedSets(utilizationSets, edit);
+    const sets = applySetChanges(utilizationSets, edit);
     return sets === utilizationSets ? body : { ...body, utilizationSets: sets };
   }
-  const utilization = changedValues(before, edit);
+  const utilization = applyValueChanges(before, edit);
   if (utilization === before) return body;
   return (Object.keys(utilization).length > 0 ? { ...others, utilization } : others) as Body;
 }
@@ -154,7 +155,7 @@ function withCapacities<Body extends Pick<NodeConfig, "utilization" | "utilizati
 
 function editResource(configuration: Configuration, id: ResourceId, change: ResourceChange): EditResult {
   if (!allResources(configuration).some((resource) => resource.id === id)) return refuseResource(id, configuration);
-  const after = withEachResource(configuration, (each) => (each.id === id ? change(each) : each));
+  const after = mapResources(configuration, (each) => (each.id === id ? change(each) : each));
   const same = JSON.stringify(after.resources) === JSON.stringify(configuration.resources);
   return changed(same ? configuration : after, "");
 }
@@ -163,12 +164,12 @@ function editResource(configuration: Configuration, id: ResourceId, change: Reso
 function editPrimitive(
   configuration: Configuration,
   edit: ValueChanges & { readonly resource: ResourceId },
-  only: string,
+  capability: string,
   change: (primitive: Primitive, edit: ValueChanges) => Primitive,
 ): EditResult {
   const resource = allResources(configuration).find(({ id }) => id === edit.resource);
   if (resource && resource.kind !== "primitive") {
-    const message = `${edit.resource} is a ${resource.kind}: only a primitive ${only}`;
+    const message = `${edit.resource} is a ${resource.kind}: only a primitive ${capability}`;
     return { kind: "refused", code: "invalid", message };
   }
   return editResource(configuration, edit.resource, (found) =>
@@ -178,8 +179,8 @@ function editPrimitive(
 
 function withParams(primitive: Primitive, edit: ValueChanges): Primitive {
   const { params, paramSets } = primitive;
-  if (paramSets) return { ...primitive, paramSets: changedSets(paramSets, edit) };
-  return { ...primitive, params: changedValues(params, edit) };
+  if (paramSets) return { ...primitive, paramSets: applySetChanges(paramSets, edit) };
+  return { ...primitive, params: applyValueChanges(params, edit) };
 }
 
 // ---- constraints made by move and ban ----
@@ -192,18 +193,18 @@ function editPin(
   const { resource, node } = edit;
   if (!allResources(configuration).some(({ id }) => id === resource)) return refuseResource(resource, configuration);
   if (!nodes.includes(node)) return refuseNode(node, nodes);
-  const added = pin(resource, node, edit.score, edit.until, edit.role);
-  const what = edit.score > 0 ? "Move" : "Ban";
-  if (configuration.constraints.some((each) => isPin(each) && samePin(each, added))) {
+  const added = cliConstraint(resource, node, edit.score, edit.until, edit.role);
+  const kind = edit.score > 0 ? "Move" : "Ban";
+  if (configuration.constraints.some((each) => isCliConstraint(each) && samePin(each, added))) {
     const message = `${resource} is ${edit.score > 0 ? "kept on" : "banned from"} ${node} already, by ${added.id}`;
     return { kind: "refused", code: "already-so", message };
   }
   const kept = configuration.constraints.filter(
-    (each) => each.id !== added.id && !(isPin(each) && each.resource === resource && each.node === node),
+    (each) => each.id !== added.id && !(isCliConstraint(each) && each.resource === resource && each.node === node),
   );
   return changed(
     { ...configuration, constraints: [...kept, added] },
-    `${what} constraint created for ${resource} to ${node}`,
+    `${kind} constraint created for ${resource} to ${node}`,
   );
 }
 
@@ -215,13 +216,13 @@ function clearPins(configuration: Configuration, edit: Extract<Edit, { kind: "cl
   const { resource, node, endedBy } = edit;
   if (!allResources(configuration).some(({ id }) => id === resource)) return refuseResource(resource, configuration);
   const pins: readonly Constraint[] = configuration.constraints
-    .filter(isPin)
+    .filter(isCliConstraint)
     .filter((each) => each.resource === resource)
     .filter((each) => node === undefined || each.node === node)
-    .filter((each) => endedBy === undefined || hasEnded(each, endedBy));
+    .filter((each) => endedBy === undefined || hasExpired(each, endedBy));
   if (pins.length === 0) {
-    const which = `${endedBy === undefined ? "" : "expired "}migration constraints${node === undefined ? "" : ` for ${node}`}`;
-    return changed(configuration, `${resource} has no ${which}: nothing was removed`);
+    const description = `${endedBy === undefined ? "" : "expired "}migration constraints${node === undefined ? "" : ` for ${node}`}`;
+    return changed(configuration, `${resource} has no ${description}: nothing was removed`);
   }
   const constraints = configuration.constraints.filter((each) => !pins.includes(each));
   const names = sortedNames(pins.map(({ id }) => id)).join(", ");

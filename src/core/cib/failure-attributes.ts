@@ -14,7 +14,7 @@ import type { Values } from "./configuration.js";
 const FAILURE_ATTRIBUTE = /^(?:fail-count|last-failure|failure-times)-(.+?)(?::\d+)?(?:#.*)?$/;
 
 /** The resource that a failure attribute belongs to. Undefined for any other attribute. */
-export function resourceOfFailures(attribute: string): ResourceId | undefined {
+export function failureAttributeResource(attribute: string): ResourceId | undefined {
   return FAILURE_ATTRIBUTE.exec(attribute)?.[1];
 }
 
@@ -28,14 +28,14 @@ export function failureAttributes(operation: string) {
 }
 
 /** Whether the attribute belongs to an operation such as `monitor_10000`. Always true if none is given. */
-export function countsFailuresOf(attribute: string, operation: string | undefined): boolean {
+export function isForOperation(attribute: string, operation: string | undefined): boolean {
   return operation === undefined || attribute.endsWith(`#${operation}`);
 }
 
 /** The total fail count of a resource, or of one of its operations, including expired failures. */
-export function countedFailures(attributes: Values, resource: ResourceId, operation?: string): Score {
+export function totalFailCount(attributes: Values, resource: ResourceId, operation?: string): Score {
   return Object.entries(attributes)
-    .filter(([name]) => name.startsWith("fail-count-") && resourceOfFailures(name) === resource)
-    .filter(([name]) => countsFailuresOf(name, operation))
+    .filter(([name]) => name.startsWith("fail-count-") && failureAttributeResource(name) === resource)
+    .filter(([name]) => isForOperation(name, operation))
     .reduce((sum, [, value]) => addScores(sum, parseScore(value) ?? 0), 0);
 }

@@ -31,7 +31,7 @@ export const NO_REVISION: Revision = {
 export interface Orphan {
   readonly revision: Revision;
   /** The revision of the chain that superseded the orphan. */
-  readonly outrunBy: Revision;
+  readonly supersededBy: Revision;
 }
 
 export function isSameVersion(a: RevisionVersion, b: RevisionVersion): boolean {
@@ -43,27 +43,27 @@ export function findRevision(history: readonly Revision[], version: RevisionVers
 }
 
 /** Builds a history from revisions in any order: sorted, bounded and never empty. The later of two duplicates wins. */
-export function historyOf(revisions: readonly Revision[]): readonly Revision[] {
+export function buildHistory(revisions: readonly Revision[]): readonly Revision[] {
   return revisions.reduce<readonly Revision[]>(withRevision, [NO_REVISION]);
 }
 
 export function withRevision(history: readonly Revision[], revision: Revision): readonly Revision[] {
-  const others = history.filter(({ version }) => !isEmpty(version) && !isSameVersion(version, revision.version));
+  const others = history.filter(({ version }) => !isEmptyVersion(version) && !isSameVersion(version, revision.version));
   const older = others.filter(({ version }) => compareVersions(version, revision.version) < 0);
-  return newest([...older, revision, ...others.slice(older.length)]);
+  return truncateHistory([...older, revision, ...others.slice(older.length)]);
 }
 
 /** Truncates a list that is sorted by version, oldest first, to the entries that a history keeps. */
-export function newest<T>(sorted: readonly T[]): readonly T[] {
+export function truncateHistory<T>(sorted: readonly T[]): readonly T[] {
   return sorted.slice(-HISTORY_LIMIT);
 }
 
-export function isEmpty(version: RevisionVersion): boolean {
+export function isEmptyVersion(version: RevisionVersion): boolean {
   return isSameVersion(version, NO_REVISION.version);
 }
 
 /** `head` and its ancestors, newest first, up to the first ancestor that this history lacks. */
-export function chainOf(history: readonly Revision[], head: Revision): readonly Revision[] {
+export function revisionChain(history: readonly Revision[], head: Revision): readonly Revision[] {
   const chain = [head];
   for (const revision of [...history].reverse()) {
     const parent = chain.at(-1)?.parent;
@@ -73,15 +73,15 @@ export function chainOf(history: readonly Revision[], head: Revision): readonly 
 }
 
 /** The orphaned revisions, newest first. */
-export function orphansOf(history: readonly Revision[]): readonly Orphan[] {
+export function findOrphans(history: readonly Revision[]): readonly Orphan[] {
   const orphans: Orphan[] = [];
   let child = history.at(-1);
   for (const revision of history.slice(0, -1).reverse()) {
     if (!child) break;
-    const place = child.parent ? compareVersions(revision.version, child.parent) : 1;
-    if (place < 0) break;
-    if (place === 0) child = revision;
-    else orphans.push({ revision, outrunBy: child });
+    const order = child.parent ? compareVersions(revision.version, child.parent) : 1;
+    if (order < 0) break;
+    if (order === 0) child = revision;
+    else orphans.push({ revision, supersededBy: child });
   }
   return orphans;
 }

@@ -41,24 +41,24 @@ export class Issues {
 }
 
 /** Quotes, escapes and truncates user input for use in a message. */
-export function shown(text: string): string {
+export function quoteInput(text: string): string {
   return JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}...` : text);
 }
 
 /** Computing suggestions for thousands of names would stall the daemon, and only the first errors are read. */
-const MOST_HINTS = 100;
+const MAX_HINTS = 100;
 
 /** Reports `unknown KIND "name"`, with the closest known name as a hint. */
-export function unknownName(
+export function reportUnknownName(
   issues: Issues,
   path: Path,
   part: "key" | "value",
-  what: string,
-  word: string,
+  kind: string,
+  name: string,
   known: Iterable<string>,
 ): void {
-  const message = `unknown ${what} ${shown(word)}`;
-  const hint = issues.list.length < MOST_HINTS ? nearestName(word, known) : undefined;
+  const message = `unknown ${kind} ${quoteInput(name)}`;
+  const hint = issues.list.length < MAX_HINTS ? nearestName(name, known) : undefined;
   if (part === "key") issues.keyError(path, message, hint);
   else issues.error(path, message, hint);
 }

@@ -6,7 +6,7 @@
  */
 import { patternSize } from "../model/pattern.js";
 import { type Configuration, type Constraint, primitivesOf, type Resource, type Values } from "./configuration.js";
-import { type Issue, Issues, shown } from "./issue.js";
+import { type Issue, Issues, quoteInput } from "./issue.js";
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -78,15 +78,15 @@ export function limitIssues(configuration: Configuration, nodeCount: number): re
     issues.keyError([], tooLarge);
     return issues.list;
   }
-  const check: Check = (path, what, actual, limit) => {
-    if (actual > limit) issues.keyError(path, `too many ${what}: ${actual}, and the limit is ${limit}`);
+  const check: Check = (path, subject, actual, limit) => {
+    if (actual > limit) issues.keyError(path, `too many ${subject}: ${actual}, and the limit is ${limit}`);
   };
   checkResources(check, configuration, nodeCount);
   checkConstraints(check, configuration);
   return issues.list;
 }
 
-type Check = (path: readonly string[], what: string, actual: number, limit: number) => void;
+type Check = (path: readonly string[], subject: string, actual: number, limit: number) => void;
 
 function checkResources(check: Check, configuration: Configuration, nodeCount: number): void {
   const { resources, templates = [], rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = configuration;
@@ -134,7 +134,7 @@ function checkConstraints(check: Check, { constraints, resources, tags = [], fen
   for (const { id, members } of tags) expansions.set(id, expand(members));
   let pairs = 0;
   for (const constraint of constraints) {
-    const members = expand(membersOf(constraint));
+    const members = expand(constraintMembers(constraint));
     check(["constraints", constraint.id], `resources in ${constraint.id}`, members, LIMITS.constraintMembers);
     // Any two resources of a colocation or order may be related, depending on its score, kind and set options.
     pairs += constraint.kind.startsWith("location") ? members : (members * (members - 1)) / 2;
@@ -155,7 +155,7 @@ function checkConstraints(check: Check, { constraints, resources, tags = [], fen
   );
 }
 
-function membersOf(constraint: Constraint): readonly string[] {
+function constraintMembers(constraint: Constraint): readonly string[] {
   switch (constraint.kind) {
     case "location":
       return [constraint.resource];
@@ -182,7 +182,7 @@ export function attributeError(before: Values, set: Values, remove: readonly str
   if (names.length > LIMITS.attributes) return `at most ${LIMITS.attributes} attributes can be changed at once`;
   // Names such as fail-count-RESOURCE#OPERATION_INTERVAL contain another name.
   const invalid = names.find((name) => name.length > 2 * LIMITS.nameLength || name in {} || /^$|\p{Cc}/u.test(name));
-  if (invalid !== undefined) return `${shown(invalid)} is not a valid attribute name`;
+  if (invalid !== undefined) return `${quoteInput(invalid)} is not a valid attribute name`;
   const long = Object.entries(set).find(([, value]) => utf8Length(value) > LIMITS.valueBytes);
   if (long) return `the value of ${long[0]} is longer than ${LIMITS.valueBytes} bytes`;
   const after = { ...before, ...set };

@@ -8,11 +8,11 @@ import { quorumValues } from "./quorum-options.js";
 export function describeMembershipChanges(before: MembershipConfig, after: MembershipConfig): readonly string[] {
   const names = sortedNames(new Set([...sortedKeys(before.nodes), ...sortedKeys(after.nodes)]));
   const old = quorumValues(before.quorum);
-  const now = quorumValues(after.quorum);
-  const options = sortedNames(new Set([...Object.keys(old), ...Object.keys(now)]));
+  const current = quorumValues(after.quorum);
+  const options = sortedNames(new Set([...Object.keys(old), ...Object.keys(current)]));
   return [
     ...names.flatMap((name) => nodeDifferences(name, before.nodes[name], after.nodes[name])),
-    ...options.flatMap((name) => changed(name, old[name] ?? "default", now[name] ?? "default")),
+    ...options.flatMap((name) => describeChange(name, old[name] ?? "default", current[name] ?? "default")),
   ];
 }
 
@@ -24,12 +24,12 @@ function nodeDifferences(
   if (!before) return [`node ${name} is new`];
   if (!after) return [`node ${name} is gone`];
   return [
-    ...changed(`id of ${name}`, String(before.id), String(after.id)),
-    ...changed(`addresses of ${name}`, before.addresses.join(" "), after.addresses.join(" ")),
-    ...changed(`votes of ${name}`, String(before.votes), String(after.votes)),
+    ...describeChange(`id of ${name}`, String(before.id), String(after.id)),
+    ...describeChange(`addresses of ${name}`, before.addresses.join(" "), after.addresses.join(" ")),
+    ...describeChange(`votes of ${name}`, String(before.votes), String(after.votes)),
   ];
 }
 
-function changed(what: string, before: string, after: string): readonly string[] {
-  return before === after ? [] : [`${what}: ${before} -> ${after}`];
+function describeChange(label: string, before: string, after: string): readonly string[] {
+  return before === after ? [] : [`${label}: ${before} -> ${after}`];
 }

@@ -73,17 +73,17 @@ export const DEFAULT_QUORUM: QuorumOptions = {
 };
 
 /** The number of links between any two nodes. */
-export function linkCount(layout: MembershipConfig): number {
-  const [first] = Object.values(layout.nodes);
+export function linkCount(membership: MembershipConfig): number {
+  const [first] = Object.values(membership.nodes);
   return first?.addresses.length ?? 1;
 }
 
-export function nodeIdsByName(layout: MembershipConfig): Readonly<Record<NodeName, number>> {
-  return Object.fromEntries(sortedKeys(layout.nodes).map((name) => [name, layout.nodes[name]?.id ?? 0]));
+export function nodeIdsByName(membership: MembershipConfig): Readonly<Record<NodeName, number>> {
+  return Object.fromEntries(sortedKeys(membership.nodes).map((name) => [name, membership.nodes[name]?.id ?? 0]));
 }
 
 /** Node names sorted by id. This order breaks ties and selects the coordinator. */
-export function nodesById(layout: MembershipConfig): readonly NodeName[] {
-  const id = (name: NodeName) => layout.nodes[name]?.id ?? 0;
-  return sortedKeys(layout.nodes).sort((a, b) => id(a) - id(b) || compareNames(a, b));
+export function nodesById(membership: MembershipConfig): readonly NodeName[] {
+  const id = (name: NodeName) => membership.nodes[name]?.id ?? 0;
+  return sortedKeys(membership.nodes).sort((a, b) => id(a) - id(b) || compareNames(a, b));
 }

@@ -9,10 +9,10 @@
 import { type NodeName, type ResourceId, sortedNames } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "./status.js";
-import { forgettingChanges, type StatusChange } from "./status-changes.js";
+import { clearingChanges, type StatusChange } from "./status-changes.js";
 
 /** A migration to this node that it has not confirmed. `node` and `incarnation` identify the source. */
-export interface SentHere {
+export interface IncomingMigration {
   readonly node: NodeName;
   readonly incarnation: number;
   /** The keys of the target's records for the resource. */
@@ -28,22 +28,22 @@ export interface UnconfirmedMigration {
 type Nodes = Readonly<Record<NodeName, NodeStatus>>;
 
 /** The migrations from `source` whose target has completed no operation on the resource since. */
-function arrivalsInDoubt(nodes: Nodes, forgotten: NodeStatus): readonly UnconfirmedMigration[] {
-  return Object.values(forgotten.operations).flatMap((sent) => {
+function unacknowledgedMigrations(nodes: Nodes, source: NodeStatus): readonly UnconfirmedMigration[] {
+  return Object.values(source.operations).flatMap((sent) => {
     const target = sent.operation === "migrate_to" ? sent.migrateTarget : undefined;
     const known = target === undefined ? undefined : nodes[target];
     if (target === undefined || !known) return [];
-    const operations = keysOf(known, sent.resource);
-    const hasActed = (key: string) => isSince(sent, known.operations[key] as OperationRecord);
+    const operations = recordKeys(known, sent.resource);
+    const hasActed = (key: string) => completedAfter(sent, known.operations[key] as OperationRecord);
     return operations.length === 0 || operations.some(hasActed) ? [] : [{ node: target, operations }];
   });
 }
 
 /** The unconfirmed migrations of a source that will not report again, including those probed before they arrived. */
-export function arrivalsFrom(nodes: Nodes, sender: NodeStatus): readonly UnconfirmedMigration[] {
+export function unconfirmedFromSource(nodes: Nodes, source: NodeStatus): readonly UnconfirmedMigration[] {
   return [
-    ...arrivalsInDoubt(nodes, sender),
-    ...Object.values(sender.operations).flatMap((sent) => arrivedLate(nodes, sent)),
+    ...unacknowledgedMigrations(nodes, source),
+    ...Object.values(source.operations).flatMap((sent) => arrivedAfterProbe(nodes, sent)),
   ];
 }
 
@@ -57,7 +57,7 @@ export function arrivedDuringStop(
   const sent = Object.values(nodes).flatMap(({ operations }) => operations[key] ?? []);
   return sent
     .filter(({ migrateTarget, outcome }) => migrateTarget === target && outcome !== "pending")
-    .flatMap((each) => arrivedLate(nodes, each));
+    .flatMap((each) => arrivedAfterProbe(nodes, each));
 }
 
 /**
@@ -66,35 +66,37 @@ export function arrivedDuringStop(
  *   record, which does not show the migration.
  * - The target was probed before the resource arrived, and may have missed the order to probe again.
  */
-export function arrivalsBefore(nodes: Nodes): readonly UnconfirmedMigration[] {
-  return Object.values(nodes).flatMap((sender) => {
-    const all = Object.entries(sender.operations);
+export function unconfirmedAtViewChange(nodes: Nodes): readonly UnconfirmedMigration[] {
+  return Object.values(nodes).flatMap((source) => {
+    const all = Object.entries(source.operations);
     // Filter first: few of possibly tens of thousands of records are migrations, and the new view waits for this.
     const sent = all.filter(([, each]) => each.operation === "migrate_to");
-    const isOvertaken = ([, { resource, callId }]: (typeof sent)[number]) =>
+    const isSuperseded = ([, { resource, callId }]: (typeof sent)[number]) =>
       all.some(([, other]) => other.resource === resource && other.callId > callId);
-    const overtaken = Object.fromEntries(sent.filter(isOvertaken));
+    const superseded = Object.fromEntries(sent.filter(isSuperseded));
     // A source outside the view cannot report the result of a pending migration until it rejoins.
-    const isOutOfSight = sender.state !== "member";
-    const over = sent.filter(
-      ([key, { outcome }]) => isOutOfSight || outcome !== "pending" || Object.hasOwn(overtaken, key),
+    const isOutsideView = source.state !== "member";
+    const ended = sent.filter(
+      ([key, { outcome }]) => isOutsideView || outcome !== "pending" || Object.hasOwn(superseded, key),
     );
-    const inDoubt = arrivalsInDoubt(nodes, { ...sender, operations: overtaken });
-    return [...inDoubt, ...over.flatMap(([, each]) => arrivedLate(nodes, each))];
+    const unacknowledged = unacknowledgedMigrations(nodes, { ...source, operations: superseded });
+    return [...unacknowledged, ...ended.flatMap(([, each]) => arrivedAfterProbe(nodes, each))];
   });
 }
 
 /** The unconfirmed migrations to `target`. Checked before that node leaves the cluster. */
-export function arrivalsAt(nodes: Nodes, target: NodeName): readonly UnconfirmedMigration[] {
-  return Object.values(nodes).flatMap((sender) => arrivalsInDoubt(nodes, sender).filter(({ node }) => node === target));
+export function unconfirmedAtTarget(nodes: Nodes, target: NodeName): readonly UnconfirmedMigration[] {
+  return Object.values(nodes).flatMap((source) =>
+    unacknowledgedMigrations(nodes, source).filter(({ node }) => node === target),
+  );
 }
 
 /** The unconfirmed migrations to this node. `nodes` must contain this node's own, authoritative records. */
-export function sentTo(self: NodeName, nodes: Nodes): readonly SentHere[] {
-  return Object.entries(nodes).flatMap(([node, sender]) =>
-    arrivalsFrom(nodes, sender)
+export function incomingMigrations(self: NodeName, nodes: Nodes): readonly IncomingMigration[] {
+  return Object.entries(nodes).flatMap(([node, source]) =>
+    unconfirmedFromSource(nodes, source)
       .filter((arrival) => arrival.node === self)
-      .map(({ operations }) => ({ node, incarnation: sender.incarnation, operations })),
+      .map(({ operations }) => ({ node, incarnation: source.incarnation, operations })),
   );
 }
 
@@ -102,52 +104,52 @@ export function sentTo(self: NodeName, nodes: Nodes): readonly SentHere[] {
  * The migrations that only their target still knows about. The source's records are lost if it was fenced, left or
  * restarted, or had cleared them for a shutdown when the network split.
  */
-export function untoldArrivals(
+export function migrationsUnknownToSource(
   nodes: Nodes,
   target: NodeName,
-  sent: readonly SentHere[],
+  sent: readonly IncomingMigration[],
 ): readonly UnconfirmedMigration[] {
-  const isForgotten = ({ node, incarnation, operations }: SentHere) => {
-    const sender = nodes[node];
-    if (sender?.incarnation !== incarnation || sender.state === "fenced" || sender.state === "left") return true;
+  const isUnknownToSource = ({ node, incarnation, operations }: IncomingMigration) => {
+    const source = nodes[node];
+    if (source?.incarnation !== incarnation || source.state === "fenced" || source.state === "left") return true;
     const resources = operations.map((key) => nodes[target]?.operations[key]?.resource);
-    return !Object.values(sender.operations).some(({ operation, resource, migrateTarget }) => {
+    return !Object.values(source.operations).some(({ operation, resource, migrateTarget }) => {
       return operation === "migrate_to" && migrateTarget === target && resources.includes(resource);
     });
   };
-  return sent.filter(isForgotten).map(({ operations }) => ({ node: target, operations }));
+  return sent.filter(isUnknownToSource).map(({ operations }) => ({ node: target, operations }));
 }
 
 /**
  * For a migration that ended outside this view: the target's later records are outdated if they are all stops, or
  * monitors that did not find the resource, because those may have run before it arrived.
  */
-function arrivedLate(nodes: Nodes, sent: OperationRecord): readonly UnconfirmedMigration[] {
-  return arrivedAfter(nodes, sent, ({ operation, outcome, rc }) => {
+function arrivedAfterProbe(nodes: Nodes, sent: OperationRecord): readonly UnconfirmedMigration[] {
+  return arrivedAfterRecords(nodes, sent, ({ operation, outcome, rc }) => {
     return operation === "stop" || (operation === "monitor" && (outcome === "pending" || rc === OcfRc.notRunning));
   });
 }
 
 /** For a migration that has just ended: any monitor or stop on the target since it began is outdated. */
-export function arrivesNow(nodes: Nodes, sent: OperationRecord): readonly UnconfirmedMigration[] {
-  return arrivedAfter(nodes, sent, ({ operation }) => operation === "monitor" || operation === "stop");
+export function unconfirmedOnCompletion(nodes: Nodes, sent: OperationRecord): readonly UnconfirmedMigration[] {
+  return arrivedAfterRecords(nodes, sent, ({ operation }) => operation === "monitor" || operation === "stop");
 }
 
 /** Reports the migration if the target has newer records for the resource and all of them are inconclusive. */
-function arrivedAfter(
+function arrivedAfterRecords(
   nodes: Nodes,
   { operation, migrateTarget: target, resource, callId }: OperationRecord,
-  isIdle: (operation: OperationRecord) => boolean,
+  isInconclusive: (operation: OperationRecord) => boolean,
 ): readonly UnconfirmedMigration[] {
   const known = operation === "migrate_to" && target !== undefined ? nodes[target] : undefined;
   if (target === undefined || !known) return [];
-  const operations = keysOf(known, resource);
+  const operations = recordKeys(known, resource);
   const newer = operations.flatMap((key) => known.operations[key] ?? []).filter((each) => each.callId > callId);
-  return newer.length > 0 && newer.every(isIdle) ? [{ node: target, operations }] : [];
+  return newer.length > 0 && newer.every(isInconclusive) ? [{ node: target, operations }] : [];
 }
 
 /** The resources with a pending migration to `target` that no monitor has found there, including from lost nodes. */
-export function underWayTo(nodes: Nodes, target: NodeName): readonly ResourceId[] {
+export function pendingMigrationsTo(nodes: Nodes, target: NodeName): readonly ResourceId[] {
   const own = Object.values(nodes[target]?.operations ?? {});
   const wasFound = ({ resource, callId }: OperationRecord) =>
     own.some((each) => {
@@ -169,22 +171,22 @@ export function mayHaveArrived(nodes: Nodes, target: NodeName): boolean {
       ({ operation, migrateTarget }) => operation === "migrate_to" && migrateTarget === target,
     ),
   );
-  return sent.some((each) => !own.some((other) => other.resource === each.resource && isSince(each, other)));
+  return sent.some((each) => !own.some((other) => other.resource === each.resource && completedAfter(each, other)));
 }
 
 /** A pending operation does not count, because its node may never have received it. */
-function isSince(sent: OperationRecord, { callId, outcome }: OperationRecord): boolean {
+function completedAfter(sent: OperationRecord, { callId, outcome }: OperationRecord): boolean {
   return callId > sent.callId && outcome !== "pending";
 }
 
 /** The keys of a node's records for a resource, except pending operations other than monitors. */
-function keysOf({ operations }: NodeStatus, resource: ResourceId): readonly string[] {
-  const isPastOf = (each: OperationRecord | undefined) =>
+function recordKeys({ operations }: NodeStatus, resource: ResourceId): readonly string[] {
+  const isClearable = (each: OperationRecord | undefined) =>
     each?.resource === resource && (each.outcome !== "pending" || each.operation === "monitor");
-  return sortedNames(Object.keys(operations).filter((key) => isPastOf(operations[key])));
+  return sortedNames(Object.keys(operations).filter((key) => isClearable(operations[key])));
 }
 
 /** The status changes that clear the outdated records, so that the scheduler probes the target again. */
-export function lookAgain({ node, operations }: UnconfirmedMigration): readonly StatusChange[] {
-  return forgettingChanges(node, { attributes: [], operations });
+export function reprobeChanges({ node, operations }: UnconfirmedMigration): readonly StatusChange[] {
+  return clearingChanges(node, { attributes: [], operations });
 }

@@ -13,9 +13,9 @@ import {
   type Template,
   type Values,
 } from "./configuration.js";
-import { withEachResource } from "./each-resource.js";
+import { mapResources } from "./each-resource.js";
 import { parseHostMap, parseHosts } from "./host-map.js";
-import { withoutObjects } from "./removal.js";
+import { removeObjects } from "./removal.js";
 
 type Device = Primitive | Template;
 
@@ -23,13 +23,13 @@ const TARGET_PARAMS = ["pcmk_host_list", "pcmk_host_map"];
 const HOST_PARAMS = [...TARGET_PARAMS, "pcmk_delay_base"];
 
 /** Lists the objects that would be deleted with the node, such as `location l-web`. */
-export function mentionsOf(configuration: Configuration, node: string): readonly string[] {
+export function nodeReferences(configuration: Configuration, node: string): readonly string[] {
   const { nodes, constraints, fencingTopology } = configuration;
   const attributes = Object.keys(nodes[node]?.attributes ?? {}).sort();
   const topology = fencingTopology.filter((level) => level.target === node);
   return [
     ...(attributes.length > 0 ? [`attributes of ${node} (${attributes.join(", ")})`] : []),
-    ...constraints.flatMap((constraint) => (namesNode(constraint, node) ? [`location ${constraint.id}`] : [])),
+    ...constraints.flatMap((constraint) => (refersToNode(constraint, node) ? [`location ${constraint.id}`] : [])),
     ...(topology.length > 0 ? [`fencing_topology of ${node}`] : []),
     ...dedicatedDevices(configuration, node).map((id) => `fence device ${id}`),
   ];
@@ -37,56 +37,56 @@ export function mentionsOf(configuration: Configuration, node: string): readonly
 
 /** Removes all references to the node. Returns the same object if there are none. */
 export function withoutNode(configuration: Configuration, node: string): Configuration {
-  const isNamed = mentionsOf(configuration, node).length + devicesNaming(configuration, node).length > 0;
+  const isNamed = nodeReferences(configuration, node).length + sharedDevicesForNode(configuration, node).length > 0;
   if (!isNamed && !Object.hasOwn(configuration.nodes, node)) return configuration;
   const { [node]: _gone, ...nodes } = configuration.nodes;
   const rest = {
     ...configuration,
     nodes,
-    constraints: configuration.constraints.filter((constraint) => !namesNode(constraint, node)),
+    constraints: configuration.constraints.filter((constraint) => !refersToNode(constraint, node)),
     fencingTopology: configuration.fencingTopology.filter((level) => level.target !== node),
   };
   const dedicated = dedicatedDevices(configuration, node);
-  const kept = dedicated.length > 0 ? withoutObjects(rest, dedicated).configuration : rest;
+  const kept = dedicated.length > 0 ? removeObjects(rest, dedicated).configuration : rest;
   return {
-    ...withEachResource(kept, (resource) => (resource.kind === "primitive" ? withoutHost(resource, node) : resource)),
+    ...mapResources(kept, (resource) => (resource.kind === "primitive" ? withoutHost(resource, node) : resource)),
     ...(kept.templates && { templates: kept.templates.map((template) => withoutHost(template, node)) }),
   };
 }
 
-function namesNode(constraint: Constraint, node: string): boolean {
+function refersToNode(constraint: Constraint, node: string): boolean {
   return (constraint.kind === "location" || constraint.kind === "location-rule") && constraint.node === node;
 }
 
 /** Lists the shared fence devices that refer to the node, such as `fence-all (pcmk_host_list)`. */
-export function devicesNaming(configuration: Configuration, node: string): readonly string[] {
-  return devicesOf(configuration).flatMap((device) => {
-    const named = HOST_PARAMS.filter((name) => hostsOf(device, name).includes(node));
+export function sharedDevicesForNode(configuration: Configuration, node: string): readonly string[] {
+  return fenceDeviceDefinitions(configuration).flatMap((device) => {
+    const named = HOST_PARAMS.filter((name) => paramHosts(device, name).includes(node));
     return named.length > 0 && !isDedicated(device, node) ? [`${device.id} (${named.join(", ")})`] : [];
   });
 }
 
 function dedicatedDevices(configuration: Configuration, node: string): readonly string[] {
-  return devicesOf(configuration).flatMap((device) => (isDedicated(device, node) ? [device.id] : []));
+  return fenceDeviceDefinitions(configuration).flatMap((device) => (isDedicated(device, node) ? [device.id] : []));
 }
 
 /** A dedicated device must be deleted: with an empty host list, it would be used to fence other nodes. */
 function isDedicated(device: Device, node: string): boolean {
-  const targets = TARGET_PARAMS.flatMap((name) => hostsOf(device, name));
+  const targets = TARGET_PARAMS.flatMap((name) => paramHosts(device, name));
   return targets.length > 0 && targets.every((target) => target === node);
 }
 
-function devicesOf(configuration: Configuration): readonly Device[] {
+function fenceDeviceDefinitions(configuration: Configuration): readonly Device[] {
   const primitives = allResources(configuration).filter((resource) => resource.kind === "primitive");
   return [...primitives, ...(configuration.templates ?? [])].filter(({ agent }) => agent.class === "stonith");
 }
 
-function hostsOf({ params, paramSets = [] }: Device, name: string): readonly string[] {
+function paramHosts({ params, paramSets = [] }: Device, name: string): readonly string[] {
   const all = [params, ...paramSets.map(({ values }) => values)];
-  return all.flatMap((values) => entriesOf(name, values[name] ?? "").map(({ host }) => host));
+  return all.flatMap((values) => parseHostEntries(name, values[name] ?? "").map(({ host }) => host));
 }
 
-function entriesOf(name: string, value: string): readonly { readonly host: string; readonly text: string }[] {
+function parseHostEntries(name: string, value: string): readonly { readonly host: string; readonly text: string }[] {
   if (name === "pcmk_host_list") return parseHosts(value).map((host) => ({ host, text: host }));
   return [...parseHostMap(value)].map(([host, mapped]) => ({ host, text: `${host}:${mapped}` }));
 }
@@ -100,7 +100,7 @@ function withoutHost<D extends Device>(device: D, node: string): D {
 function paramsWithoutHost(params: Values, node: string): Values {
   const result = { ...params };
   for (const name of HOST_PARAMS) {
-    const entries = entriesOf(name, params[name] ?? "");
+    const entries = parseHostEntries(name, params[name] ?? "");
     const kept = entries.filter(({ host }) => host !== node).map(({ text }) => text);
     if (kept.length === entries.length) continue;
     if (kept.length === 0) delete result[name];

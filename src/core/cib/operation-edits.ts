@@ -9,7 +9,7 @@ export function withOperation(
   interval: Millis,
   options: Values,
 ): readonly OperationConfig[] {
-  const isMeant = (each: OperationConfig) => each.name === name && each.interval === interval;
-  if (!operations.some(isMeant)) return [...operations, { name, interval, options }];
-  return operations.map((each) => (isMeant(each) ? { ...each, options: { ...each.options, ...options } } : each));
+  const matches = (each: OperationConfig) => each.name === name && each.interval === interval;
+  if (!operations.some(matches)) return [...operations, { name, interval, options }];
+  return operations.map((each) => (matches(each) ? { ...each, options: { ...each.options, ...options } } : each));
 }

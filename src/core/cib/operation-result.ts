@@ -10,7 +10,7 @@ export function isProbe(record: Pick<OperationRecord, "operation" | "interval">)
 }
 
 /** The source and target of a migration, from `CRM_meta_migrate_source` and `_target`. Empty for other operations. */
-export function migrationEnds({
+export function migrationEndpoints({
   operation,
   params,
 }: {
@@ -36,7 +36,7 @@ export function leavesRecord({ operation }: Pick<OperationRecord, "operation">):
  */
 export function isFailedOperation(record: Result): boolean {
   if (record.outcome === "pending") return false;
-  if (isProbe(record)) return !isPlainAnswer(record) && record.rc !== OcfRc.notInstalled;
+  if (isProbe(record)) return !isKnownState(record) && record.rc !== OcfRc.notInstalled;
   if (record.outcome !== "complete") return true;
   return withoutDegraded(record.rc) !== record.expectedRc;
 }
@@ -47,7 +47,7 @@ export function isDegraded({ outcome, rc }: OperationRecord): boolean {
 }
 
 /** Whether the result says that the resource is running, promoted or stopped. */
-function isPlainAnswer({ outcome, rc }: Result): boolean {
+function isKnownState({ outcome, rc }: Result): boolean {
   const plain = withoutDegraded(rc);
   return outcome === "complete" && (plain === OcfRc.ok || plain === OcfRc.notRunning || plain === OcfRc.promoted);
 }

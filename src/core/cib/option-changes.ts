@@ -10,7 +10,7 @@ export interface ValueChanges {
 }
 
 /** Applies the changes. Removing an absent option is not an error. Returns the same object if nothing changes. */
-export function changedValues(values: Values, { set, remove }: ValueChanges): Values {
+export function applyValueChanges(values: Values, { set, remove }: ValueChanges): Values {
   const kept = Object.entries(values).filter(([name]) => !remove.includes(name) || Object.hasOwn(set, name));
   const after = new Map([...kept, ...Object.entries(set)]);
   const same =
@@ -19,15 +19,15 @@ export function changedValues(values: Values, { set, remove }: ValueChanges): Va
 }
 
 /** Applies the changes. Returns the same array if nothing changes. */
-export function changedSets(sets: readonly AttributeSet[], { set, remove }: ValueChanges): readonly AttributeSet[] {
-  const certain = sets.filter(({ rule }) => !rule).sort((a, b) => a.score - b.score);
-  const last = certain.at(-1);
-  if (!last) return [...sets, { id: "", score: 0, values: changedValues({}, { set, remove }) }];
-  const home = (name: string) => certain.findLast(({ values }) => Object.hasOwn(values, name)) ?? last;
+export function applySetChanges(sets: readonly AttributeSet[], { set, remove }: ValueChanges): readonly AttributeSet[] {
+  const unconditional = sets.filter(({ rule }) => !rule).sort((a, b) => a.score - b.score);
+  const last = unconditional.at(-1);
+  if (!last) return [...sets, { id: "", score: 0, values: applyValueChanges({}, { set, remove }) }];
+  const targetSet = (name: string) => unconditional.findLast(({ values }) => Object.hasOwn(values, name)) ?? last;
   const changed = sets.map((each) => {
     if (each.rule) return each;
-    const here = Object.fromEntries(Object.entries(set).filter(([name]) => home(name) === each));
-    const values = changedValues(each.values, { set: here, remove });
+    const here = Object.fromEntries(Object.entries(set).filter(([name]) => targetSet(name) === each));
+    const values = applyValueChanges(each.values, { set: here, remove });
     return values === each.values ? each : { ...each, values };
   });
   return changed.every((each, index) => each === sets[index]) ? sets : changed;

@@ -13,9 +13,9 @@ import {
   COUNT,
   DURATION,
   findOption,
-  namesOf,
   type OptionTraits,
   oneOf,
+  optionNames,
   ROLE,
   readOption,
   SCORE,
@@ -29,17 +29,17 @@ import { plainProperties } from "./plain-values.js";
 function option<Name extends string, const Kind extends ValueKind, Default extends string>(
   name: Name,
   value: Kind,
-  byDefault: Default,
-  about: string,
+  defaultValue: Default,
+  description: string,
   traits: OptionTraits = {},
 ) {
-  return { name, value, byDefault, about, ...traits };
+  return { name, value, defaultValue, description, ...traits };
 }
 
 /** With a limit of 0, actions would wait forever. */
-const CONCURRENCY = { kind: "integer", least: 1, most: 1_000_000, orUnlimited: true } as const;
-const POSITIVE = { kind: "integer", least: 1, most: 1_000_000 } as const;
-const NOT_NEGATIVE_SCORE = { kind: "score", least: 0 } as const;
+const CONCURRENCY = { kind: "integer", min: 1, max: 1_000_000, orUnlimited: true } as const;
+const POSITIVE = { kind: "integer", min: 1, max: 1_000_000 } as const;
+const NOT_NEGATIVE_SCORE = { kind: "score", min: 0 } as const;
 const FENCING_ACTION = oneOf("reboot", "off");
 
 export const CLUSTER_PROPERTIES = [
@@ -67,14 +67,14 @@ export const CLUSTER_PROPERTIES = [
   ),
   option(
     "stonith-max-attempts",
-    { kind: "score", least: 1 },
+    { kind: "score", min: 1 },
     "10",
     "Number of failed attempts to fence a node after which the cluster waits 15 minutes before it retries.",
     { newName: "fencing-max-attempts", ignoresRules: true },
   ),
   option(
     "stonith-watchdog-timeout",
-    { kind: "duration", least: 0, derivable: true },
+    { kind: "duration", min: 0, derivable: true },
     "0",
     "Time after which a lost node is assumed to have been reset by its watchdog. 0 disables watchdog fencing; -1 derives the time from the node's watchdog timeout.",
     { newName: "fencing-watchdog-timeout", ignoresRules: true },
@@ -100,7 +100,7 @@ export const CLUSTER_PROPERTIES = [
   ),
   option(
     "cluster-recheck-interval",
-    { kind: "duration", least: 1000, orZero: true },
+    { kind: "duration", min: 1000, orZero: true },
     "15min",
     "Interval at which the scheduler runs when nothing has changed; 0 disables it. Time-based rules and failure timeouts take effect on time regardless.",
     { ignoresRules: true },
@@ -258,7 +258,7 @@ export const CLUSTER_PROPERTIES = [
 export const INFORMATIONAL_PROPERTIES = ["dc-version", "cluster-infrastructure", "have-watchdog", "last-lrm-refresh"];
 
 /** Settings of Pacemaker's own daemons: accepted with a warning. */
-export const IDLE_PROPERTIES: readonly string[] = [
+export const IGNORED_PROPERTIES: readonly string[] = [
   ...["pe-error-series-max", "pe-warn-series-max", "pe-input-series-max", "election-timeout", "shutdown-escalation"],
   ...["join-integration-timeout", "join-finalization-timeout", "transition-delay", "load-threshold"],
 ];
@@ -346,7 +346,7 @@ export const PRIMITIVE_META = [
 export const CLONE_META = [
   option(
     "clone-max",
-    { ...COUNT, most: LIMITS.cloneInstances },
+    { ...COUNT, max: LIMITS.cloneInstances },
     "",
     "Maximum number of instances in the cluster. The default is the number of nodes.",
   ),
@@ -485,13 +485,13 @@ export function canonicalProperty(name: string): string {
 
 /** The names and aliases of all cluster properties. */
 export function propertyNames(): readonly string[] {
-  return CLUSTER_PROPERTIES.flatMap(namesOf);
+  return CLUSTER_PROPERTIES.flatMap(optionNames);
 }
 
 /** The text of a cluster property under any of its names, or its default. Undefined for an unknown property. */
 export function effectiveProperty(properties: Values, name: string): string | undefined {
   const spec = findOption(CLUSTER_PROPERTIES, name);
-  return spec && (writtenValue(spec, properties) ?? spec.byDefault);
+  return spec && (writtenValue(spec, properties) ?? spec.defaultValue);
 }
 
 export type PropertyName = (typeof CLUSTER_PROPERTIES)[number]["name"];
@@ -501,6 +501,6 @@ export function clusterProperty<Name extends PropertyName>(configuration: Config
   return readOption(CLUSTER_PROPERTIES, plainProperties(configuration), name);
 }
 
-export function countsOnWatchdogs(configuration: Configuration): boolean {
+export function usesWatchdogFencing(configuration: Configuration): boolean {
   return clusterProperty(configuration, "stonith-watchdog-timeout") !== 0;
 }

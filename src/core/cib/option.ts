@@ -9,9 +9,9 @@ import type { Values } from "./configuration.js";
 
 export type ValueKind =
   | { readonly kind: "boolean" }
-  | { readonly kind: "integer"; readonly least: number; readonly most: number; readonly orUnlimited?: true }
-  | { readonly kind: "score"; readonly least: number }
-  | { readonly kind: "duration"; readonly least: number; readonly derivable?: true; readonly orZero?: true }
+  | { readonly kind: "integer"; readonly min: number; readonly max: number; readonly orUnlimited?: true }
+  | { readonly kind: "score"; readonly min: number }
+  | { readonly kind: "duration"; readonly min: number; readonly derivable?: true; readonly orZero?: true }
   | { readonly kind: "enum"; readonly values: readonly string[] }
   | { readonly kind: "role" }
   | { readonly kind: "text" };
@@ -32,7 +32,7 @@ type Parsed<K extends ValueKind> = K extends { readonly values: readonly (infer 
 /** The type of the option `Name` of a table. Undefined only for options without a default. */
 export type OptionValue<Spec extends OptionSpec, Name> = Spec extends unknown
   ? Name extends Spec["name"]
-    ? Parsed<Spec["value"]> | (Spec["byDefault"] extends "" ? undefined : never)
+    ? Parsed<Spec["value"]> | (Spec["defaultValue"] extends "" ? undefined : never)
     : never
   : never;
 
@@ -50,13 +50,13 @@ export interface OptionSpec extends OptionTraits {
   readonly name: string;
   readonly value: ValueKind;
   /** The default in configuration syntax. Empty if there is none, or if it depends on other options. */
-  readonly byDefault: string;
+  readonly defaultValue: string;
   /** One or two sentences, shown in help and in the option reference. */
-  readonly about: string;
+  readonly description: string;
 }
 
 /** Why a value is invalid. `expected` completes the phrase "must be ..."; `hint` is the closest valid keyword. */
-export interface ValueComplaint {
+export interface ValueProblem {
   readonly expected: string;
   readonly hint?: string;
 }
@@ -65,7 +65,7 @@ export interface ValueComplaint {
 export const DERIVED = -1;
 
 /** The option's name and aliases, newest first. */
-export function namesOf({ newName, name, oldName }: OptionSpec): readonly string[] {
+export function optionNames({ newName, name, oldName }: OptionSpec): readonly string[] {
   return [newName, name, oldName].filter((each) => each !== undefined);
 }
 
@@ -76,7 +76,7 @@ export function findOption(table: readonly OptionSpec[], name: string): OptionSp
 
 /** The text that is set under any name of the option. */
 export function writtenValue(spec: OptionSpec, values: Values): string | undefined {
-  const name = namesOf(spec).find((each) => values[each] !== undefined);
+  const name = optionNames(spec).find((each) => values[each] !== undefined);
   return name === undefined ? undefined : values[name];
 }
 
@@ -88,15 +88,17 @@ export function readOption<Spec extends OptionSpec, Name extends Spec["name"]>(
 ): OptionValue<Spec, Name> {
   const spec = findOption(table, name);
   invariant(spec, "only registered options are read", { name });
-  const { value: kind, byDefault } = spec;
+  const { value: kind, defaultValue } = spec;
   const text = writtenValue(spec, values);
   // Pacemaker CIBs, which crm_simulate reads without validation, spell keywords in any case.
   const value = text === undefined ? undefined : parseValue(kind, kind.kind === "enum" ? text.toLowerCase() : text);
-  return (value ?? (byDefault === "" ? undefined : parseValue(kind, byDefault))) as OptionValue<Spec, Name>;
+  return (value ?? (defaultValue === "" ? undefined : parseValue(kind, defaultValue))) as OptionValue<Spec, Name>;
 }
 
-export function checkValue(value: ValueKind, text: string): ValueComplaint | undefined {
-  return parseValue(value, text) === undefined ? { expected: expected(value), ...hintFor(value, text) } : undefined;
+export function checkValue(value: ValueKind, text: string): ValueProblem | undefined {
+  return parseValue(value, text) === undefined
+    ? { expected: describeExpected(value), ...hintFor(value, text) }
+    : undefined;
 }
 
 /** Undefined if the text is malformed or out of range. */
@@ -106,13 +108,13 @@ function parseValue(value: ValueKind, text: string): Parsed<ValueKind> | undefin
       return parseBoolean(text);
     case "integer":
       if (value.orUnlimited && text === "-1") return -1;
-      return /^-?\d+$/.test(text) && Number(text) <= value.most ? atLeast(Number(text), value.least) : undefined;
+      return /^-?\d+$/.test(text) && Number(text) <= value.max ? atLeast(Number(text), value.min) : undefined;
     case "score":
-      return atLeast(parseScore(text), value.least);
+      return atLeast(parseScore(text), value.min);
     case "duration": {
       if (value.derivable && text === String(DERIVED)) return DERIVED;
       const ms = parseDuration(text);
-      return value.orZero && ms === 0 ? 0 : atLeast(ms, value.least);
+      return value.orZero && ms === 0 ? 0 : atLeast(ms, value.min);
     }
     case "enum":
       return value.values.find((word) => word === text);
@@ -125,23 +127,23 @@ function parseValue(value: ValueKind, text: string): Parsed<ValueKind> | undefin
   }
 }
 
-function atLeast(number: number | undefined, least: number): number | undefined {
-  return number !== undefined && number >= least ? number : undefined;
+function atLeast(number: number | undefined, min: number): number | undefined {
+  return number !== undefined && number >= min ? number : undefined;
 }
 
-function expected(value: ValueKind): string {
+function describeExpected(value: ValueKind): string {
   switch (value.kind) {
     case "boolean":
       return "true or false";
     case "integer":
-      return `a whole number from ${value.least} to ${value.most}${value.orUnlimited ? ", or -1 for no limit" : ""}`;
+      return `a whole number from ${value.min} to ${value.max}${value.orUnlimited ? ", or -1 for no limit" : ""}`;
     case "score":
-      return value.least > -INFINITY
-        ? `a whole number from ${value.least} on, or INFINITY`
+      return value.min > -INFINITY
+        ? `a whole number from ${value.min} on, or INFINITY`
         : "a whole number, INFINITY or -INFINITY";
     case "duration": {
-      if (value.orZero) return `a time of at least ${formatDuration(value.least)}, or 0 to disable it`;
-      const time = value.least > 0 ? "a time above zero, such as 20s or 500ms" : "a time, such as 20s or 500ms";
+      if (value.orZero) return `a time of at least ${formatDuration(value.min)}, or 0 to disable it`;
+      const time = value.min > 0 ? "a time above zero, such as 20s or 500ms" : "a time, such as 20s or 500ms";
       return value.derivable ? `${time}, or ${DERIVED}: what is needed` : time;
     }
     case "enum":
@@ -158,12 +160,12 @@ function expected(value: ValueKind): string {
 const ROLES = ["Stopped", "Started", "Unpromoted", "Promoted"];
 
 function hintFor(value: ValueKind, text: string): { readonly hint?: string } {
-  const hint = nearestName(text, valueWords(value));
+  const hint = nearestName(text, valueKeywords(value));
   return hint === undefined ? {} : { hint };
 }
 
 /** The keywords that an option of this type accepts. Empty for numbers, durations and text. */
-export function valueWords(value: ValueKind): readonly string[] {
+export function valueKeywords(value: ValueKind): readonly string[] {
   switch (value.kind) {
     case "boolean":
       return ["true", "false"];
@@ -181,11 +183,11 @@ export function valueWords(value: ValueKind): readonly string[] {
 export const BOOLEAN = { kind: "boolean" } as const;
 export const TEXT = { kind: "text" } as const;
 export const ROLE = { kind: "role" } as const;
-export const SCORE = { kind: "score", least: -INFINITY } as const;
-export const COUNT = { kind: "integer", least: 0, most: 1_000_000 } as const;
-export const DURATION = { kind: "duration", least: 0 } as const;
+export const SCORE = { kind: "score", min: -INFINITY } as const;
+export const COUNT = { kind: "integer", min: 0, max: 1_000_000 } as const;
+export const DURATION = { kind: "duration", min: 0 } as const;
 /** A timeout of 0 would fail every operation. */
-export const TIMEOUT = { kind: "duration", least: 1 } as const;
+export const TIMEOUT = { kind: "duration", min: 1 } as const;
 
 export function oneOf<const Word extends string>(...values: readonly Word[]) {
   return { kind: "enum", values } as const;

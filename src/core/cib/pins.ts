@@ -6,12 +6,12 @@ import type { NodeName, ResourceId } from "../model/names.js";
 import { INFINITY, type Score } from "../model/score.js";
 import type { Constraint, LocationConstraint } from "./configuration.js";
 
-export function isPin(constraint: Constraint): constraint is LocationConstraint {
+export function isCliConstraint(constraint: Constraint): constraint is LocationConstraint {
   return constraint.kind === "location" && /^cli-(prefer|ban|standby)-/.test(constraint.id);
 }
 
 /** Creates a `cli-prefer` constraint if `score` is positive, and a `cli-ban` constraint otherwise. */
-export function pin(
+export function cliConstraint(
   resource: ResourceId,
   node: NodeName,
   score: Score,

@@ -1,14 +1,14 @@
 import type { Clone, Configuration, Resource } from "./configuration.js";
 import type { Path } from "./path.js";
 
-export interface PlacedResource {
+export interface ResourceWithPath {
   readonly path: Path;
   readonly resource: Resource;
 }
 
 /** All resources with their paths, each parent before its children. */
-export function placedResources(configuration: Configuration): readonly PlacedResource[] {
-  return configuration.resources.flatMap((resource) => placed(resource, ["resources"]));
+export function resourcesWithPaths(configuration: Configuration): readonly ResourceWithPath[] {
+  return configuration.resources.flatMap((resource) => withPaths(resource, ["resources"]));
 }
 
 function childrenOf(resource: Resource): readonly Clone["child"][] {
@@ -22,7 +22,7 @@ function childrenOf(resource: Resource): readonly Clone["child"][] {
   }
 }
 
-function placed(resource: Resource, above: Path): PlacedResource[] {
-  const path = [...above, resource.id];
-  return [{ path, resource }, ...childrenOf(resource).flatMap((child) => placed(child, path))];
+function withPaths(resource: Resource, parentPath: Path): ResourceWithPath[] {
+  const path = [...parentPath, resource.id];
+  return [{ path, resource }, ...childrenOf(resource).flatMap((child) => withPaths(child, path))];
 }

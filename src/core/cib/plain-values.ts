@@ -5,7 +5,7 @@
 import type { AttributeSet, Configuration, Primitive, Values } from "./configuration.js";
 
 /** This set overrides all others, regardless of score (Pacemaker Explained, "CIB Properties"). */
-export const FOREMOST_SET = "cib-bootstrap-options";
+export const BOOTSTRAP_SET = "cib-bootstrap-options";
 
 export function plainProperties({ properties, propertySets }: Configuration): Values {
   return plainValues(properties, propertySets);
@@ -16,14 +16,14 @@ export function plainProperties({ properties, propertySets }: Configuration): Va
  * set written last wins. The manual says the first, but `crm_simulate` shows that existing clusters use the last.
  */
 export function byPrecedence(a: AttributeSet, b: AttributeSet): number {
-  return Number(a.id === FOREMOST_SET) - Number(b.id === FOREMOST_SET) || a.score - b.score;
+  return Number(a.id === BOOTSTRAP_SET) - Number(b.id === BOOTSTRAP_SET) || a.score - b.score;
 }
 
 /** Merges the sets that have no rule. */
 export function plainValues(plain: Values | undefined, sets: readonly AttributeSet[] | undefined): Values {
   if (!sets) return plain ?? {};
-  const certain = sets.filter(({ rule }) => !rule).sort(byPrecedence);
-  return Object.assign({}, plain, ...certain.map(({ values }) => values));
+  const unconditional = sets.filter(({ rule }) => !rule).sort(byPrecedence);
+  return Object.assign({}, plain, ...unconditional.map(({ values }) => values));
 }
 
 /** Merges a primitive's parameters and meta-attributes with those of its template. */

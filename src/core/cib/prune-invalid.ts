@@ -13,48 +13,48 @@ import type {
   Template,
   Values,
 } from "./configuration.js";
-import { targetName } from "./configuration.js";
+import { formatLevelTarget } from "./configuration.js";
 import type { Issue } from "./issue.js";
 import type { Path } from "./path.js";
 import { type ValidationContext, validateConfiguration } from "./validation.js";
 
-export interface Remainder {
+export interface PruneResult {
   readonly configuration: Configuration;
   /** The errors that caused removals, in the order in which they were found. */
-  readonly leftOut: readonly Issue[];
+  readonly removed: readonly Issue[];
 }
 
-export function withoutErrors(configuration: Configuration, context: ValidationContext): Remainder {
-  const leftOut: Issue[] = [];
+export function pruneInvalid(configuration: Configuration, context: ValidationContext): PruneResult {
+  const removed: Issue[] = [];
   let remaining = configuration;
   for (let before = ""; ; ) {
     const errors = validateConfiguration(remaining, context).filter(({ severity }) => severity === "error");
     // Remove from last to first, so that the list indexes in the remaining paths stay valid.
-    const next = errors.reduceRight((sofar, { path }) => without(sofar, path), remaining);
+    const next = errors.reduceRight((pruned, { path }) => removeAt(pruned, path), remaining);
     const found = JSON.stringify(errors);
-    if (errors.length === 0 || found === before) return { configuration: remaining, leftOut };
+    if (errors.length === 0 || found === before) return { configuration: remaining, removed };
     before = found;
-    leftOut.push(...errors);
+    removed.push(...errors);
     remaining = next;
   }
 }
 
-function without(configuration: Configuration, [section, name = "", ...rest]: Path): Configuration {
+function removeAt(configuration: Configuration, [section, name = "", ...rest]: Path): Configuration {
   const { nodes, constraints, templates, tags, alerts, aclRoles, aclTargets, fencingTopology } = configuration;
-  const here = [name, ...rest];
+  const subpath = [name, ...rest];
   switch (section) {
     case "properties":
-      return { ...configuration, ...optionsWithout(configuration, "properties", "propertySets", here) };
+      return { ...configuration, ...optionsWithout(configuration, "properties", "propertySets", subpath) };
     case "rsc_defaults":
-      return { ...configuration, ...optionsWithout(configuration, "rscDefaults", "rscDefaultSets", here) };
+      return { ...configuration, ...optionsWithout(configuration, "rscDefaults", "rscDefaultSets", subpath) };
     case "op_defaults":
-      return { ...configuration, ...optionsWithout(configuration, "opDefaults", "opDefaultSets", here) };
+      return { ...configuration, ...optionsWithout(configuration, "opDefaults", "opDefaultSets", subpath) };
     case "nodes":
-      return { ...configuration, nodes: mapped(nodes, name, (node) => nodeWithout(node, rest)) };
+      return { ...configuration, nodes: updateEntry(nodes, name, (node) => nodeWithout(node, rest)) };
     case "resources":
-      return { ...configuration, resources: withoutIn(configuration.resources, here, resourceWithout) };
+      return { ...configuration, resources: updateItem(configuration.resources, subpath, resourceWithout) };
     case "templates":
-      return { ...configuration, templates: withoutIn(templates ?? [], here, bodyWithout) };
+      return { ...configuration, templates: updateItem(templates ?? [], subpath, bodyWithout) };
     case "alerts":
       return { ...configuration, alerts: (alerts ?? []).filter(({ id }) => id !== name) };
     case "acl_roles":
@@ -66,14 +66,17 @@ function without(configuration: Configuration, [section, name = "", ...rest]: Pa
     case "constraints":
       return { ...configuration, constraints: constraints.filter(({ id }) => id !== name) };
     case "fencing_topology":
-      return { ...configuration, fencingTopology: fencingTopology.filter((level) => targetName(level) !== name) };
+      return {
+        ...configuration,
+        fencingTopology: fencingTopology.filter((level) => formatLevelTarget(level) !== name),
+      };
     default:
       return configuration;
   }
 }
 
 /** Applies `change` to the named entry, and removes the entry if the result is undefined. */
-function mapped<T>(
+function updateEntry<T>(
   record: Readonly<Record<string, T>>,
   name: string,
   change: (value: T) => T | undefined,
@@ -86,7 +89,7 @@ function mapped<T>(
   );
 }
 
-function withoutIn<T extends { readonly id: string }>(
+function updateItem<T extends { readonly id: string }>(
   list: readonly T[],
   [id, ...rest]: Path,
   change: (item: T, rest: Path) => T | undefined,
@@ -134,7 +137,7 @@ function resourceWithout(resource: Resource, path: Path): Resource | undefined {
       return bodyWithout(resource, path);
     case "group":
       if (part === "params") return { ...resource, ...optionsWithout(resource, "params", "paramSets", rest) };
-      return path.length === 0 ? undefined : { ...resource, members: withoutIn(resource.members, path, bodyWithout) };
+      return path.length === 0 ? undefined : { ...resource, members: updateItem(resource.members, path, bodyWithout) };
     case "clone": {
       if (part === "params") return { ...resource, ...optionsWithout(resource, "params", "paramSets", rest) };
       const child = resource.child.id === part ? resourceWithout(resource.child, rest) : undefined;

@@ -42,15 +42,15 @@ export const QUORUM_OPTIONS = {
 export type QuorumOption = keyof typeof QUORUM_OPTIONS;
 export const QUORUM_OPTION_NAMES = Object.keys(QUORUM_OPTIONS) as readonly QuorumOption[];
 
-export interface QuorumComplaint {
+export interface QuorumOptionProblem {
   readonly option: string;
   /** Starts with the option's name. */
   readonly message: string;
   readonly hint?: string;
 }
 
-const MOST_VOTES = 1_000_000;
-const LONGEST_WINDOW_MS: Millis = 24 * 3_600_000;
+const MAX_VOTES = 1_000_000;
+const MAX_WINDOW_MS: Millis = 24 * 3_600_000;
 const WITNESS_PORT = 5403;
 
 type Nodes = Readonly<Record<NodeName, Pick<MembershipNode, "id">>>;
@@ -59,10 +59,10 @@ type Nodes = Readonly<Record<NodeName, Pick<MembershipNode, "id">>>;
 export function readQuorumOptions(
   values: Values,
   nodes: Nodes,
-): { readonly options: QuorumOptions; readonly complaints: readonly QuorumComplaint[] } {
-  const reader = new Reader(values, nodes);
+): { readonly options: QuorumOptions; readonly complaints: readonly QuorumOptionProblem[] } {
+  const reader = new QuorumOptionReader(values, nodes);
   const twoNode = reader.flag("two_node") ?? false;
-  const expectedVotes = reader.whole("expected_votes", 1, MOST_VOTES);
+  const expectedVotes = reader.integer("expected_votes", 1, MAX_VOTES);
   const autoTieBreaker = reader.autoTieBreaker();
   const witness = reader.witness();
   const options: QuorumOptions = {
@@ -111,13 +111,13 @@ export function formatTieBreaker(rule: TieBreaker): string {
  * disabling auto_tie_breaker or the witness removes their dependent options.
  */
 export function editedQuorumValues({ quorum }: MembershipConfig, set: Values, remove: readonly string[]): Values {
-  const dropped = [...remove, ...companions(set, remove)];
+  const dropped = [...remove, ...dependentOptions(set, remove)];
   const kept = Object.entries(quorumValues(quorum)).filter(([name]) => !dropped.includes(name));
   const waits = parseBoolean(set.two_node ?? "") === true && set.wait_for_all === undefined;
   return { ...Object.fromEntries(kept), ...(waits ? { wait_for_all: "true" } : {}), ...set };
 }
 
-function companions(set: Values, remove: readonly string[]): readonly QuorumOption[] {
+function dependentOptions(set: Values, remove: readonly string[]): readonly QuorumOption[] {
   const off = (name: QuorumOption) => remove.includes(name) || parseBoolean(set[name] ?? "") === false;
   return [
     ...(off("auto_tie_breaker") ? (["auto_tie_breaker_node"] as const) : []),
@@ -125,8 +125,8 @@ function companions(set: Values, remove: readonly string[]): readonly QuorumOpti
   ];
 }
 
-class Reader {
-  readonly complaints: QuorumComplaint[] = [];
+class QuorumOptionReader {
+  readonly complaints: QuorumOptionProblem[] = [];
 
   constructor(
     private readonly values: Values,
@@ -141,12 +141,12 @@ class Reader {
     return value;
   }
 
-  whole(option: QuorumOption, least: number, most: number): number | undefined {
+  integer(option: QuorumOption, min: number, max: number): number | undefined {
     const text = this.text(option);
     if (text === undefined) return undefined;
     const value = /^\d{1,10}$/.test(text) ? Number(text) : Number.NaN;
-    if (value >= least && value <= most) return value;
-    this.refuse(option, `is "${text}", but must be a whole number from ${least} to ${most}`);
+    if (value >= min && value <= max) return value;
+    this.refuse(option, `is "${text}", but must be a whole number from ${min} to ${max}`);
     return undefined;
   }
 
@@ -155,7 +155,7 @@ class Reader {
     const text = this.text("last_man_standing_window");
     if (text === undefined) return undefined;
     const value = /^\d+$/.test(text.trim()) ? Number(text) : parseDuration(text);
-    if (value !== undefined && value > 0 && value <= LONGEST_WINDOW_MS) return value;
+    if (value !== undefined && value > 0 && value <= MAX_WINDOW_MS) return value;
     this.refuse("last_man_standing_window", `is "${text}", but must be a time up to a day, as 10000 (ms) or 10s`);
     return undefined;
   }
@@ -170,7 +170,7 @@ class Reader {
 
   witness(): WitnessOptions | undefined {
     const address = this.text("witness");
-    const port = this.whole("witness_port", 1, 65_535) ?? WITNESS_PORT;
+    const port = this.integer("witness_port", 1, 65_535) ?? WITNESS_PORT;
     const algorithm = this.algorithm();
     const tieBreaker = this.tieBreaker("witness_tie_breaker", this.text("witness_tie_breaker") ?? "lowest");
     if (address === undefined) {
@@ -224,8 +224,8 @@ class Reader {
     return Object.hasOwn(this.values, option) ? this.values[option] : undefined;
   }
 
-  private refuse(option: string, why: string, hint?: string): void {
-    this.complaints.push({ option, message: `${option} ${why}`, ...(hint === undefined ? {} : { hint }) });
+  private refuse(option: string, reason: string, hint?: string): void {
+    this.complaints.push({ option, message: `${option} ${reason}`, ...(hint === undefined ? {} : { hint }) });
   }
 }
 

@@ -6,23 +6,23 @@
  */
 
 import { assertNever } from "../model/invariant.js";
-import { withNewIds } from "./acl-permission.js";
+import { renamePermissionIds } from "./acl-permission.js";
 import type { AclRole, AclTarget, Configuration, Constraint, FencingLevel, ResourceSet, Tag } from "./configuration.js";
 
 /** Maps an id to its new id, or to undefined if the object was removed. */
 export type Renaming = (id: string) => string | undefined;
 
-export function referredBy(constraint: Constraint): readonly string[] {
-  return collected((see) => withConstraint(constraint, see));
+export function constraintReferences(constraint: Constraint): readonly string[] {
+  return collectIds((visit) => rewriteConstraint(constraint, visit));
 }
 
-export function referredByLevel(level: FencingLevel): readonly string[] {
-  return collected((see) => withLevel(level, see));
+export function levelReferences(level: FencingLevel): readonly string[] {
+  return collectIds((visit) => rewriteLevel(level, visit));
 }
 
-function collected(walk: (see: Renaming) => unknown): readonly string[] {
+function collectIds(traverse: (visit: Renaming) => unknown): readonly string[] {
   const ids: string[] = [];
-  walk((id) => {
+  traverse((id) => {
     ids.push(id);
     return id;
   });
@@ -30,45 +30,45 @@ function collected(walk: (see: Renaming) => unknown): readonly string[] {
 }
 
 /** Rewrites all references. The resource tree itself is not changed. */
-export function withReferences(configuration: Configuration, rename: Renaming): Configuration {
+export function rewriteReferences(configuration: Configuration, rename: Renaming): Configuration {
   const { tags, aclRoles, aclTargets } = configuration;
   return {
     ...configuration,
-    constraints: configuration.constraints.flatMap((each) => withConstraint(each, rename) ?? []),
-    fencingTopology: configuration.fencingTopology.flatMap((each) => withLevel(each, rename) ?? []),
-    ...(tags ? { tags: tags.flatMap((each) => withTag(each, rename) ?? []) } : {}),
-    ...(aclRoles ? { aclRoles: aclRoles.map((each) => withPermissions(each, rename)) } : {}),
-    ...(aclTargets ? { aclTargets: aclTargets.map((each) => withRoles(each, rename)) } : {}),
+    constraints: configuration.constraints.flatMap((each) => rewriteConstraint(each, rename) ?? []),
+    fencingTopology: configuration.fencingTopology.flatMap((each) => rewriteLevel(each, rename) ?? []),
+    ...(tags ? { tags: tags.flatMap((each) => rewriteTag(each, rename) ?? []) } : {}),
+    ...(aclRoles ? { aclRoles: aclRoles.map((each) => rewritePermissions(each, rename)) } : {}),
+    ...(aclTargets ? { aclTargets: aclTargets.map((each) => rewriteRoles(each, rename)) } : {}),
   };
 }
 
-function withConstraint(constraint: Constraint, rename: Renaming): Constraint | undefined {
+function rewriteConstraint(constraint: Constraint, rename: Renaming): Constraint | undefined {
   switch (constraint.kind) {
     case "location":
-      return all({ resource: rename(constraint.resource) }, constraint);
+      return assignAll({ resource: rename(constraint.resource) }, constraint);
     case "location-rule": {
       const { of } = constraint;
       if (of.kind === "pattern") return constraint;
-      if (of.kind === "sets") return all({ of: withSets(of, rename, 1) }, constraint);
-      return all({ of: all({ id: rename(of.id) }, of) }, constraint);
+      if (of.kind === "sets") return assignAll({ of: rewriteSets(of, rename, 1) }, constraint);
+      return assignAll({ of: assignAll({ id: rename(of.id) }, of) }, constraint);
     }
     case "colocation":
-      return all({ resource: rename(constraint.resource), with: rename(constraint.with) }, constraint);
+      return assignAll({ resource: rename(constraint.resource), with: rename(constraint.with) }, constraint);
     case "order":
-      return all({ first: rename(constraint.first), then: rename(constraint.then) }, constraint);
+      return assignAll({ first: rename(constraint.first), then: rename(constraint.then) }, constraint);
     case "colocation-set":
     case "order-set":
-      return withSets(constraint, rename, 2);
+      return rewriteSets(constraint, rename, 2);
     case "ticket":
-      if (constraint.sets) return withSets({ ...constraint, sets: constraint.sets }, rename, 1);
-      return all({ resource: rename(constraint.resource ?? "") }, constraint);
+      if (constraint.sets) return rewriteSets({ ...constraint, sets: constraint.sets }, rename, 1);
+      return assignAll({ resource: rename(constraint.resource ?? "") }, constraint);
     default:
       return assertNever(constraint);
   }
 }
 
 /** Overwrites fields of `whole`. Returns undefined if any new value is undefined. */
-function all<T extends object, P extends Partial<{ [K in keyof T]: T[K] | undefined }>>(
+function assignAll<T extends object, P extends Partial<{ [K in keyof T]: T[K] | undefined }>>(
   parts: P,
   whole: T,
 ): T | undefined {
@@ -76,33 +76,33 @@ function all<T extends object, P extends Partial<{ [K in keyof T]: T[K] | undefi
 }
 
 /** Drops empty sets. Returns undefined if fewer than `minMembers` members remain in total. */
-function withSets<T extends { readonly sets: readonly ResourceSet[] }>(
+function rewriteSets<T extends { readonly sets: readonly ResourceSet[] }>(
   owner: T,
   rename: Renaming,
-  fewest: number,
+  minMembers: number,
 ): T | undefined {
   const sets = owner.sets
     .map((set) => ({ ...set, members: set.members.flatMap((id) => rename(id) ?? []) }))
     .filter(({ members }) => members.length > 0);
-  return sets.flatMap(({ members }) => members).length < fewest ? undefined : { ...owner, sets };
+  return sets.flatMap(({ members }) => members).length < minMembers ? undefined : { ...owner, sets };
 }
 
-function withLevel(level: FencingLevel, rename: Renaming): FencingLevel | undefined {
+function rewriteLevel(level: FencingLevel, rename: Renaming): FencingLevel | undefined {
   const devices = level.devices.flatMap((id) => rename(id) ?? []);
   return devices.length < level.devices.length ? undefined : { ...level, devices };
 }
 
-function withTag(tag: Tag, rename: Renaming): Tag | undefined {
+function rewriteTag(tag: Tag, rename: Renaming): Tag | undefined {
   const members = tag.members.flatMap((id) => rename(id) ?? []);
   return members.length === 0 ? undefined : { ...tag, members };
 }
 
 /** Permissions are never removed: one on a deleted object is harmless, and a `deny` must apply if the id is reused. */
-function withPermissions(role: AclRole, rename: Renaming): AclRole {
-  return { ...role, permissions: role.permissions.map((text) => withNewIds(text, (id) => rename(id) ?? id)) };
+function rewritePermissions(role: AclRole, rename: Renaming): AclRole {
+  return { ...role, permissions: role.permissions.map((text) => renamePermissionIds(text, (id) => rename(id) ?? id)) };
 }
 
 /** A user who loses all roles stays in the list, with no access. */
-function withRoles(target: AclTarget, rename: Renaming): AclTarget {
+function rewriteRoles(target: AclTarget, rename: Renaming): AclTarget {
   return { ...target, roles: target.roles.flatMap((id) => rename(id) ?? []) };
 }

@@ -8,17 +8,17 @@ import { type NodeStatus, type OperationRecord, operationKey } from "./status.js
 type Operations = NodeStatus["operations"];
 
 /** The operations whose records can carry the current digest, in order of preference. */
-const WITNESSES = ["start", "migrate_from", "monitor"] as const;
+const DIGEST_OPERATIONS = ["start", "migrate_from", "monitor"] as const;
 /** Operations whose digests are also outdated by a reload. */
-const OTHERS = ["promote", "demote"] as const;
+const ROLE_OPERATIONS = ["promote", "demote"] as const;
 
 export function isReload({ operation, outcome, rc }: OperationRecord): boolean {
   return operation === "reload-agent" && outcome === "complete" && rc === OcfRc.ok;
 }
 
-export function withReloaded(operations: Operations, reload: OperationRecord): Operations {
+export function applyReload(operations: Operations, reload: OperationRecord): Operations {
   const { resource, digest, restartDigest, restartNames } = reload;
-  const keys = [...WITNESSES, ...OTHERS].map((operation) => operationKey(resource, operation, 0));
+  const keys = [...DIGEST_OPERATIONS, ...ROLE_OPERATIONS].map((operation) => operationKey(resource, operation, 0));
   const known = keys.filter((key) => operations[key]);
   const changed = known.map((key, index) => {
     const { restartDigest: _digest, restartNames: _names, ...record } = operations[key] as OperationRecord;

@@ -4,12 +4,12 @@
  * The members of a removed group or clone take its place, unless they are removed too. A group or clone that becomes
  * empty is removed. Constraints, tags and fencing levels that are affected are reported to the caller.
  */
-import { type Configuration, type Resource, targetName } from "./configuration.js";
-import { FOREMOST_SET } from "./plain-values.js";
-import { referredBy, referredByLevel, withReferences } from "./references.js";
+import { type Configuration, formatLevelTarget, type Resource } from "./configuration.js";
+import { BOOTSTRAP_SET } from "./plain-values.js";
+import { constraintReferences, levelReferences, rewriteReferences } from "./references.js";
 
 const OPTIONS = [
-  ["properties", "propertySets", FOREMOST_SET],
+  ["properties", "propertySets", BOOTSTRAP_SET],
   ["rscDefaults", "rscDefaultSets", "rsc-options"],
   ["opDefaults", "opDefaultSets", "op-options"],
 ] as const;
@@ -17,9 +17,9 @@ const TOPOLOGY = "fencing_topology";
 
 /** The ids by which property sets, defaults and the fencing topology are shown and can be deleted. */
 export function sectionIds(configuration: Configuration): readonly string[] {
-  const sets = OPTIONS.flatMap(([plain, sets, usual]) => {
-    if (configuration[sets]) return configuration[sets].map(({ id }) => id || usual);
-    return Object.keys(configuration[plain]).length > 0 ? [usual] : [];
+  const sets = OPTIONS.flatMap(([plain, sets, defaultId]) => {
+    if (configuration[sets]) return configuration[sets].map(({ id }) => id || defaultId);
+    return Object.keys(configuration[plain]).length > 0 ? [defaultId] : [];
   });
   return [...sets, ...(configuration.fencingTopology.length > 0 ? [TOPOLOGY] : [])];
 }
@@ -32,36 +32,36 @@ export interface Removal {
   readonly referring: readonly string[];
 }
 
-export function withoutObjects(configuration: Configuration, ids: readonly string[]): Removal {
-  const gone = new Set(ids);
+export function removeObjects(configuration: Configuration, ids: readonly string[]): Removal {
+  const removed = new Set(ids);
   const { templates, tags, alerts, aclRoles, aclTargets } = configuration;
   const emptied: string[] = [];
-  const resources = configuration.resources.flatMap((resource) => remaining(resource, gone, emptied));
-  for (const id of emptied) gone.add(id);
+  const resources = configuration.resources.flatMap((resource) => removeFromTree(resource, removed, emptied));
+  for (const id of emptied) removed.add(id);
   const kept: Configuration = {
-    ...withoutSections(configuration, gone),
+    ...withoutSections(configuration, removed),
     resources,
-    constraints: configuration.constraints.filter(({ id }) => !gone.has(id)),
-    ...(templates ? { templates: templates.filter(({ id }) => !gone.has(id)) } : {}),
-    ...(tags ? { tags: tags.filter(({ id }) => !gone.has(id)) } : {}),
-    ...(alerts ? { alerts: alerts.filter(({ id }) => !gone.has(id)) } : {}),
-    ...(aclRoles ? { aclRoles: aclRoles.filter(({ id }) => !gone.has(id)) } : {}),
-    ...(aclTargets ? { aclTargets: aclTargets.filter(({ id }) => !gone.has(id)) } : {}),
+    constraints: configuration.constraints.filter(({ id }) => !removed.has(id)),
+    ...(templates ? { templates: templates.filter(({ id }) => !removed.has(id)) } : {}),
+    ...(tags ? { tags: tags.filter(({ id }) => !removed.has(id)) } : {}),
+    ...(alerts ? { alerts: alerts.filter(({ id }) => !removed.has(id)) } : {}),
+    ...(aclRoles ? { aclRoles: aclRoles.filter(({ id }) => !removed.has(id)) } : {}),
+    ...(aclTargets ? { aclTargets: aclTargets.filter(({ id }) => !removed.has(id)) } : {}),
   };
   return {
-    configuration: withoutEmptyLists(withReferences(kept, (id) => (gone.has(id) ? undefined : id))),
+    configuration: withoutEmptyLists(rewriteReferences(kept, (id) => (removed.has(id) ? undefined : id))),
     emptied,
-    referring: referring(kept, gone),
+    referring: findReferrers(kept, removed),
   };
 }
 
-function withoutSections(configuration: Configuration, gone: ReadonlySet<string>): Configuration {
-  let rest = gone.has(TOPOLOGY) ? { ...configuration, fencingTopology: [] } : configuration;
-  for (const [plain, sets, usual] of OPTIONS) {
+function withoutSections(configuration: Configuration, removed: ReadonlySet<string>): Configuration {
+  let rest = removed.has(TOPOLOGY) ? { ...configuration, fencingTopology: [] } : configuration;
+  for (const [plain, sets, defaultId] of OPTIONS) {
     const { [sets]: before, ...others } = rest;
-    const left = before?.filter(({ id }) => !gone.has(id || usual)) ?? [];
-    if (left.length > 0) rest = { ...others, [sets]: left };
-    else if (before || gone.has(usual)) rest = { ...others, [plain]: {} };
+    const kept = before?.filter(({ id }) => !removed.has(id || defaultId)) ?? [];
+    if (kept.length > 0) rest = { ...others, [sets]: kept };
+    else if (before || removed.has(defaultId)) rest = { ...others, [plain]: {} };
   }
   return rest;
 }
@@ -79,37 +79,39 @@ function withoutEmptyLists(configuration: Configuration): Configuration {
 }
 
 /** Returns the resources that replace `resource`: itself with fewer members, its former members, or none. */
-function remaining(resource: Resource, gone: ReadonlySet<string>, emptied: string[]): readonly Resource[] {
-  const left = below(resource).flatMap((child) => remaining(child, gone, emptied));
-  if (gone.has(resource.id)) return left;
+function removeFromTree(resource: Resource, removed: ReadonlySet<string>, emptied: string[]): readonly Resource[] {
+  const kept = childResources(resource).flatMap((child) => removeFromTree(child, removed, emptied));
+  if (removed.has(resource.id)) return kept;
   if (resource.kind === "primitive") return [resource];
-  if (left.length === 0) {
+  if (kept.length === 0) {
     emptied.push(resource.id);
     return [];
   }
-  if (resource.kind === "group") return [{ ...resource, members: left.filter((each) => each.kind === "primitive") }];
-  const [child] = left;
+  if (resource.kind === "group") return [{ ...resource, members: kept.filter((each) => each.kind === "primitive") }];
+  const [child] = kept;
   // A clone has exactly one child, so it cannot hold the members of a removed group.
-  if (left.length === 1 && (child?.kind === "primitive" || child?.kind === "group")) return [{ ...resource, child }];
+  if (kept.length === 1 && (child?.kind === "primitive" || child?.kind === "group")) return [{ ...resource, child }];
   emptied.push(resource.id);
-  return left;
+  return kept;
 }
 
-function below(resource: Resource): readonly Resource[] {
+function childResources(resource: Resource): readonly Resource[] {
   if (resource.kind === "group") return resource.members;
   return resource.kind === "clone" ? [resource.child] : [];
 }
 
-function referring(configuration: Configuration, gone: ReadonlySet<string>): readonly string[] {
+function findReferrers(configuration: Configuration, removed: ReadonlySet<string>): readonly string[] {
   const { constraints, tags = [], aclTargets = [], fencingTopology } = configuration;
-  const refers = (ids: readonly string[]) => ids.some((id) => gone.has(id));
+  const refers = (ids: readonly string[]) => ids.some((id) => removed.has(id));
   return [
-    ...constraints.flatMap((each) => (refers(referredBy(each)) ? [`${each.kind.replace(/-.*/, "")} ${each.id}`] : [])),
+    ...constraints.flatMap((each) =>
+      refers(constraintReferences(each)) ? [`${each.kind.replace(/-.*/, "")} ${each.id}`] : [],
+    ),
     ...tags.flatMap(({ id, members }) => (refers(members) ? [`tag ${id}`] : [])),
     ...aclTargets.flatMap(({ id, roles }) => (refers(roles) ? [`acl_target ${id}`] : [])),
     ...new Set(
       fencingTopology.flatMap((level) =>
-        refers(referredByLevel(level)) ? [`fencing_topology of ${targetName(level)}`] : [],
+        refers(levelReferences(level)) ? [`fencing_topology of ${formatLevelTarget(level)}`] : [],
       ),
     ),
   ];

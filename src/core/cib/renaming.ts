@@ -1,23 +1,23 @@
 /** Renames an object and updates all references to it. Validation detects a clash with an existing id. */
 import type { Configuration } from "./configuration.js";
-import { withEachResource } from "./each-resource.js";
-import { withReferences } from "./references.js";
+import { mapResources } from "./each-resource.js";
+import { rewriteReferences } from "./references.js";
 
-export function renamed(configuration: Configuration, from: string, to: string): Configuration {
-  const named = <T extends { readonly id: string }>(object: T): T =>
+export function renameObject(configuration: Configuration, from: string, to: string): Configuration {
+  const rename = <T extends { readonly id: string }>(object: T): T =>
     object.id === from ? { ...object, id: to } : object;
-  const resources = withEachResource(configuration, (each) => {
-    const own = named(each);
+  const resources = mapResources(configuration, (each) => {
+    const own = rename(each);
     return own.kind === "primitive" && own.template === from ? { ...own, template: to } : own;
   });
   const { templates, tags, alerts, aclRoles } = configuration;
   const objects: Configuration = {
     ...resources,
-    constraints: configuration.constraints.map(named),
-    ...(templates ? { templates: templates.map(named) } : {}),
-    ...(tags ? { tags: tags.map(named) } : {}),
-    ...(alerts ? { alerts: alerts.map(named) } : {}),
-    ...(aclRoles ? { aclRoles: aclRoles.map(named) } : {}),
+    constraints: configuration.constraints.map(rename),
+    ...(templates ? { templates: templates.map(rename) } : {}),
+    ...(tags ? { tags: tags.map(rename) } : {}),
+    ...(alerts ? { alerts: alerts.map(rename) } : {}),
+    ...(aclRoles ? { aclRoles: aclRoles.map(rename) } : {}),
   };
-  return withReferences(objects, (id) => (id === from ? to : id));
+  return rewriteReferences(objects, (id) => (id === from ? to : id));
 }

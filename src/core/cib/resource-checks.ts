@@ -16,8 +16,8 @@ import type {
   Template,
   Values,
 } from "./configuration.js";
-import type { Known } from "./constraint-checks.js";
-import { type Issues, shown, unknownName } from "./issue.js";
+import type { KnownNames } from "./constraint-checks.js";
+import { type Issues, quoteInput, reportUnknownName } from "./issue.js";
 import type { OptionSpec } from "./option.js";
 import { checkFreeValues, checkId, checkName, checkOption, checkOptions, checkText } from "./option-checks.js";
 import {
@@ -31,21 +31,21 @@ import {
 import type { Path } from "./path.js";
 import { checkValuesOrSets } from "./rule-checks.js";
 import { isSecretName, OBSCURED } from "./secrets.js";
-import { TRACE, TRACE_DIRECTORY, traceComplaint } from "./tracing.js";
+import { TRACE, TRACE_DIRECTORY, traceError } from "./tracing.js";
 
 const OWN_META: Partial<Record<Resource["kind"], readonly OptionSpec[]>> = {
   primitive: PRIMITIVE_META,
   clone: CLONE_META,
 };
 
-export function checkResource(issues: Issues, path: Path, resource: Resource, known: Known): void {
+export function checkResource(issues: Issues, path: Path, resource: Resource, known: KnownNames): void {
   checkId(issues, path, "resource", resource.id);
   if (resource.description !== undefined)
     checkText(issues, [...path, "description"], "description", resource.description);
   const table = [...RESOURCE_META, ...(OWN_META[resource.kind] ?? [])];
-  checkValuesOrSets(issues, [...path, "meta"], resource.meta, resource.metaSets, (place, values, set) => {
-    checkOptions(issues, place, "resource-meta", table, values);
-    if (resource.kind === "primitive") checkTracing(issues, place, values, resource.agent, set?.rule);
+  checkValuesOrSets(issues, [...path, "meta"], resource.meta, resource.metaSets, (itemPath, values, set) => {
+    checkOptions(issues, itemPath, "resource-meta", table, values);
+    if (resource.kind === "primitive") checkTracing(issues, itemPath, values, resource.agent, set?.rule);
   });
   switch (resource.kind) {
     case "primitive":
@@ -56,21 +56,21 @@ export function checkResource(issues: Issues, path: Path, resource: Resource, kn
       break;
     case "clone":
       checkParams(issues, path, resource);
-      checkBelow(issues, path, resource.child, resource.id, known);
+      checkChild(issues, path, resource.child, resource.id, known);
       break;
     default:
       assertNever(resource);
   }
 }
 
-function checkGroup(issues: Issues, path: Path, group: Group, known: Known): void {
+function checkGroup(issues: Issues, path: Path, group: Group, known: KnownNames): void {
   checkParams(issues, path, group);
   if (group.members.length === 0) issues.keyError(path, `group ${group.id} has no members`);
-  for (const member of group.members) checkBelow(issues, path, member, group.id, known);
+  for (const member of group.members) checkChild(issues, path, member, group.id, known);
 }
 
 /** Every node can use a fence device wherever it runs, so there is no reason to group or clone one. */
-function checkBelow(issues: Issues, path: Path, child: Clone["child"], parent: string, known: Known): void {
+function checkChild(issues: Issues, path: Path, child: Clone["child"], parent: string, known: KnownNames): void {
   if (child.kind === "primitive" && child.agent.class === "stonith")
     issues.keyError(
       [...path, child.id],
@@ -79,18 +79,18 @@ function checkBelow(issues: Issues, path: Path, child: Clone["child"], parent: s
   checkResource(issues, [...path, child.id], child, known);
 }
 
-function checkPrimitive(issues: Issues, path: Path, primitive: Primitive, known: Known): void {
+function checkPrimitive(issues: Issues, path: Path, primitive: Primitive, known: KnownNames): void {
   const { template } = primitive;
   if (template !== undefined && !known.templates.includes(template))
-    unknownName(issues, [...path, "template"], "value", "template", template, known.templates);
+    reportUnknownName(issues, [...path, "template"], "value", "template", template, known.templates);
   checkBody(issues, path, primitive, known.nodes);
 }
 
 export function checkTemplate(issues: Issues, path: Path, template: Template, nodes: readonly string[]): void {
   checkId(issues, path, "template", template.id);
-  checkValuesOrSets(issues, [...path, "meta"], template.meta, template.metaSets, (place, values, set) => {
-    checkOptions(issues, place, "resource-meta", [...RESOURCE_META, ...PRIMITIVE_META], values);
-    checkTracing(issues, place, values, template.agent, set?.rule);
+  checkValuesOrSets(issues, [...path, "meta"], template.meta, template.metaSets, (itemPath, values, set) => {
+    checkOptions(issues, itemPath, "resource-meta", [...RESOURCE_META, ...PRIMITIVE_META], values);
+    checkTracing(issues, itemPath, values, template.agent, set?.rule);
   });
   checkBody(issues, path, template, nodes);
 }
@@ -104,10 +104,10 @@ function checkBody(issues: Issues, path: Path, body: Primitive | Template, nodes
     );
   checkParams(issues, path, body);
   if (body.agent.class === "stonith") {
-    checkValuesOrSets(issues, [...path, "params"], body.params, body.paramSets, (place, params, set) => {
-      checkFenceDevice(issues, place, params, nodes);
+    checkValuesOrSets(issues, [...path, "params"], body.params, body.paramSets, (itemPath, params, set) => {
+      checkFenceDevice(issues, itemPath, params, nodes);
       if (set?.rule)
-        issues.warning(place, `fencing ignores parameters under a rule: ${Object.keys(params).join(", ")}`);
+        issues.warning(itemPath, `fencing ignores parameters under a rule: ${Object.keys(params).join(", ")}`);
     });
   }
   checkUtilization(issues, path, body);
@@ -117,16 +117,16 @@ function checkBody(issues: Issues, path: Path, body: Primitive | Template, nodes
 function checkTracing(issues: Issues, path: Path, meta: Values, agent: AgentName, rule: Rule | undefined): void {
   const { [TRACE]: runs, [TRACE_DIRECTORY]: directory } = meta;
   if (rule && (runs ?? directory) !== undefined) issues.keyError(path, "tracing cannot hang on a rule");
-  const elsewhere = OTHER_RECORDS[agent.class];
-  if (runs !== undefined && elsewhere) issues.keyError([...path, TRACE], elsewhere);
-  const complaint = runs === undefined ? undefined : traceComplaint(runs);
-  if (complaint) issues.error([...path, TRACE], `${TRACE} is ${shown(runs ?? "")}, but ${complaint}`);
+  const untraceable = UNTRACEABLE_CLASSES[agent.class];
+  if (runs !== undefined && untraceable) issues.keyError([...path, TRACE], untraceable);
+  const problem = runs === undefined ? undefined : traceError(runs);
+  if (problem) issues.error([...path, TRACE], `${TRACE} is ${quoteInput(runs ?? "")}, but ${problem}`);
   if (directory !== undefined && !directory.startsWith("/"))
-    issues.error([...path, TRACE_DIRECTORY], `${TRACE_DIRECTORY} is ${shown(directory)}, but must begin with /`);
+    issues.error([...path, TRACE_DIRECTORY], `${TRACE_DIRECTORY} is ${quoteInput(directory)}, but must begin with /`);
 }
 
 /** The error messages for agent classes that cannot be traced. */
-const OTHER_RECORDS: Partial<Record<AgentName["class"], string>> = {
+const UNTRACEABLE_CLASSES: Partial<Record<AgentName["class"], string>> = {
   stonith: "a fence device is not traced by the cluster: set its parameter debug_file, if its agent has one",
   systemd: "a unit of systemd has no agent to be traced: its journal says more (journalctl --unit)",
 };
@@ -135,7 +135,7 @@ function checkAgent(issues: Issues, path: Path, agent: AgentName): void {
   for (const part of [agent.type, ...(agent.provider === undefined ? [] : [agent.provider])]) {
     // The name becomes part of a file path below the agent directory.
     if (!/^[A-Za-z0-9_][A-Za-z0-9_.+@-]{0,254}$/.test(part))
-      issues.error(path, `agent ${shown(part)} is no name of an agent`);
+      issues.error(path, `agent ${quoteInput(part)} is no name of an agent`);
   }
 }
 
@@ -144,11 +144,11 @@ function checkParams(
   path: Path,
   { params, paramSets }: Partial<Pick<Primitive, "params" | "paramSets">>,
 ) {
-  checkValuesOrSets(issues, [...path, "params"], params, paramSets, (place, values) => {
-    checkFreeValues(issues, place, values);
+  checkValuesOrSets(issues, [...path, "params"], params, paramSets, (itemPath, values) => {
+    checkFreeValues(issues, itemPath, values);
     for (const [name, value] of Object.entries(values)) {
       if (isSecretName(name) && value === OBSCURED)
-        issues.error([...place, name], `${name} is obscured (${OBSCURED}): write the real one`);
+        issues.error([...itemPath, name], `${name} is obscured (${OBSCURED}): write the real one`);
     }
   });
 }
@@ -159,10 +159,10 @@ export function checkUtilization(
   path: Path,
   { utilization, utilizationSets }: Pick<Primitive, "utilization" | "utilizationSets">,
 ): void {
-  checkValuesOrSets(issues, [...path, "utilization"], utilization, utilizationSets, (place, values) => {
+  checkValuesOrSets(issues, [...path, "utilization"], utilization, utilizationSets, (itemPath, values) => {
     for (const [name, value] of Object.entries(values)) {
-      if (!checkName(issues, [...place, name], name) || /^\d{1,9}$/.test(value)) continue;
-      issues.error([...place, name], `${name} is ${shown(value)}, but must be a whole number`);
+      if (!checkName(issues, [...itemPath, name], name) || /^\d{1,9}$/.test(value)) continue;
+      issues.error([...itemPath, name], `${name} is ${quoteInput(value)}, but must be a whole number`);
     }
   });
 }
@@ -173,7 +173,7 @@ function checkFenceDevice(issues: Issues, path: Path, params: Values, nodes: rea
   for (const [name, value] of Object.entries(params)) {
     if (!name.startsWith("pcmk_")) continue;
     checkOption(issues, [...path, name], "fence-device", FENCE_DEVICE_PARAMS, name, params);
-    if (name === "pcmk_host_list") checkHosts(issues, [...path, name], name, words(value), nodes);
+    if (name === "pcmk_host_list") checkHosts(issues, [...path, name], name, splitList(value), nodes);
     if (name === "pcmk_host_map") checkHostMap(issues, [...path, name], name, value, nodes);
     if (name === "pcmk_delay_base") checkDelay(issues, [...path, name], name, value, nodes);
     if (name === "pcmk_host_argument") checkArgument(issues, [...path, name], value);
@@ -183,36 +183,36 @@ function checkFenceDevice(issues: Issues, path: Path, params: Values, nodes: rea
 /** The value becomes the name in a `NAME=VALUE` line on the fence agent's standard input. */
 function checkArgument(issues: Issues, path: Path, value: string): void {
   if (/^[A-Za-z_][A-Za-z0-9_-]*$/.test(value)) return;
-  issues.error(path, `pcmk_host_argument is ${shown(value)}, but must be the name of a parameter, or none`);
+  issues.error(path, `pcmk_host_argument is ${quoteInput(value)}, but must be the name of a parameter, or none`);
 }
 
-function words(text: string): string[] {
+function splitList(text: string): string[] {
   return text.split(/[\s,;]+/).filter((word) => word !== "");
 }
 
 function checkHosts(
   issues: Issues,
   path: Path,
-  what: string,
+  param: string,
   hosts: readonly string[],
   nodes: readonly string[],
 ): void {
-  if (hosts.length === 0) issues.error(path, `${what} names no node`);
-  for (const host of hosts) if (!nodes.includes(host)) unknownName(issues, path, "value", "node", host, nodes);
+  if (hosts.length === 0) issues.error(path, `${param} names no node`);
+  for (const host of hosts) if (!nodes.includes(host)) reportUnknownName(issues, path, "value", "node", host, nodes);
 }
 
 /** Validates a list of `NODE:PORT` entries, separated by `;` or spaces. */
-function checkHostMap(issues: Issues, path: Path, what: string, text: string, nodes: readonly string[]): boolean {
+function checkHostMap(issues: Issues, path: Path, param: string, text: string, nodes: readonly string[]): boolean {
   const entries = text.split(/[;\s]+/).filter((entry) => entry !== "");
-  const broken = entries.find((entry) => !/^[^:]+:.+$/.test(entry));
-  if (broken !== undefined) {
-    issues.error(path, `${what} has ${shown(broken)}, but must be NODE:NAME;NODE:NAME...`);
+  const invalid = entries.find((entry) => !/^[^:]+:.+$/.test(entry));
+  if (invalid !== undefined) {
+    issues.error(path, `${param} has ${quoteInput(invalid)}, but must be NODE:NAME;NODE:NAME...`);
     return false;
   }
   checkHosts(
     issues,
     path,
-    what,
+    param,
     entries.map((entry) => entry.slice(0, entry.indexOf(":"))),
     nodes,
   );
@@ -220,24 +220,25 @@ function checkHostMap(issues: Issues, path: Path, what: string, text: string, no
 }
 
 /** Validates either a single duration or a list of `NODE:DURATION` entries. */
-function checkDelay(issues: Issues, path: Path, what: string, text: string, nodes: readonly string[]): void {
-  if (text.includes(":") && !checkHostMap(issues, path, what, text, nodes)) return;
+function checkDelay(issues: Issues, path: Path, param: string, text: string, nodes: readonly string[]): void {
+  if (text.includes(":") && !checkHostMap(issues, path, param, text, nodes)) return;
   const entries = text.includes(":") ? text.split(/[;\s]+/).filter((entry) => entry !== "") : [text];
-  const broken = entries.find((entry) => parseDuration(entry.slice(entry.indexOf(":") + 1)) === undefined);
-  if (broken !== undefined) issues.error(path, `${what} is ${shown(broken)}, but must be a time, such as 5s`);
+  const invalid = entries.find((entry) => parseDuration(entry.slice(entry.indexOf(":") + 1)) === undefined);
+  if (invalid !== undefined) issues.error(path, `${param} is ${quoteInput(invalid)}, but must be a time, such as 5s`);
 }
 
 // ---- operations ----
 
 function checkOperations(issues: Issues, path: Path, operations: readonly OperationConfig[]): void {
-  const places = operationPaths(path, operations);
+  const paths = operationPaths(path, operations);
   const seen = new Set<string>();
   for (const [index, operation] of operations.entries()) {
-    const place = places[index] ?? path;
+    const itemPath = paths[index] ?? path;
     const identity = `${operation.name} ${operation.interval}`;
-    if (seen.has(identity)) issues.keyError(place, `operation ${operation.name} is there twice with the same interval`);
+    if (seen.has(identity))
+      issues.keyError(itemPath, `operation ${operation.name} is there twice with the same interval`);
     seen.add(identity);
-    checkOperation(issues, place, operation);
+    checkOperation(issues, itemPath, operation);
   }
 }
 
@@ -254,7 +255,7 @@ function operationPaths(path: Path, operations: readonly OperationConfig[]): Pat
 
 function checkOperation(issues: Issues, path: Path, operation: OperationConfig): void {
   const { name, interval, options } = operation;
-  if (!OPERATION_NAMES.includes(name)) unknownName(issues, path, "key", "operation", name, OPERATION_NAMES);
+  if (!OPERATION_NAMES.includes(name)) reportUnknownName(issues, path, "key", "operation", name, OPERATION_NAMES);
   else if (!Number.isInteger(interval) || !isValidDuration(interval))
     issues.error(
       [...path, "interval"],
@@ -263,10 +264,10 @@ function checkOperation(issues: Issues, path: Path, operation: OperationConfig):
   else if (name !== "monitor" && interval > 0)
     issues.error([...path, "interval"], `only a monitor can have an interval, not ${name}`);
   checkOptions(issues, path, "operation", OPERATION_OPTIONS, options);
-  checkValuesOrSets(issues, [...path, "params"], undefined, operation.paramSets, (place, values) =>
-    checkFreeValues(issues, place, values),
+  checkValuesOrSets(issues, [...path, "params"], undefined, operation.paramSets, (itemPath, values) =>
+    checkFreeValues(issues, itemPath, values),
   );
-  checkValuesOrSets(issues, [...path, "meta"], undefined, operation.metaSets, (place, values) =>
-    checkOptions(issues, place, "operation", OPERATION_OPTIONS, values),
+  checkValuesOrSets(issues, [...path, "meta"], undefined, operation.metaSets, (itemPath, values) =>
+    checkOptions(issues, itemPath, "operation", OPERATION_OPTIONS, values),
   );
 }

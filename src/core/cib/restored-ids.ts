@@ -11,7 +11,7 @@ import type {
   Resource,
   Template,
 } from "./configuration.js";
-import { allResources, targetName } from "./configuration.js";
+import { allResources, formatLevelTarget } from "./configuration.js";
 
 export function restoreIds(configuration: Configuration, base: Configuration): Configuration {
   const { templates, alerts } = configuration;
@@ -19,31 +19,31 @@ export function restoreIds(configuration: Configuration, base: Configuration): C
   const oldTemplates = new Map((base.templates ?? []).map((template) => [template.id, template]));
   return {
     ...configuration,
-    ...restoredSets(configuration, base, ["propertySets", "rscDefaultSets", "opDefaultSets"]),
+    ...restoreSets(configuration, base, ["propertySets", "rscDefaultSets", "opDefaultSets"]),
     nodes: Object.fromEntries(
       Object.entries(configuration.nodes).map(([name, node]) => [
         name,
-        { ...node, ...restoredSets(node, base.nodes[name] ?? {}, ["attributeSets", "utilizationSets"]) },
+        { ...node, ...restoreSets(node, base.nodes[name] ?? {}, ["attributeSets", "utilizationSets"]) },
       ]),
     ),
-    ...(templates ? { templates: templates.map((each) => restoredBody(each, oldTemplates.get(each.id))) } : {}),
-    resources: configuration.resources.map((resource) => restoredResource(resource, known)),
-    constraints: restoredList(configuration.constraints, base.constraints, ({ id }) => id),
-    ...(alerts ? { alerts: restoredList(alerts, base.alerts ?? [], ({ id }) => id) } : {}),
-    fencingTopology: restoredList(configuration.fencingTopology, base.fencingTopology, levelName),
+    ...(templates ? { templates: templates.map((each) => restoreBody(each, oldTemplates.get(each.id))) } : {}),
+    resources: configuration.resources.map((resource) => restoreResource(resource, known)),
+    constraints: restoreList(configuration.constraints, base.constraints, ({ id }) => id),
+    ...(alerts ? { alerts: restoreList(alerts, base.alerts ?? [], ({ id }) => id) } : {}),
+    fencingTopology: restoreList(configuration.fencingTopology, base.fencingTopology, levelName),
   };
 }
 
 function levelName(level: FencingLevel): string {
-  return `${targetName(level)} ${level.index}`;
+  return `${formatLevelTarget(level)} ${level.index}`;
 }
 
 /** Replaces each item with its counterpart in `base` if they are equivalent. */
-function restoredList<T>(list: readonly T[], base: readonly T[], nameOf: (item: T) => string): readonly T[] {
+function restoreList<T>(list: readonly T[], base: readonly T[], nameOf: (item: T) => string): readonly T[] {
   const known = new Map(base.map((item) => [nameOf(item), item]));
   return list.map((item) => {
     const before = known.get(nameOf(item));
-    return before !== undefined && saysTheSame(item, before) ? before : item;
+    return before !== undefined && isEquivalent(item, before) ? before : item;
   });
 }
 
@@ -57,48 +57,48 @@ type SetKey =
   | "metaSets";
 type WithSets = { readonly [K in SetKey]?: readonly AttributeSet[] };
 
-function restoredSets<T extends WithSets>(owner: T, base: WithSets, keys: readonly SetKey[]): WithSets {
+function restoreSets<T extends WithSets>(owner: T, base: WithSets, keys: readonly SetKey[]): WithSets {
   return Object.fromEntries(
     keys.flatMap((key) => {
       const sets = owner[key];
       if (!sets) return [];
       const before = base[key] ?? [];
-      return [[key, sets.map((set, index) => restoredSet(set, before, index))]];
+      return [[key, sets.map((set, index) => restoreSet(set, before, index))]];
     }),
   );
 }
 
-function restoredSet(set: AttributeSet, base: readonly AttributeSet[], index: number): AttributeSet {
+function restoreSet(set: AttributeSet, base: readonly AttributeSet[], index: number): AttributeSet {
   const before = set.id ? base.find(({ id }) => id === set.id) : base[index];
-  return before && saysTheSame(set, before) ? before : set;
+  return before && isEquivalent(set, before) ? before : set;
 }
 
-function restoredResource(resource: Resource, known: ReadonlyMap<string, Resource>): Resource {
+function restoreResource(resource: Resource, known: ReadonlyMap<string, Resource>): Resource {
   const before = known.get(resource.id);
   switch (resource.kind) {
     case "primitive":
-      return restoredBody(resource, before?.kind === "primitive" ? before : undefined);
+      return restoreBody(resource, before?.kind === "primitive" ? before : undefined);
     case "group":
       return {
         ...resource,
-        ...restoredSets(resource, before?.kind === "group" ? before : {}, ["paramSets", "metaSets"]),
-        members: resource.members.map((member) => restoredResource(member, known) as Primitive),
+        ...restoreSets(resource, before?.kind === "group" ? before : {}, ["paramSets", "metaSets"]),
+        members: resource.members.map((member) => restoreResource(member, known) as Primitive),
       };
     case "clone":
       return {
         ...resource,
-        ...restoredSets(resource, before?.kind === "clone" ? before : {}, ["paramSets", "metaSets"]),
-        child: restoredResource(resource.child, known) as typeof resource.child,
+        ...restoreSets(resource, before?.kind === "clone" ? before : {}, ["paramSets", "metaSets"]),
+        child: restoreResource(resource.child, known) as typeof resource.child,
       };
   }
 }
 
-function restoredBody<T extends Primitive | Template>(body: T, before: T | undefined): T {
+function restoreBody<T extends Primitive | Template>(body: T, before: T | undefined): T {
   if (!before) return body;
   return {
     ...body,
-    ...restoredSets(body, before, ["paramSets", "metaSets", "utilizationSets"]),
-    operations: restoredList(numbered(body.operations), numbered(before.operations), ({ name }) => name).map(
+    ...restoreSets(body, before, ["paramSets", "metaSets", "utilizationSets"]),
+    operations: restoreList(numbered(body.operations), numbered(before.operations), ({ name }) => name).map(
       ({ operation }) => operation,
     ),
   };
@@ -121,17 +121,18 @@ function numbered(operations: readonly OperationConfig[]): readonly NumberedOper
 }
 
 /** Deep equality that ignores an id that only one side has. */
-function saysTheSame(now: unknown, before: unknown): boolean {
-  if (typeof now !== "object" || now === null || typeof before !== "object" || before === null) return now === before;
-  if (Array.isArray(now) || Array.isArray(before)) return sameList(now, before);
-  const [one, other] = [withPlainBoolean(now), withPlainBoolean(before)];
+function isEquivalent(current: unknown, before: unknown): boolean {
+  if (typeof current !== "object" || current === null || typeof before !== "object" || before === null)
+    return current === before;
+  if (Array.isArray(current) || Array.isArray(before)) return sameList(current, before);
+  const [one, other] = [withPlainBoolean(current), withPlainBoolean(before)];
   const keys = new Set([...Object.keys(one), ...Object.keys(other)]);
-  return [...keys].every((key) => (key === "id" && !(one.id && other.id)) || saysTheSame(one[key], other[key]));
+  return [...keys].every((key) => (key === "id" && !(one.id && other.id)) || isEquivalent(one[key], other[key]));
 }
 
-function sameList(now: unknown, before: unknown): boolean {
-  if (!Array.isArray(now) || !Array.isArray(before) || now.length !== before.length) return false;
-  return now.every((item, index) => saysTheSame(item, before[index]));
+function sameList(current: unknown, before: unknown): boolean {
+  if (!Array.isArray(current) || !Array.isArray(before) || current.length !== before.length) return false;
+  return current.every((item, index) => isEquivalent(item, before[index]));
 }
 
 /** In a rule with one condition, `or` is equivalent to `and`. */

@@ -1,7 +1,7 @@
 /** Validates attribute sets and rules. */
 import { calendarFields, parseTime } from "../model/iso8601.js";
 import type { AttributeSet, Condition, DateCondition, Rule, Values } from "./configuration.js";
-import { type Issues, shown } from "./issue.js";
+import { type Issues, quoteInput } from "./issue.js";
 import { checkText } from "./option-checks.js";
 import type { Path } from "./path.js";
 
@@ -20,9 +20,9 @@ export function checkValuesOrSets(
   if (sets && Object.keys(plain ?? {}).length > 0)
     issues.error(path, "has both plain values and sets: move the plain values into a set");
   for (const [index, set] of (sets ?? []).entries()) {
-    const place = [...path, String(index)];
-    if (set.rule) checkRule(issues, [...place, "rule"], set.rule);
-    check(place, set.values, set);
+    const setPath = [...path, String(index)];
+    if (set.rule) checkRule(issues, [...setPath, "rule"], set.rule);
+    check(setPath, set.values, set);
   }
 }
 
@@ -41,7 +41,7 @@ function checkCondition(issues: Issues, path: Path, condition: Condition): void 
       checkText(issues, path, "attribute", attribute);
       const compares = operation !== "defined" && operation !== "not_defined";
       if (compares && value === undefined)
-        issues.error(path, `${shown(attribute)} ${operation} nothing: a value is missing`);
+        issues.error(path, `${quoteInput(attribute)} ${operation} nothing: a value is missing`);
       break;
     }
     case "date":
@@ -66,15 +66,15 @@ function checkDateFields(
   example: string,
 ): void {
   for (const [name, text] of Object.entries(fields)) {
-    if (!known.includes(name)) issues.warning(path, `the date field ${shown(name)} has no effect`);
-    else if (!form.test(text.trim())) issues.error(path, `${name} is ${shown(text)}, but must be ${example}`);
+    if (!known.includes(name)) issues.warning(path, `the date field ${quoteInput(name)} has no effect`);
+    else if (!form.test(text.trim())) issues.error(path, `${name} is ${quoteInput(text)}, but must be ${example}`);
   }
 }
 
 function checkDate(issues: Issues, path: Path, { operation, start, end, duration, spec }: DateCondition): void {
-  for (const [what, text] of Object.entries({ start, end })) {
+  for (const [field, text] of Object.entries({ start, end })) {
     if (text !== undefined && (text.length > MAX_TIME_LENGTH || parseTime(text) === undefined))
-      issues.error(path, `${what} is ${shown(text)}, but must be a time, such as 2026-11-21T09:20:30Z`);
+      issues.error(path, `${field} is ${quoteInput(text)}, but must be a time, such as 2026-11-21T09:20:30Z`);
   }
   checkDateFields(issues, path, duration ?? {}, DURATION_FIELDS, /^-?\d{1,9}$/, "a whole number of at most 9 digits");
   checkDateFields(

@@ -13,9 +13,9 @@ import { allResources, type Configuration, type Values } from "./configuration.j
 import { applyEdit } from "./edits.js";
 import { LIMITS, utf8Length } from "./limits.js";
 import type { Revision, SecretValues } from "./revision.js";
-import { withParams } from "./secrets.js";
+import { mapParams } from "./secrets.js";
 
-export const SECRET_MARK = "lrm://";
+export const SECRET_PLACEHOLDER = "lrm://";
 
 /** `stash` turns an existing parameter into a secret, and `unstash` moves the value back into the configuration. */
 export const SECRET_CHANGES = ["set", "stash", "unstash", "delete"] as const;
@@ -28,26 +28,26 @@ export interface SecretChange {
   readonly value?: string;
 }
 
-type Kept = Pick<Revision, "configuration" | "secrets">;
+type ConfigurationWithSecrets = Pick<Revision, "configuration" | "secrets">;
 
 /** Returns the configuration with the placeholders replaced by their values, for running agents. */
-export function withSecretValues({ configuration, secrets }: Kept): Configuration {
+export function withSecretValues({ configuration, secrets }: ConfigurationWithSecrets): Configuration {
   if (!secrets) return configuration;
-  return withParams(configuration, (owner, name, value) => {
-    return value === SECRET_MARK ? (secretOf(secrets, owner, name) ?? value) : value;
+  return mapParams(configuration, (owner, name, value) => {
+    return value === SECRET_PLACEHOLDER ? (lookUpSecret(secrets, owner, name) ?? value) : value;
   });
 }
 
 /** Returns the secrets that the configuration still uses. `missing` names the first placeholder without a value. */
-export function secretsFor(
+export function referencedSecrets(
   configuration: Configuration,
   secrets: SecretValues = {},
 ): { readonly secrets?: SecretValues; readonly missing?: string } {
   const used: Record<ResourceId, Record<string, string>> = {};
   let missing: string | undefined;
-  withParams(configuration, (owner, name, value) => {
-    if (value !== SECRET_MARK) return value;
-    const secret = secretOf(secrets, owner, name);
+  mapParams(configuration, (owner, name, value) => {
+    if (value !== SECRET_PLACEHOLDER) return value;
+    const secret = lookUpSecret(secrets, owner, name);
     if (secret === undefined) missing ??= `${name} of ${owner}`;
     else used[owner] = { ...used[owner], [name]: secret };
     return value;
@@ -55,7 +55,7 @@ export function secretsFor(
   return { ...(Object.keys(used).length > 0 ? { secrets: used } : {}), ...(missing === undefined ? {} : { missing }) };
 }
 
-export function secretOf(secrets: SecretValues = {}, owner: string, name: string): string | undefined {
+export function lookUpSecret(secrets: SecretValues = {}, owner: string, name: string): string | undefined {
   const values = Object.hasOwn(secrets, owner) ? secrets[owner] : undefined;
   return values && Object.hasOwn(values, name) ? values[name] : undefined;
 }
@@ -64,22 +64,22 @@ export function secretOf(secrets: SecretValues = {}, owner: string, name: string
 export function secretNames(configuration: Configuration, resource: ResourceId): readonly string[] {
   const found = allResources(configuration).find(({ id }) => id === resource);
   const params = found?.kind === "primitive" ? found.params : {};
-  return Object.keys(params).filter((name) => params[name] === SECRET_MARK);
+  return Object.keys(params).filter((name) => params[name] === SECRET_PLACEHOLDER);
 }
 
 export function changeSecret(
-  { configuration, secrets = {} }: Kept,
+  { configuration, secrets = {} }: ConfigurationWithSecrets,
   { resource, name, change, value }: SecretChange,
 ): ReturnType<typeof applyEdit> & { readonly secrets?: SecretValues } {
   const found = allResources(configuration).find(({ id }) => id === resource);
   const written = found?.kind === "primitive" ? found.params[name] : undefined;
-  const secret = secretOf(secrets, resource, name);
+  const secret = lookUpSecret(secrets, resource, name);
   const refused = (code: "invalid" | "no-such-object", message: string) =>
     ({ kind: "refused", code, message }) as const;
   const edited = (set: Values, remove: readonly string[] = []) =>
     applyEdit(configuration, { kind: "resource-params", resource, set, remove }, []);
-  const kept = (text: string) => ({
-    ...edited({ [name]: SECRET_MARK }),
+  const stash = (text: string) => ({
+    ...edited({ [name]: SECRET_PLACEHOLDER }),
     secrets: { ...secrets, [resource]: { ...secrets[resource], [name]: text } },
   });
   switch (change) {
@@ -87,11 +87,11 @@ export function changeSecret(
       // No agent could be started with such a value in its environment, not even to stop the resource.
       if (value !== undefined && (utf8Length(value) > LIMITS.valueBytes || value.includes("\0")))
         return refused("invalid", `the value of ${name} must have at most ${LIMITS.valueBytes} bytes and no NUL`);
-      return value === undefined ? refused("invalid", `the value of ${name} is missing`) : kept(value);
+      return value === undefined ? refused("invalid", `the value of ${name} is missing`) : stash(value);
     case "stash":
-      if (written === SECRET_MARK) return refused("invalid", `${name} of ${resource} is a secret already`);
+      if (written === SECRET_PLACEHOLDER) return refused("invalid", `${name} of ${resource} is a secret already`);
       if (found && written === undefined) return refused("no-such-object", `${resource} has no parameter ${name}`);
-      return kept(written ?? "");
+      return stash(written ?? "");
     case "unstash":
     case "delete":
       if (found && secret === undefined) return refused("no-such-object", `${name} of ${resource} is no secret`);

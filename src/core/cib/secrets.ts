@@ -12,7 +12,7 @@ export function isSecretName(name: string): boolean {
 
 /** Obscures the parameters whose names satisfy `isSecret`. */
 export function obscureSecrets(configuration: Configuration, isSecret = isSecretName): Configuration {
-  const obscured = withParams(configuration, (_id, name, value) => (isSecret(name) ? OBSCURED : value));
+  const obscured = mapParams(configuration, (_id, name, value) => (isSecret(name) ? OBSCURED : value));
   const { xmlNotes } = configuration;
   return xmlNotes ? { ...obscured, xmlNotes: xmlNotes.map(obscuredNote) } : obscured;
 }
@@ -20,11 +20,11 @@ export function obscureSecrets(configuration: Configuration, isSecret = isSecret
 /** Restores obscured values from `base`. A value that `base` lacks stays obscured, and validation refuses it. */
 export function restoreSecrets(configuration: Configuration, base: Configuration): Configuration {
   const known = new Map<string, string>();
-  withParams(base, (owner, name, value) => {
+  mapParams(base, (owner, name, value) => {
     if (isSecretName(name)) known.set(`${owner} ${name}`, value);
     return value;
   });
-  return withParams(configuration, (owner, name, value) => {
+  return mapParams(configuration, (owner, name, value) => {
     return isSecretName(name) && value === OBSCURED ? (known.get(`${owner} ${name}`) ?? value) : value;
   });
 }
@@ -32,45 +32,45 @@ export function restoreSecrets(configuration: Configuration, base: Configuration
 /** `owner` is the id of a resource, template or alert, followed by the set's index if the value is in a set. */
 type Replace = (owner: string, name: string, value: string) => string;
 
-export function withParams(configuration: Configuration, replace: Replace): Configuration {
+export function mapParams(configuration: Configuration, replace: Replace): Configuration {
   const { resources, templates, alerts } = configuration;
   return {
     ...configuration,
-    resources: resources.map((resource) => inResource(resource, replace)),
-    ...(templates ? { templates: templates.map((template) => inParams(template, replace)) } : {}),
-    ...(alerts ? { alerts: alerts.map((alert) => inAlert(alert, replace)) } : {}),
+    resources: resources.map((resource) => mapResource(resource, replace)),
+    ...(templates ? { templates: templates.map((template) => mapOwnParams(template, replace)) } : {}),
+    ...(alerts ? { alerts: alerts.map((alert) => mapAlert(alert, replace)) } : {}),
   };
 }
 
-function inResource(resource: Resource, replace: Replace): Resource {
+function mapResource(resource: Resource, replace: Replace): Resource {
   switch (resource.kind) {
     case "primitive":
-      return inParams(resource, replace);
+      return mapOwnParams(resource, replace);
     case "group":
-      return inGroup(resource, replace);
+      return mapGroup(resource, replace);
     case "clone":
-      return { ...inParams(resource, replace), child: inChild(resource.child, replace) };
+      return { ...mapOwnParams(resource, replace), child: mapChild(resource.child, replace) };
   }
 }
 
-function inAlert(alert: Alert, replace: Replace): Alert {
+function mapAlert(alert: Alert, replace: Replace): Alert {
   const { id, attributes, recipients } = alert;
   return {
     ...alert,
-    attributes: inValues(attributes, id, replace),
+    attributes: mapValueSet(attributes, id, replace),
     recipients: recipients.map((each) => ({
       ...each,
-      attributes: inValues(each.attributes, `${id} to ${each.value}`, replace),
+      attributes: mapValueSet(each.attributes, `${id} to ${each.value}`, replace),
     })),
   };
 }
 
-function inChild(child: Clone["child"], replace: Replace): Clone["child"] {
-  return child.kind === "primitive" ? inParams(child, replace) : inGroup(child, replace);
+function mapChild(child: Clone["child"], replace: Replace): Clone["child"] {
+  return child.kind === "primitive" ? mapOwnParams(child, replace) : mapGroup(child, replace);
 }
 
-function inGroup(group: Group, replace: Replace): Group {
-  return { ...inParams(group, replace), members: group.members.map((member) => inParams(member, replace)) };
+function mapGroup(group: Group, replace: Replace): Group {
+  return { ...mapOwnParams(group, replace), members: group.members.map((member) => mapOwnParams(member, replace)) };
 }
 
 interface WithParams {
@@ -79,18 +79,18 @@ interface WithParams {
   readonly paramSets?: readonly AttributeSet[];
 }
 
-function inParams<T extends WithParams>(owner: T, replace: Replace): T {
+function mapOwnParams<T extends WithParams>(owner: T, replace: Replace): T {
   const { id, params, paramSets } = owner;
   return {
     ...owner,
-    ...(params ? { params: inValues(params, id, replace) } : {}),
+    ...(params ? { params: mapValueSet(params, id, replace) } : {}),
     ...(paramSets
-      ? { paramSets: paramSets.map((set, at) => ({ ...set, values: inValues(set.values, `${id} ${at}`, replace) })) }
+      ? { paramSets: paramSets.map((set, at) => ({ ...set, values: mapValueSet(set.values, `${id} ${at}`, replace) })) }
       : {}),
   };
 }
 
-function inValues(values: Values, owner: string, replace: Replace): Values {
+function mapValueSet(values: Values, owner: string, replace: Replace): Values {
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, replace(owner, name, value)]));
 }
 

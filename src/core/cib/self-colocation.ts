@@ -9,39 +9,44 @@ import type { Issues } from "./issue.js";
 import type { Path } from "./path.js";
 
 export function checkSelfColocations(issues: Issues, configuration: Configuration): void {
-  const names = new Names(configuration);
+  const expansions = new IdExpansions(configuration);
   for (const constraint of configuration.constraints) {
     const path = ["constraints", constraint.id];
-    if (constraint.kind === "colocation") checkPair(issues, path, constraint, names);
-    if (constraint.kind === "colocation-set") checkSets(issues, [...path, "colocation"], constraint.sets, names);
+    if (constraint.kind === "colocation") checkPair(issues, path, constraint, expansions);
+    if (constraint.kind === "colocation-set") checkSets(issues, [...path, "colocation"], constraint.sets, expansions);
   }
 }
 
-function checkPair(issues: Issues, path: Path, { resource, with: primary }: ColocationConstraint, names: Names): void {
-  const place = [...path, "with"];
-  if (resource === primary) issues.error(place, `${resource} cannot be colocated with itself`);
-  else if (names.overlap(resource, primary)) issues.warning(place, saysNothing(resource, primary));
+function checkPair(
+  issues: Issues,
+  path: Path,
+  { resource, with: primary }: ColocationConstraint,
+  expansions: IdExpansions,
+): void {
+  const itemPath = [...path, "with"];
+  if (resource === primary) issues.error(itemPath, `${resource} cannot be colocated with itself`);
+  else if (expansions.overlap(resource, primary)) issues.warning(itemPath, noEffectMessage(resource, primary));
 }
 
-function checkSets(issues: Issues, path: Path, sets: readonly ResourceSet[], names: Names): void {
+function checkSets(issues: Issues, path: Path, sets: readonly ResourceSet[], expansions: IdExpansions): void {
   const before: ResourceId[] = [];
   for (const [index, { members }] of sets.entries()) {
     for (const [position, member] of members.entries()) {
-      const twin = before.find((other) => names.overlap(other, member));
-      const place = [...path, "sets", String(index), String(position)];
-      if (twin !== undefined) issues.warning(place, saysNothing(member, twin));
+      const overlapping = before.find((other) => expansions.overlap(other, member));
+      const itemPath = [...path, "sets", String(index), String(position)];
+      if (overlapping !== undefined) issues.warning(itemPath, noEffectMessage(member, overlapping));
       before.push(member);
     }
   }
 }
 
-function saysNothing(one: ResourceId, other: ResourceId): string {
+function noEffectMessage(one: ResourceId, other: ResourceId): string {
   const what = one === other ? `${one} with itself` : `${one} with ${other}, of which one is part of the other,`;
   return `a colocation of ${what} says nothing, and is passed over`;
 }
 
 /** Expands each id to the resources that it covers: a resource's descendants, a tag's members or a template's users. */
-class Names {
+class IdExpansions {
   private readonly parts = new Map<ResourceId, ReadonlySet<ResourceId>>();
 
   constructor(configuration: Configuration) {
@@ -59,10 +64,10 @@ class Names {
   }
 
   overlap(one: ResourceId, other: ResourceId): boolean {
-    return this.holds(one, other) || this.holds(other, one);
+    return this.contains(one, other) || this.contains(other, one);
   }
 
-  private holds(whole: ResourceId, part: ResourceId): boolean {
+  private contains(whole: ResourceId, part: ResourceId): boolean {
     return whole === part || (this.parts.get(whole)?.has(part) ?? false);
   }
 }

@@ -9,11 +9,11 @@ import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import type { Values } from "./configuration.js";
-import { isReload, withReloaded } from "./reloaded.js";
+import { applyReload, isReload } from "./reloaded.js";
 import {
   type ClusterStatus,
   type FencingRecord,
-  type LeaseWord,
+  type LeaseStatus,
   NEW_NODE_STATUS,
   type NodeStatus,
   type OneShotRequest,
@@ -23,50 +23,50 @@ import {
 } from "./status.js";
 
 /** The number of fencing records that are kept. */
-export const FENCING_HISTORY = 100;
+export const MAX_FENCING_RECORDS = 100;
 
 /** A retried request is recognised as a duplicate only while its id is among this many recent ones. */
 const KEPT_REQUEST_IDS = 100;
 
-export function applyChanges(table: ClusterStatus, changes: readonly StatusChange[], self: NodeName): ClusterStatus {
-  return changes.reduce((before, change) => applyChange(before, change, self), table);
+export function applyChanges(status: ClusterStatus, changes: readonly StatusChange[], self: NodeName): ClusterStatus {
+  return changes.reduce((before, change) => applyChange(before, change, self), status);
 }
 
-function applyChange(table: ClusterStatus, change: StatusChange, self: NodeName): ClusterStatus {
+function applyChange(status: ClusterStatus, change: StatusChange, self: NodeName): ClusterStatus {
   switch (change.kind) {
     case "operation":
-      return changeNode(table, change.node, (node) => withOperation(node, change, change.node === self));
+      return changeNode(status, change.node, (node) => withOperation(node, change, change.node === self));
     case "forget-operations":
-      return changeNode(table, change.node, (node) => ({
+      return changeNode(status, change.node, (node) => ({
         ...node,
         operations: Object.fromEntries(Object.entries(node.operations).filter(([key]) => !change.keys.includes(key))),
       }));
     case "attributes":
-      return changeNode(table, change.node, (node) => ({
+      return changeNode(status, change.node, (node) => ({
         ...node,
         attributes: withAttributes(node.attributes, change.set, change.remove),
       }));
     case "node":
-      return changeNode(table, change.node, () => change.status);
+      return changeNode(status, change.node, () => change.status);
     case "fencing":
-      return { ...table, fencing: withFencing(table.fencing, change.record) };
+      return { ...status, fencing: withFencing(status.fencing, change.record) };
     case "wishes":
-      return { ...table, wishes: change.wishes };
+      return { ...status, wishes: change.wishes };
     case "request-applied":
-      if (change.node === undefined) return withRequestId(table, change.id);
-      return changeNode(table, change.node, (node) => withRequestId(node, change.id));
+      if (change.node === undefined) return withRequestId(status, change.id);
+      return changeNode(status, change.node, (node) => withRequestId(node, change.id));
     case "quorum":
-      return { ...table, quorum: change.word };
+      return { ...status, quorum: change.word };
     case "scheduler": {
-      const { schedulerError: _before, ...rest } = table;
+      const { schedulerError: _before, ...rest } = status;
       return change.error === undefined ? rest : { ...rest, schedulerError: change.error };
     }
     case "leases": {
-      const { leases: _before, ...rest } = table;
+      const { leases: _before, ...rest } = status;
       return change.word ? { ...rest, leases: change.word } : rest;
     }
     case "watchdog":
-      return changeNode(table, change.node, (node) => ({ ...node, watchdogMs: change.watchdogMs }));
+      return changeNode(status, change.node, (node) => ({ ...node, watchdogMs: change.watchdogMs }));
     default:
       return assertNever(change);
   }
@@ -76,8 +76,8 @@ function withRequestId<T extends ClusterStatus | NodeStatus>(status: T, id: stri
   return { ...status, requestIds: [...(status.requestIds ?? []), id].slice(-KEPT_REQUEST_IDS) };
 }
 
-function changeNode(table: ClusterStatus, name: NodeName, change: (node: NodeStatus) => NodeStatus): ClusterStatus {
-  return { ...table, nodes: { ...table.nodes, [name]: change(table.nodes[name] ?? NEW_NODE_STATUS) } };
+function changeNode(status: ClusterStatus, name: NodeName, change: (node: NodeStatus) => NodeStatus): ClusterStatus {
+  return { ...status, nodes: { ...status.nodes, [name]: change(status.nodes[name] ?? NEW_NODE_STATUS) } };
 }
 
 function withOperation(
@@ -91,7 +91,7 @@ function withOperation(
   const isOutdated = known && (own ? known.callId >= record.callId : known.callId > record.callId);
   if (isLast && isOutdated) return node;
   const operations = { ...node.operations, [key]: record };
-  return { ...node, operations: isLast && isReload(record) ? withReloaded(operations, record) : operations };
+  return { ...node, operations: isLast && isReload(record) ? applyReload(operations, record) : operations };
 }
 
 function withAttributes(
@@ -108,7 +108,7 @@ function withFencing(before: readonly FencingRecord[], record: FencingRecord): r
   const others = before.filter((other) => other.id !== record.id);
   const later = others.findIndex((other) => other.time > record.time);
   const at = later < 0 ? others.length : later;
-  return [...others.slice(0, at), record, ...others.slice(at)].slice(-FENCING_HISTORY);
+  return [...others.slice(0, at), record, ...others.slice(at)].slice(-MAX_FENCING_RECORDS);
 }
 
 /** One change to the status. Changes carry absolute values, so applying one twice is harmless. */
@@ -122,10 +122,10 @@ export type StatusChange =
   | { readonly kind: "wishes"; readonly wishes: readonly OneShotRequest[] }
   | { readonly kind: "quorum"; readonly word: QuorumStatus }
   | { readonly kind: "scheduler"; readonly error?: string }
-  | { readonly kind: "leases"; readonly word?: LeaseWord }
+  | { readonly kind: "leases"; readonly word?: LeaseStatus }
   | { readonly kind: "watchdog"; readonly node: NodeName; readonly watchdogMs: Millis };
 
-export function forgettingChanges(node: NodeName, { attributes, operations }: Forgotten): readonly StatusChange[] {
+export function clearingChanges(node: NodeName, { attributes, operations }: RecordsToClear): readonly StatusChange[] {
   return [
     ...(attributes.length > 0 ? [{ kind: "attributes" as const, node, set: {}, remove: attributes }] : []),
     ...(operations.length > 0 ? [{ kind: "forget-operations" as const, node, keys: operations }] : []),
@@ -133,7 +133,7 @@ export function forgettingChanges(node: NodeName, { attributes, operations }: Fo
 }
 
 /** The attribute names and operation keys to remove from a node's status. */
-export interface Forgotten {
+export interface RecordsToClear {
   readonly attributes: readonly string[];
   readonly operations: readonly string[];
 }

@@ -24,13 +24,13 @@ export interface ClusterStatus {
   /** Absent until a DC has evaluated quorum. */
   readonly quorum?: QuorumStatus;
   /** Address leases that nodes outside the view may hold. Absent if there can be none. */
-  readonly leases?: LeaseWord;
+  readonly leases?: LeaseStatus;
   /** Why the last scheduler run failed. A failed verification affects some resources; an exception affects all. */
   readonly schedulerError?: string;
 }
 
 /** Whether leased addresses may be reassigned to another node (core/lease/lease.ts). */
-export interface LeaseWord {
+export interface LeaseStatus {
   readonly over: boolean;
   /** The time by which all leases have certainly expired, on the DC's wall clock. */
   readonly until: number;
@@ -70,7 +70,7 @@ export interface NodeStatus {
   /** The ids of the latest requests that changed this node's attributes, oldest first. */
   readonly requestIds?: readonly string[];
   /** Set while a lost node's daemon is given time to restart before the node is fenced (restart-grace.ts). */
-  readonly awaited?: Awaited;
+  readonly awaited?: RestartGrace;
   /** The timeout of the node's watchdog (core/fencing/watchdog.ts). 0 if watchdog fencing cannot rely on it. */
   readonly watchdogMs?: Millis;
   /** Attributes that last until the node restarts: `fail-count-RSC#OP_INTERVAL`, `shutdown`... */
@@ -83,7 +83,7 @@ export interface NodeStatus {
 }
 
 /** The grace period for an exited daemon to restart, on the DC's wall clock. */
-export interface Awaited {
+export interface RestartGrace {
   readonly since: number;
   readonly until: number;
 }
@@ -180,7 +180,7 @@ export const NEW_NODE_STATUS: NodeStatus = {
 };
 
 /** Describes `ClusterStatus.schedulerError` for status, journal and log. */
-export function schedulerText(error: string | undefined): string {
+export function describeSchedulerError(error: string | undefined): string {
   if (error === undefined) return "the scheduler works again";
   const remedy = "if a configuration change caused this, undo it with `crm configure rollback`";
   return `the scheduler failed (${error}): the affected resources are left as they are; ${remedy}`;

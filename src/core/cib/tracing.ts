@@ -29,63 +29,63 @@ interface Run {
   readonly interval: Millis;
 }
 
-interface Wish {
-  readonly words: readonly string[];
+interface TraceConfig {
+  readonly selectors: readonly string[];
   readonly trace: Trace;
 }
 
 /** The trace settings for a run, or undefined if it is not traced. `resource` has no instance number. */
-export function traceOf(configuration: Configuration, resource: ResourceId, run: Run): Trace | undefined {
-  const wish = wishesOf(configuration).get(resource);
-  return wish?.words.some((word) => covers(word, run)) ? wish.trace : undefined;
+export function traceForRun(configuration: Configuration, resource: ResourceId, run: Run): Trace | undefined {
+  const config = traceConfigs(configuration).get(resource);
+  return config?.selectors.some((selector) => matchesRun(selector, run)) ? config.trace : undefined;
 }
 
 /** Cached, because every operation looks up its settings. */
-const known = new WeakMap<Configuration, ReadonlyMap<ResourceId, Wish>>();
+const cache = new WeakMap<Configuration, ReadonlyMap<ResourceId, TraceConfig>>();
 
-function wishesOf(configuration: Configuration): ReadonlyMap<ResourceId, Wish> {
-  const wishes = known.get(configuration) ?? readWishes(configuration);
-  known.set(configuration, wishes);
-  return wishes;
+function traceConfigs(configuration: Configuration): ReadonlyMap<ResourceId, TraceConfig> {
+  const configs = cache.get(configuration) ?? readTraceConfigs(configuration);
+  cache.set(configuration, configs);
+  return configs;
 }
 
-function readWishes(configuration: Configuration): ReadonlyMap<ResourceId, Wish> {
-  const wishes = new Map<ResourceId, Wish>();
+function readTraceConfigs(configuration: Configuration): ReadonlyMap<ResourceId, TraceConfig> {
+  const configs = new Map<ResourceId, TraceConfig>();
   for (const resource of allResources(configuration)) {
     if (resource.kind !== "primitive") continue;
     const { [TRACE]: text, [TRACE_DIRECTORY]: directory } = plainOptions(resource, configuration).meta;
-    if (text) wishes.set(resource.id, { words: tracedRuns(text), trace: directory ? { directory } : {} });
+    if (text) configs.set(resource.id, { selectors: parseTraceSelectors(text), trace: directory ? { directory } : {} });
   }
-  return wishes;
+  return configs;
 }
 
 /** Splits the `trace` meta-attribute into selectors. */
-export function tracedRuns(text: string | undefined): readonly string[] {
+export function parseTraceSelectors(text: string | undefined): readonly string[] {
   return (text ?? "").split(/\s+/).filter(Boolean);
 }
 
-function covers(word: string, { operation, interval }: Run): boolean {
-  if (word === ALL_RUNS) return true;
-  const [name, every] = word.split(":");
+function matchesRun(selector: string, { operation, interval }: Run): boolean {
+  if (selector === ALL_RUNS) return true;
+  const [name, every] = selector.split(":");
   if (name === "probe") return operation === "monitor" && interval === 0;
   if (name !== operation) return false;
   return every === undefined ? operation !== "monitor" || interval > 0 : parseDuration(every) === interval;
 }
 
 /** Why a `trace` value is invalid, as a phrase that starts with "must be". Undefined if it is valid. */
-export function traceComplaint(text: string): string | undefined {
-  const isWord = (word: string) => {
-    const [name = "", every, ...more] = word.split(":");
+export function traceError(text: string): string | undefined {
+  const isSelector = (selector: string) => {
+    const [name = "", every, ...more] = selector.split(":");
     const recurs = every === undefined || (name === "monitor" && (parseDuration(every) ?? 0) > 0);
-    return more.length === 0 && recurs && (word === ALL_RUNS || TRACEABLE.includes(name));
+    return more.length === 0 && recurs && (selector === ALL_RUNS || TRACEABLE.includes(name));
   };
-  const words = tracedRuns(text);
-  return words.length > 0 && words.every(isWord)
+  const selectors = parseTraceSelectors(text);
+  return selectors.length > 0 && selectors.every(isSelector)
     ? undefined
     : "must be all, or operations such as start, probe, monitor or monitor:10s";
 }
 
 /** Formats the selector for an operation. An interval of 0 selects all intervals. */
-export function tracedRun(operation: string, interval: Millis): string {
+export function formatTraceSelector(operation: string, interval: Millis): string {
   return interval > 0 ? `${operation}:${formatDuration(interval)}` : operation;
 }

@@ -4,10 +4,10 @@
  */
 import { parseBoolean } from "../model/boolean.js";
 
-type Place = "property" | "resource-meta" | "operation" | "fence-device";
+type OptionScope = "property" | "resource-meta" | "operation" | "fence-device";
 
 /** Each unsupported option, with the values that are still accepted because they equal the default behaviour. */
-const OPTIONS: Readonly<Record<Place, Readonly<Record<string, readonly string[]>>>> = {
+const OPTIONS: Readonly<Record<OptionScope, Readonly<Record<string, readonly string[]>>>> = {
   property: {
     "shutdown-lock": ["false"],
     "shutdown-lock-limit": ["0", "0s"],
@@ -23,14 +23,14 @@ const OPTIONS: Readonly<Record<Place, Readonly<Record<string, readonly string[]>
 };
 
 /** The error message for an unsupported option or value. Undefined if it is supported. */
-export function whyUnsupported(place: Place, name: string, value: string): string | undefined {
-  const table = OPTIONS[place];
-  const harmless = Object.hasOwn(table, name) ? table[name] : undefined;
-  return harmless && !isHarmless(value, harmless) ? `${name} is not supported yet` : undefined;
+export function unsupportedReason(scope: OptionScope, name: string, value: string): string | undefined {
+  const table = OPTIONS[scope];
+  const accepted = Object.hasOwn(table, name) ? table[name] : undefined;
+  return accepted && !isAccepted(value, accepted) ? `${name} is not supported yet` : undefined;
 }
 
-function isHarmless(value: string, harmless: readonly string[]): boolean {
-  return harmless.includes(value) || harmless.includes(String(parseBoolean(value)));
+function isAccepted(value: string, accepted: readonly string[]): boolean {
+  return accepted.includes(value) || accepted.includes(String(parseBoolean(value)));
 }
 
 /** The configuration model cannot hold a bundle, so the readers refuse it with this message. */

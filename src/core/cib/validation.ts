@@ -7,27 +7,27 @@
  */
 
 import type { NodeName } from "../model/names.js";
-import { checkAccess } from "./acl-checks.js";
-import { isAgentsSet } from "./agent-values.js";
+import { checkAcls } from "./acl-checks.js";
+import { isAgentPropertySet } from "./agent-values.js";
 import { checkAlert } from "./alert-checks.js";
-import { checkCircles } from "./circle-checks.js";
+import { checkCycles } from "./circle-checks.js";
 import { allResources, type Configuration } from "./configuration.js";
 import { checkConstraint, checkTags, checkTopology, knownNames } from "./constraint-checks.js";
-import { type Issue, Issues, unknownName } from "./issue.js";
+import { type Issue, Issues, reportUnknownName } from "./issue.js";
 import { limitIssues } from "./limits.js";
 import { findOption, readOption } from "./option.js";
 import { checkFreeValues, checkId, checkOption, checkOptions, checkOptionValue, checkText } from "./option-checks.js";
 import {
   CLUSTER_PROPERTIES,
-  countsOnWatchdogs,
-  IDLE_PROPERTIES,
+  IGNORED_PROPERTIES,
   INFORMATIONAL_PROPERTIES,
   NODE_ATTRIBUTES,
   OPERATION_OPTIONS,
   RESOURCE_META,
+  usesWatchdogFencing,
 } from "./option-tables.js";
 import type { Path } from "./path.js";
-import { placedResources } from "./placed-resource.js";
+import { resourcesWithPaths } from "./placed-resource.js";
 import { checkResource, checkTemplate, checkUtilization } from "./resource-checks.js";
 import { checkValuesOrSets } from "./rule-checks.js";
 import { checkSelfColocations } from "./self-colocation.js";
@@ -53,11 +53,11 @@ export function validateConfiguration(configuration: Configuration, context: Val
   checkTags(issues, configuration, known);
   for (const constraint of configuration.constraints) checkConstraint(issues, constraint, known);
   checkSelfColocations(issues, configuration);
-  checkTwins(issues, configuration);
-  checkCircles(issues, configuration, known);
+  checkDuplicateIds(issues, configuration);
+  checkCycles(issues, configuration, known);
   checkTopology(issues, configuration.fencingTopology, known);
   for (const alert of configuration.alerts ?? []) checkAlert(issues, alert);
-  checkAccess(issues, configuration);
+  checkAcls(issues, configuration);
   warnOfMissingFencing(issues, configuration);
   return issues.list;
 }
@@ -96,31 +96,31 @@ function issueKey({ path, message }: Issue): string {
 
 function checkProperties(issues: Issues, { properties, propertySets }: Configuration): void {
   checkValuesOrSets(issues, ["properties"], properties, propertySets, (path, values, set) => {
-    if (set && isAgentsSet(set)) {
+    if (set && isAgentPropertySet(set)) {
       checkId(issues, path, "property set", set.id);
       checkFreeValues(issues, path, values);
       return;
     }
     for (const [name, value] of Object.entries(values)) {
-      const place = [...path, name];
-      const isIdle = IDLE_PROPERTIES.includes(name);
-      if (isIdle || INFORMATIONAL_PROPERTIES.includes(name)) checkText(issues, place, name, value);
-      else checkOption(issues, place, "property", CLUSTER_PROPERTIES, name, values);
-      if (isIdle) issues.warning(place, `${name} has no effect: it configures Pacemaker's own daemons`);
+      const itemPath = [...path, name];
+      const isIgnored = IGNORED_PROPERTIES.includes(name);
+      if (isIgnored || INFORMATIONAL_PROPERTIES.includes(name)) checkText(issues, itemPath, name, value);
+      else checkOption(issues, itemPath, "property", CLUSTER_PROPERTIES, name, values);
+      if (isIgnored) issues.warning(itemPath, `${name} has no effect: it configures Pacemaker's own daemons`);
       if (set?.rule && findOption(CLUSTER_PROPERTIES, name)?.ignoresRules)
-        issues.warning(place, `${name} does not take full effect under a rule: set it without one`);
+        issues.warning(itemPath, `${name} does not take full effect under a rule: set it without one`);
     }
   });
 }
 
 function checkDefaults(issues: Issues, configuration: Configuration): void {
   const { rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = configuration;
-  const forAll = OPERATION_OPTIONS.filter(({ name }) => name !== "role");
+  const defaultable = OPERATION_OPTIONS.filter(({ name }) => name !== "role");
   checkValuesOrSets(issues, ["rsc_defaults"], rscDefaults, rscDefaultSets, (path, values) =>
     checkOptions(issues, path, "resource-meta", RESOURCE_META, values),
   );
   checkValuesOrSets(issues, ["op_defaults"], opDefaults, opDefaultSets, (path, values) => {
-    checkOptions(issues, path, "operation", forAll, values);
+    checkOptions(issues, path, "operation", defaultable, values);
     for (const name of ["enabled", "OCF_CHECK_LEVEL"].filter((each) => Object.hasOwn(values, each)))
       issues.warning([...path, name], `${name} has no effect in op_defaults: set it on the operation`);
   });
@@ -130,12 +130,12 @@ function checkNodes(issues: Issues, { nodes }: Configuration, names: readonly No
   for (const [name, node] of Object.entries(nodes)) {
     const path = ["nodes", name];
     if (node.type === "remote") issues.unsupported(path, `${name}: remote nodes are not supported yet`);
-    else if (!names.includes(name)) unknownName(issues, path, "key", "node", name, names);
-    checkValuesOrSets(issues, [...path, "attributes"], node.attributes, node.attributeSets, (place, values) => {
-      checkFreeValues(issues, place, values);
+    else if (!names.includes(name)) reportUnknownName(issues, path, "key", "node", name, names);
+    checkValuesOrSets(issues, [...path, "attributes"], node.attributes, node.attributeSets, (itemPath, values) => {
+      checkFreeValues(issues, itemPath, values);
       for (const [attribute, value] of Object.entries(values)) {
         const spec = findOption(NODE_ATTRIBUTES, attribute);
-        if (spec) checkOptionValue(issues, [...place, attribute], attribute, spec.value, value);
+        if (spec) checkOptionValue(issues, [...itemPath, attribute], attribute, spec.value, value);
       }
     });
     checkUtilization(issues, path, node);
@@ -143,10 +143,10 @@ function checkNodes(issues: Issues, { nodes }: Configuration, names: readonly No
 }
 
 /** Resources, templates, tags, constraints, alerts and roles share one id namespace, as in the CIB. */
-function checkTwins(issues: Issues, configuration: Configuration): void {
+function checkDuplicateIds(issues: Issues, configuration: Configuration): void {
   const seen = new Set<string>();
   const all: (readonly [string, Path])[] = [
-    ...placedResources(configuration).map(({ resource, path }) => [resource.id, path] as const),
+    ...resourcesWithPaths(configuration).map(({ resource, path }) => [resource.id, path] as const),
     ...(configuration.templates ?? []).map(({ id }) => [id, ["templates", id]] as const),
     ...(configuration.tags ?? []).map(({ id }) => [id, ["tags", id]] as const),
     ...configuration.constraints.map(({ id }) => [id, ["constraints", id]] as const),
@@ -167,7 +167,7 @@ function warnOfMissingFencing(issues: Issues, configuration: Configuration): voi
   const resources = allResources(configuration);
   if (resources.length === 0) return;
   if (resources.some((each) => each.kind === "primitive" && each.agent.class === "stonith")) return;
-  if (countsOnWatchdogs(configuration)) return;
+  if (usesWatchdogFencing(configuration)) return;
   const message =
     "there is no fence device: what runs on a lost node is not recovered until someone confirms it is off";
   issues.warning(["resources"], message);

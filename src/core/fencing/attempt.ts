@@ -10,7 +10,7 @@
 
 import { formatDuration } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
-import { nextChance } from "../model/prng.js";
+import { nextRandom } from "../model/prng.js";
 import type { Now } from "../model/step.js";
 import { type Cause, cause, causeCode, joinCauses } from "../model/trace.js";
 import type { FenceAgentResult } from "./agent-call.js";
@@ -128,7 +128,7 @@ function delay(
   const { target, action, delays = [] } = attempt.request;
   const followsShot = attempt.phase.kind === "running";
   if (action === "on" || followsShot || attempt.delayed.includes(device.id)) return undefined;
-  const { value, seed } = nextChance(state.chance);
+  const { value, seed } = nextRandom(state.chance);
   const own = deviceDelay(device.params, target, value);
   const ownWhy = `pcmk_delay_${device.params.pcmk_delay_max === undefined ? "base" : "max"}`;
   const all = [{ ms: own, code: ownWhy, why: ownWhy }, ...(attempt.delayed.length === 0 ? delays : [])].filter(

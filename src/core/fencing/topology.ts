@@ -7,7 +7,7 @@
  * anything of a node counts, and among patterns (or attributes) the one that is written first.
  * Rules: Pacemaker Explained, "Fencing Topologies".
  */
-import { type Configuration, type FencingLevel, targetName } from "../cib/configuration.js";
+import { type Configuration, type FencingLevel, formatLevelTarget } from "../cib/configuration.js";
 import { plainValues } from "../cib/plain-values.js";
 import type { FencingAction } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
@@ -34,7 +34,7 @@ export function topologyOf(configuration: Configuration, target: NodeName): read
     levels.find((level) => level.targetPattern !== undefined && compilePattern(level.targetPattern)?.test(target)) ??
     levels.find((level) => hasAttribute(configuration, target, level));
   if (!first) return undefined;
-  const own = levels.filter((level) => targetName(level) === targetName(first));
+  const own = levels.filter((level) => formatLevelTarget(level) === formatLevelTarget(first));
   return own.sort((a, b) => a.index - b.index);
 }
 

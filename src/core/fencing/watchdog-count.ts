@@ -7,7 +7,7 @@
  * between two of them the target may have been in a quorate one of which this DC does not know.
  */
 
-import { countsOnWatchdogs } from "../cib/option-tables.js";
+import { usesWatchdogFencing } from "../cib/option-tables.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import type { Now } from "../model/step.js";
@@ -46,7 +46,7 @@ export function beginCount(state: FencerState, attempt: Attempt, world: FencerWo
 /** For people, where it could have been counted on; undefined where the cluster does not count on watchdogs. */
 export function whyNotCounted({ request: { target, action } }: Attempt, world: FencerWorld): Cause | undefined {
   const { configuration, status, tokenMs, twoNode } = world;
-  if (!countsOnWatchdogs(configuration) || action === "on") return undefined;
+  if (!usesWatchdogFencing(configuration) || action === "on") return undefined;
   const deviceMs = status.nodes[target]?.watchdogMs;
   if (!deviceMs) return cause("no-watchdog", [target], `${target} was not guarded by a watchdog when it was last seen`);
   if (world.quorateSince === undefined && !world.members.includes(target))
@@ -55,7 +55,7 @@ export function whyNotCounted({ request: { target, action } }: Attempt, world: F
 }
 
 function mayCount(attempt: Attempt, world: FencerWorld): boolean {
-  const counted = countsOnWatchdogs(world.configuration) && attempt.request.action !== "on";
+  const counted = usesWatchdogFencing(world.configuration) && attempt.request.action !== "on";
   return counted && whyNotCounted(attempt, world) === undefined;
 }
 

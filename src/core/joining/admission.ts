@@ -9,7 +9,7 @@ import type { NodeName } from "../model/names.js";
 import type { RefusalCode } from "../model/refusal.js";
 import type { MembershipEdit } from "../quorum/membership-edits.js";
 
-export interface Guest {
+export interface JoiningNode {
   readonly node: NodeName;
   /** One address for each link. */
   readonly addresses: readonly string[];
@@ -20,16 +20,16 @@ export type Admission =
   | { readonly kind: "new"; readonly edits: readonly MembershipEdit[] }
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
-export function admit(layout: MembershipConfig, { node, addresses }: Guest): Admission {
-  const known = Object.hasOwn(layout.nodes, node) ? layout.nodes[node] : undefined;
-  if (!known) return { kind: "new", edits: [...endOfTwo(layout), { kind: "add-node", node, addresses }] };
+export function admitNode(membership: MembershipConfig, { node, addresses }: JoiningNode): Admission {
+  const known = Object.hasOwn(membership.nodes, node) ? membership.nodes[node] : undefined;
+  if (!known) return { kind: "new", edits: [...disableTwoNode(membership), { kind: "add-node", node, addresses }] };
   if (known.addresses.join() === addresses.join()) return { kind: "known" };
   const message = `${node} is a node of this cluster already, at ${known.addresses.join(", ")}: give this machine another host name, or take that node out with: crm cluster remove ${node}`;
   return { kind: "refused", code: "already-so", message };
 }
 
 /** A third node ends `two_node`, and with it `wait_for_all`: after a power failure, two of three nodes suffice. */
-function endOfTwo({ quorum }: MembershipConfig): readonly MembershipEdit[] {
+function disableTwoNode({ quorum }: MembershipConfig): readonly MembershipEdit[] {
   return quorum.twoNode ? [{ kind: "quorum", set: { two_node: "false", wait_for_all: "false" }, remove: [] }] : [];
 }
 
@@ -38,6 +38,6 @@ function endOfTwo({ quorum }: MembershipConfig): readonly MembershipEdit[] {
  * `two_node`, a first node whose peer never arrived could not restart alone.
  */
 export function quorumForSize({ nodes, quorum }: MembershipConfig): Values | undefined {
-  const two = Object.keys(nodes).length === 2;
-  return two && !quorum.twoNode && !quorum.witness && !quorum.autoTieBreaker ? { two_node: "true" } : undefined;
+  const hasTwoNodes = Object.keys(nodes).length === 2;
+  return hasTwoNodes && !quorum.twoNode && !quorum.witness && !quorum.autoTieBreaker ? { two_node: "true" } : undefined;
 }

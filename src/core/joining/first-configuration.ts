@@ -9,7 +9,7 @@ import { type Configuration, EMPTY_CONFIGURATION } from "../cib/configuration.js
 const FAILURE_WINDOW = { "migration-threshold": "3", "failure-timeout": "10min" };
 
 /** `adminAddress` is an optional floating IP address at which the cluster can be reached. */
-export function firstConfiguration(adminAddress: string | undefined): Configuration {
+export function initialConfiguration(adminAddress: string | undefined): Configuration {
   const rscDefaults = { "resource-stickiness": "1", ...FAILURE_WINDOW };
   return { ...EMPTY_CONFIGURATION, rscDefaults, resources: adminAddress === undefined ? [] : [adminIp(adminAddress)] };
 }

@@ -1,7 +1,7 @@
 /** Structural equality of JSON-like data. The order of keys is ignored. */
 import { sortedKeys } from "./names.js";
 
-export function sameData(a: unknown, b: unknown): boolean {
+export function deepEqual(a: unknown, b: unknown): boolean {
   return a === b || JSON.stringify(canonical(a)) === JSON.stringify(canonical(b));
 }
 

@@ -45,7 +45,7 @@ export function formatDuration(ms: Millis): string {
 }
 
 /** Formats a rounded duration for messages: `90 s`, `12 min`, `3 h`. */
-export function durationInWords(ms: Millis): string {
+export function formatRoundedDuration(ms: Millis): string {
   const seconds = Math.ceil(ms / 1000);
   if (seconds < 120) return `${seconds} s`;
   return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;

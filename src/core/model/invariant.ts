@@ -5,9 +5,9 @@
 export class InvariantViolation extends Error {
   constructor(
     readonly rule: string,
-    readonly facts: Readonly<Record<string, unknown>>,
+    readonly details: Readonly<Record<string, unknown>>,
   ) {
-    super(`broken invariant: ${rule} ${JSON.stringify(facts)}`);
+    super(`broken invariant: ${rule} ${JSON.stringify(details)}`);
     this.name = "InvariantViolation";
   }
 }
@@ -15,9 +15,9 @@ export class InvariantViolation extends Error {
 export function invariant(
   condition: unknown,
   rule: string,
-  facts: Readonly<Record<string, unknown>> = {},
+  details: Readonly<Record<string, unknown>> = {},
 ): asserts condition {
-  if (!condition) throw new InvariantViolation(rule, facts);
+  if (!condition) throw new InvariantViolation(rule, details);
 }
 
 /** For the `default` of an exhaustive switch over one of our own unions. */

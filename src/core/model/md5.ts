@@ -36,7 +36,7 @@ function mixBlock(state: [number, number, number, number], view: DataView, block
   for (let step = 0; step < 64; step++) {
     const round = step >> 4;
     const sum =
-      (a + choose(round, b, c, d) + (SINES[step] ?? 0) + view.getInt32(block + 4 * wordOf(round, step), true)) | 0;
+      (a + choose(round, b, c, d) + (SINES[step] ?? 0) + view.getInt32(block + 4 * wordIndex(round, step), true)) | 0;
     const shift = SHIFTS[round * 4 + (step & 3)] ?? 0;
     const rotated = (sum << shift) | (sum >>> (32 - shift));
     // Destructuring would allocate an array in every step.
@@ -58,7 +58,7 @@ function choose(round: number, b: number, c: number, d: number): number {
   return c ^ (b | ~d);
 }
 
-function wordOf(round: number, step: number): number {
+function wordIndex(round: number, step: number): number {
   if (round === 0) return step & 15;
   if (round === 1) return (5 * step + 1) & 15;
   if (round === 2) return (3 * step + 5) & 15;

@@ -2,25 +2,25 @@
  * Finds "did you mean" suggestions by case-insensitive edit distance. At most a third of the characters may differ; a
  * more distant suggestion would only confuse.
  */
-const LONGEST_NAME = 80;
+const MAX_NAME_LENGTH = 80;
 
 /** Returns the closest candidate (the first one on a tie), or undefined if none is close enough. */
 export function nearestName(word: string, candidates: Iterable<string>): string | undefined {
-  if (word === "" || word.length > LONGEST_NAME) return undefined;
+  if (word === "" || word.length > MAX_NAME_LENGTH) return undefined;
   let nearest: string | undefined;
-  let fewest = Math.max(1, Math.floor(word.length / 3)) + 1;
+  let bestDistance = Math.max(1, Math.floor(word.length / 3)) + 1;
   for (const candidate of candidates) {
-    if (Math.abs(candidate.length - word.length) >= fewest || candidate.length > LONGEST_NAME) continue;
-    const errors = typingErrors(word.toLowerCase(), candidate.toLowerCase());
-    if (errors >= fewest) continue;
-    fewest = errors;
+    if (Math.abs(candidate.length - word.length) >= bestDistance || candidate.length > MAX_NAME_LENGTH) continue;
+    const distance = editDistance(word.toLowerCase(), candidate.toLowerCase());
+    if (distance >= bestDistance) continue;
+    bestDistance = distance;
     nearest = candidate;
   }
   return nearest;
 }
 
 /** The restricted Damerau-Levenshtein distance, with three rows of its table at a time. */
-function typingErrors(from: string, to: string): number {
+function editDistance(from: string, to: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: to.length + 1 }, (_, column) => column);
   for (let row = 1; row <= from.length; row++) {

@@ -17,7 +17,7 @@ export const OcfRc = {
 /** An agent's exit code: 0 to 255, including codes that the standard does not define. */
 export type ExitCode = number;
 
-const WORDS: Readonly<Record<number, string>> = {
+const DESCRIPTIONS: Readonly<Record<number, string>> = {
   [OcfRc.ok]: "ok",
   [OcfRc.error]: "error",
   [OcfRc.invalidParameter]: "invalid parameter",
@@ -32,6 +32,6 @@ const WORDS: Readonly<Record<number, string>> = {
   [OcfRc.degradedPromoted]: "promoted (degraded)",
 };
 
-export function ocfWord(rc: ExitCode): string {
-  return WORDS[rc] ?? `unknown exit status ${rc}`;
+export function describeExitCode(rc: ExitCode): string {
+  return DESCRIPTIONS[rc] ?? `unknown exit status ${rc}`;
 }

@@ -4,14 +4,14 @@
  */
 
 /** Derives a seed from text, such as a node name and its incarnation (FNV-1a). */
-export function seedOf(text: string): number {
+export function seedFromText(text: string): number {
   let seed = 2166136261;
   for (let index = 0; index < text.length; index++) seed = Math.imul(seed ^ text.charCodeAt(index), 16777619);
   return seed >>> 0;
 }
 
 /** Returns a number in [0, 1) and the next seed. */
-export function nextChance(seed: number): { readonly value: number; readonly seed: number } {
+export function nextRandom(seed: number): { readonly value: number; readonly seed: number } {
   const next = (seed + 0x6d2b79f5) >>> 0;
   let mixed = Math.imul(next ^ (next >>> 15), 1 | next);
   mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;

@@ -9,7 +9,7 @@
 import { maskExitReason } from "../access/secret-text.js";
 import { nodeIdsByName } from "../cib/membership-config.js";
 import { withoutCredentials } from "../cib/revision.js";
-import { schedulerText } from "../cib/status.js";
+import { describeSchedulerError } from "../cib/status.js";
 import { retire } from "../fencing/fencer.js";
 import { newFencer } from "../fencing/fencer-state.js";
 import { newestEntries, newJournal } from "../journal/state.js";
@@ -25,10 +25,10 @@ import {
   stepMembership,
 } from "../membership/membership.js";
 import type { View } from "../membership/view.js";
-import { sameData } from "../model/deep-equal.js";
+import { deepEqual } from "../model/deep-equal.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
-import { seedOf } from "../model/prng.js";
+import { seedFromText } from "../model/prng.js";
 import type { Now, Step } from "../model/step.js";
 import { cause } from "../model/trace.js";
 import type { SchedulerResult } from "../planner/scheduler-job.js";
@@ -41,7 +41,7 @@ import {
   WRITE_IN_DOUBT,
 } from "../protocol/host-io.js";
 import type { PeerMessage } from "../protocol/peer-messages.js";
-import { describeWalk } from "../transition/transition.js";
+import { describeTransition } from "../transition/transition.js";
 import { NOT_ASKING } from "../witness/asking.js";
 import { adoptRemembered, commitRevision, takenBack } from "./config/commit.js";
 import { listJoinTokens, maintainCredentials } from "./config/credentials.js";
@@ -187,7 +187,7 @@ export function createNode(settings: NodeSettings, disk: DiskState, now: Now): S
     fenceRuns: {},
     deviceQuestions: {},
     runsByHand: {},
-    fencer: newFencer(seedOf(`${settings.self} ${settings.incarnation}`)),
+    fencer: newFencer(seedFromText(`${settings.self} ${settings.incarnation}`)),
     dc: undefined,
     clients: [],
     alertsTold: 0,
@@ -309,7 +309,7 @@ export function clusterState(state: NodeState): ClusterState {
 function activityOf({ dc }: NodeState): string {
   if (!dc) return "";
   if (dc.phase !== "ready") return "bringing the view together";
-  if (dc.walk) return describeWalk(dc.walk);
+  if (dc.walk) return describeTransition(dc.walk);
   return dc.wanted ?? dc.thinking?.why ?? "";
 }
 
@@ -438,7 +438,8 @@ function handleInput(turn: StepContext, input: NodeInput): void {
 function takeThought(turn: StepContext, ticket: number, thought: SchedulerResult): void {
   if (thought.kind === "decided") takeDecision(turn, ticket, thought.decision);
   else if (thought.kind === "move-judged") moveJudged(turn, ticket, thought.refusal);
-  else if (turn.dc.moves[ticket]) moveJudged(turn, ticket, { code: "failed", message: schedulerText(thought.error) });
+  else if (turn.dc.moves[ticket])
+    moveJudged(turn, ticket, { code: "failed", message: describeSchedulerError(thought.error) });
   else takeSchedulerFailure(turn, ticket, thought.error);
 }
 
@@ -537,7 +538,7 @@ function followLayout(turn: StepContext): void {
   const layout = layoutToFollow(turn.state);
   if (isRemoved(turn, layout)) return;
   turn.update({ table: rowsFor(turn.state.table, before, layout) });
-  if (sameData(before, layout)) return;
+  if (deepEqual(before, layout)) return;
   const nodeIds = nodeIdsByName(layout);
   turn.update({ layout, nodeIds, layoutSince: revision.version });
   turn.emit({ kind: "layout", layout });

@@ -2,7 +2,7 @@
  * Simulates a transition: executes its graph against a scheduler input and returns the input of the next scheduler run.
  * `crm_simulate`, the DC's check of move requests and the scheduler's tests all use this.
  */
-import { leavesRecord, migrationEnds } from "../cib/operation-result.js";
+import { leavesRecord, migrationEndpoints } from "../cib/operation-result.js";
 import type { ExitCode } from "../model/ocf.js";
 import type { Action, FenceAction, ResourceAction, TransitionGraph } from "../scheduler/graph.js";
 import type { ScheduleInput } from "../scheduler/input.js";
@@ -43,7 +43,7 @@ export function applyGraph(input: ScheduleInput, graph: TransitionGraph, options
     if (unexpected) abortedBy ??= { action, rc };
     if (action.kind === "resource") recordOperation(status, action, rc ?? action.expectedRc);
     if (action.kind === "fence") recordFencing(status, action, input.now);
-    if (action.kind === "forget") status.forget(action);
+    if (action.kind === "forget") status.clearHistory(action);
     executed.push(action);
     progress.start(action.id);
     for (const position of progress.end(action.id, !unexpected)) queue.push(position);
@@ -57,7 +57,7 @@ function recordOperation(status: StatusEditor, action: ResourceAction, rc: ExitC
   const { node, resource, agent, operation, interval, expectedRc, digest, shutdownLock } = action;
   if (operation === "cancel") status.cancel(node, resource, interval);
   else if (leavesRecord(action)) {
-    const details = { ...migrationEnds(action), ...(digest === "" ? {} : { digest }) };
+    const details = { ...migrationEndpoints(action), ...(digest === "" ? {} : { digest }) };
     status.record({ node, resource, agent, operation, interval, rc, expectedRc, ...details });
     // A lock lasts until the resource starts again (Pacemaker Explained, "Cluster Options", `shutdown-lock`).
     if (operation === "start") status.setShutdownLock(node, resource, undefined);

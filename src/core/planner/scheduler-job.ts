@@ -28,41 +28,41 @@ export type SchedulerJob =
 export type SchedulerResult =
   /** The scheduler threw, timed out or ran out of memory. */
   | { readonly kind: "failed"; readonly error: string }
-  | { readonly kind: "decided"; readonly decision: Decision }
+  | { readonly kind: "decided"; readonly decision: TransitionPlan }
   | { readonly kind: "move-judged"; readonly refusal?: Refusal };
 
-export type Decision = Omit<Schedule, "placements">;
+export type TransitionPlan = Omit<Schedule, "placements">;
 
 /** May throw. The daemon turns an exception into a `failed` result; in the simulator it fails the test. */
-export function runSchedulerJob(question: SchedulerJob): SchedulerResult {
-  assertWithinLimits(question.input);
-  switch (question.kind) {
+export function runSchedulerJob(job: SchedulerJob): SchedulerResult {
+  assertWithinLimits(job.input);
+  switch (job.kind) {
     case "decide": {
-      const { placements: _, ...decision } = schedule(question.input);
+      const { placements: _, ...decision } = schedule(job.input);
       return { kind: "decided", decision };
     }
     case "judge-move": {
-      const refusal = judgeMove(tableInput(question.input), question.wish);
+      const refusal = checkMove(tableInput(job.input), job.wish);
       return { kind: "move-judged", ...(refusal ? { refusal } : {}) };
     }
     default:
-      return assertNever(question);
+      return assertNever(job);
   }
 }
 
 /** Refuses a move that is impossible, or that the next scheduler run would undo unless a constraint is added. */
-function judgeMove(before: ScheduleInput, wish: Move): Refusal | undefined {
-  const id = wish.resource;
-  const run = runScheduler({ ...before, wishes: [...before.wishes, wish] });
+function checkMove(before: ScheduleInput, move: Move): Refusal | undefined {
+  const id = move.resource;
+  const run = runScheduler({ ...before, wishes: [...before.wishes, move] });
   const moved = { ...applyGraph(run.input, run.graph).input, wishes: before.wishes };
-  const places = activeNodes(moved, id);
-  if (wish.to !== undefined ? !places.includes(wish.to) : wish.from !== undefined && places.includes(wish.from)) {
-    const where = wish.to === undefined ? `leave ${wish.from}` : `run on ${wish.to}`;
-    const why = verificationError(run) ?? (placementReasons(run, id, wish.to).join("; ") || "no node is better");
-    return { code: "unsafe", message: `${id} cannot ${where} now: ${why}` };
+  const nodes = activeNodes(moved, id);
+  if (move.to !== undefined ? !nodes.includes(move.to) : move.from !== undefined && nodes.includes(move.from)) {
+    const where = move.to === undefined ? `leave ${move.from}` : `run on ${move.to}`;
+    const reason = verificationError(run) ?? (placementReasons(run, id, move.to).join("; ") || "no node is better");
+    return { code: "unsafe", message: `${id} cannot ${where} now: ${reason}` };
   }
   const after = activeNodes(applyGraph(moved, runScheduler(moved).graph).input, id);
-  if (after.join(" ") === places.join(" ")) return undefined;
+  if (after.join(" ") === nodes.join(" ")) return undefined;
   const message = `${id} would go straight back to ${after.join(" ")}, which the configuration prefers: use --pin to keep it there`;
   return { code: "unsafe", message };
 }

@@ -16,7 +16,7 @@ import {
   type ScheduleInput,
   Status,
 } from "../scheduler/input.js";
-import { failureAttributesOf } from "../transition/clear-history.js";
+import { resourceFailureAttributes } from "../transition/clear-history.js";
 import { countFailure } from "../transition/fail-counts.js";
 
 /** A completed operation of a resource agent. */
@@ -118,9 +118,9 @@ export class StatusEditor {
     this.removeRecords(name, resource, (record) => record.interval === interval && !isLastFailure(record));
   }
 
-  forget({ node: name, resource, what }: ForgetAction): void {
+  clearHistory({ node: name, resource, what }: ForgetAction): void {
     const node = this.node(name);
-    const counters = failureAttributesOf(node.state.attributes, resource);
+    const counters = resourceFailureAttributes(node.state.attributes, resource);
     const attributes = Object.entries(node.state.attributes).filter(([key]) => !counters.includes(key));
     node.state = { ...node.state, attributes: Object.fromEntries(attributes) };
     if (what === "failures") this.removeRecords(name, resource, isLastFailure);

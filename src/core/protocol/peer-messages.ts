@@ -6,7 +6,7 @@
  * view names it, and a member of another view refuses it by dropping it.
  */
 
-import type { SentHere } from "../cib/migrations.js";
+import type { IncomingMigration } from "../cib/migrations.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
 import type { ClusterStatus, NodeStatus, OperationRecord } from "../cib/status.js";
@@ -132,7 +132,7 @@ export interface MemberReport {
   readonly endings: readonly EndingReport[];
   /** When it last heard each other node. Empty where there are no leases. */
   readonly lastHeard: readonly LastHeard[];
-  readonly sentHere: readonly SentHere[];
+  readonly sentHere: readonly IncomingMigration[];
   /** The last quorate view whose table it followed, and up to which change. Absent if it never followed one. */
   readonly tableView?: ViewId;
   readonly tableNumber: number;

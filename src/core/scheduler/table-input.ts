@@ -1,7 +1,7 @@
 /** Converts the daemon's status table (cib/status.ts) to the scheduler's input. */
 import { type Configuration, isSameAgent } from "../cib/configuration.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
-import { countsOnWatchdogs } from "../cib/option-tables.js";
+import { usesWatchdogFencing } from "../cib/option-tables.js";
 import {
   type ClusterStatus,
   type NodeState,
@@ -62,7 +62,7 @@ export function tableInput({ configuration, status, nodeIds, quorate, leases, dc
 
 /** Setting `stonith-watchdog-timeout` enables watchdog fencing. Imported configurations may have `have-watchdog`. */
 function hasWatchdog(configuration: Configuration): boolean {
-  return countsOnWatchdogs(configuration) || (parseBoolean(configuration.properties["have-watchdog"] ?? "") ?? false);
+  return usesWatchdogFencing(configuration) || (parseBoolean(configuration.properties["have-watchdog"] ?? "") ?? false);
 }
 
 type Reports = Pick<NodeStateInput, "inCluster" | "peerOnline" | "join" | "expected">;

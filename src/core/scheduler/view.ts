@@ -1,6 +1,6 @@
 /** The current state of the cluster as a resource tree with node names, for status displays. Built by current.ts. */
 import type { AgentName } from "../cib/configuration.js";
-import type { Awaited, NodeState } from "../cib/status.js";
+import type { NodeState, RestartGrace } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Role } from "../model/role.js";
 import type { Observation } from "./observe/observation.js";
@@ -22,7 +22,7 @@ export interface NodeView {
   /** In the membership, but not ready to run resources. */
   readonly pending: boolean;
   /** Its daemon exited and may return, so its resources are left alone. */
-  readonly awaited?: Awaited;
+  readonly awaited?: RestartGrace;
   /** Why it must be fenced. */
   readonly unclean?: string;
   readonly standby: boolean;

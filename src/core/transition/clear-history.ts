@@ -1,20 +1,23 @@
 /** Clears a resource's failures, or its whole operation history, from a node's status. */
-import { countsFailuresOf, resourceOfFailures } from "../cib/failure-attributes.js";
+import { failureAttributeResource, isForOperation } from "../cib/failure-attributes.js";
 import { lastFailureKey, type NodeStatus } from "../cib/status.js";
-import type { Forgotten } from "../cib/status-changes.js";
+import type { RecordsToClear } from "../cib/status-changes.js";
 import type { ResourceId } from "../model/names.js";
 import type { ForgetAction } from "../scheduler/graph.js";
 
-export function forgottenBy({ resource, what }: ForgetAction, { attributes, operations }: NodeStatus): Forgotten {
+export function recordsToClear(
+  { resource, what }: ForgetAction,
+  { attributes, operations }: NodeStatus,
+): RecordsToClear {
   const keys = Object.keys(operations).filter((key) => {
     const record = operations[key];
     return record?.resource === resource && (what === "history" || key === lastFailureKey(resource));
   });
-  return { attributes: failureAttributesOf(attributes, resource), operations: keys };
+  return { attributes: resourceFailureAttributes(attributes, resource), operations: keys };
 }
 
 /** The attributes that count failures of a resource, or of one instance if the id has a number (`ip:1`). */
-export function failureAttributesOf(attributes: NodeStatus["attributes"], id: ResourceId): readonly string[] {
+export function resourceFailureAttributes(attributes: NodeStatus["attributes"], id: ResourceId): readonly string[] {
   const resource = id.replace(/:\d+$/, "");
   const names = failCountAttributes(attributes, (other) => other === resource);
   return resource === id ? names : names.filter((name) => name.split("#")[0]?.endsWith(id));
@@ -23,16 +26,16 @@ export function failureAttributesOf(attributes: NodeStatus["attributes"], id: Re
 /** The names of the failure attributes of all matching resources, optionally limited to one operation. */
 export function failCountAttributes(
   attributes: NodeStatus["attributes"],
-  concerned: (resource: ResourceId) => boolean,
+  matches: (resource: ResourceId) => boolean,
   operation?: string,
 ): readonly string[] {
   return Object.keys(attributes).filter((name) => {
-    const resource = resourceOfFailures(name);
-    return resource !== undefined && concerned(resource) && countsFailuresOf(name, operation);
+    const resource = failureAttributeResource(name);
+    return resource !== undefined && matches(resource) && isForOperation(name, operation);
   });
 }
 
-export function withoutForgotten(node: NodeStatus, { attributes, operations }: Forgotten): NodeStatus {
+export function clearRecords(node: NodeStatus, { attributes, operations }: RecordsToClear): NodeStatus {
   return {
     ...node,
     attributes: without(node.attributes, attributes),

@@ -24,7 +24,7 @@ export function countFailure(
 ): Values {
   const names = failureAttributes(`${record.resource}#${record.operation}_${record.interval}`);
   const before = parseScore(attributes[names.count] ?? "0") ?? 0;
-  const known = failureTimeout > 0 ? timesIn(attributes[names.times]) : [];
+  const known = failureTimeout > 0 ? parseFailureTimes(attributes[names.times]) : [];
   const recent = known.filter((at) => at * 1000 > now - failureTimeout);
   const times = failureTimeout > 0 ? [...recent, seconds(now)] : [];
   // Failures that were set manually, or counted before failure-timeout was set, have no timestamp and stay counted.
@@ -32,15 +32,15 @@ export function countFailure(
   return {
     [names.count]: formatScore(isFatal(configuration, record) ? INFINITY : counted),
     [names.last]: String(seconds(now)),
-    ...(times.length > 0 ? { [names.times]: times.slice(-MOST_TIMES).join(" ") } : {}),
+    ...(times.length > 0 ? { [names.times]: times.slice(-MAX_FAILURE_TIMES).join(" ") } : {}),
   };
 }
 
 /** Bounds the attribute's size. Higher than any realistic migration-threshold. */
-const MOST_TIMES = 100;
+const MAX_FAILURE_TIMES = 100;
 
 /** Parses a `failure-times-` attribute into seconds since the epoch. */
-function timesIn(text = ""): readonly number[] {
+function parseFailureTimes(text = ""): readonly number[] {
   return text.split(" ").filter(Boolean).map(Number);
 }
 

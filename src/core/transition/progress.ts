@@ -6,45 +6,45 @@
  */
 import { invariant } from "../model/invariant.js";
 
-export interface Step {
+export interface GraphVertex {
   readonly id: number;
   /** The ids of the prerequisites. An id that is not in the graph blocks the action forever. */
   readonly after: readonly number[];
 }
 
-export type StepState = "waiting" | "running" | "done" | "failed";
+export type ActionState = "waiting" | "running" | "done" | "failed";
 
-const STATES: readonly StepState[] = ["waiting", "running", "done", "failed"];
+const STATES: readonly ActionState[] = ["waiting", "running", "done", "failed"];
 const [WAITING, RUNNING, DONE, FAILED] = [0, 1, 2, 3];
 
 /** The immutable structure of the graph, shared between copies. */
-interface Index {
+interface GraphIndex {
   readonly positions: ReadonlyMap<number, number>;
   /** For each position, the positions of the actions that depend on it. */
-  readonly waiters: readonly (readonly number[])[];
+  readonly dependents: readonly (readonly number[])[];
 }
 
 export class Progress {
   private running = 0;
 
   private constructor(
-    private readonly index: Index,
+    private readonly index: GraphIndex,
     private readonly states: Uint8Array,
     /** For each position, the number of prerequisites that have not succeeded yet. */
     private readonly missing: Int32Array,
   ) {}
 
-  static of(steps: readonly Step[]): Progress {
-    const positions = new Map(steps.map((step, position) => [step.id, position]));
-    const waiters: number[][] = steps.map(() => []);
-    const missing = new Int32Array(steps.length);
-    steps.forEach((step, position) => {
-      for (const id of new Set(step.after)) {
-        waiters[positions.get(id) ?? -1]?.push(position);
+  static of(vertices: readonly GraphVertex[]): Progress {
+    const positions = new Map(vertices.map((vertex, position) => [vertex.id, position]));
+    const dependents: number[][] = vertices.map(() => []);
+    const missing = new Int32Array(vertices.length);
+    vertices.forEach((vertex, position) => {
+      for (const id of new Set(vertex.after)) {
+        dependents[positions.get(id) ?? -1]?.push(position);
         missing[position] = (missing[position] ?? 0) + 1;
       }
     });
-    return new Progress({ positions, waiters }, new Uint8Array(steps.length), missing);
+    return new Progress({ positions, dependents }, new Uint8Array(vertices.length), missing);
   }
 
   copy(): Progress {
@@ -53,7 +53,7 @@ export class Progress {
     return copy;
   }
 
-  stateOf(id: number): StepState {
+  stateOf(id: number): ActionState {
     return STATES[this.states[this.positionOf(id)] ?? WAITING] ?? "waiting";
   }
 
@@ -78,9 +78,9 @@ export class Progress {
     this.states[position] = succeeded ? DONE : FAILED;
     this.running--;
     if (!succeeded) return [];
-    const waiters = this.index.waiters[position] ?? [];
-    for (const waiter of waiters) this.missing[waiter] = (this.missing[waiter] ?? 0) - 1;
-    return waiters.filter((waiter) => this.isReady(waiter));
+    const dependents = this.index.dependents[position] ?? [];
+    for (const dependent of dependents) this.missing[dependent] = (this.missing[dependent] ?? 0) - 1;
+    return dependents.filter((dependent) => this.isReady(dependent));
   }
 
   get anyRunning(): boolean {

@@ -21,31 +21,32 @@ export interface Transition {
   readonly aborted?: string;
 }
 
-export function beginWalk(id: number, graph: TransitionGraph): Transition {
+export function beginTransition(id: number, graph: TransitionGraph): Transition {
   return { id, graph, progress: Progress.of(graph.actions), hasUrgent: graph.actions.some(({ urgent }) => urgent) };
 }
 
 /** Actions that may start, in the order of the graph. Delayed actions do not count towards its limits. */
-export function readyActions(walk: Transition, isDelayed?: (action: Action) => boolean): readonly Action[] {
-  if (walk.aborted !== undefined && !walk.hasUrgent) return [];
-  const ready = walk.progress
+export function readyActions(transition: Transition, isDelayed?: (action: Action) => boolean): readonly Action[] {
+  if (transition.aborted !== undefined && !transition.hasUrgent) return [];
+  const ready = transition.progress
     .ready()
-    .flatMap((position) => walk.graph.actions[position] ?? [])
+    .flatMap((position) => transition.graph.actions[position] ?? [])
     .filter((action) => !isDelayed?.(action));
-  const wanted = walk.aborted === undefined ? ready : ready.filter(({ kind, urgent }) => urgent || kind === "pseudo");
-  const { atOnce, migrationsAtOnce } = walk.graph;
-  return atOnce === undefined && migrationsAtOnce === undefined ? wanted : withinLimits(walk, wanted);
+  const eligible =
+    transition.aborted === undefined ? ready : ready.filter(({ kind, urgent }) => urgent || kind === "pseudo");
+  const { atOnce, migrationsAtOnce } = transition.graph;
+  return atOnce === undefined && migrationsAtOnce === undefined ? eligible : withinLimits(transition, eligible);
 }
 
 /** Applies `batch-limit` and `migration-limit`. Actions over a limit stay ready for a later call. */
-function withinLimits(walk: Transition, ready: readonly Action[]): readonly Action[] {
-  const { atOnce = Number.POSITIVE_INFINITY, migrationsAtOnce = Number.POSITIVE_INFINITY } = walk.graph;
-  const begun = runningActions(walk).filter(({ kind }) => kind === "resource");
+function withinLimits(transition: Transition, ready: readonly Action[]): readonly Action[] {
+  const { atOnce = Number.POSITIVE_INFINITY, migrationsAtOnce = Number.POSITIVE_INFINITY } = transition.graph;
+  const inFlight = runningActions(transition).filter(({ kind }) => kind === "resource");
   return ready.filter((action) => {
     if (action.kind !== "resource") return true;
-    const migrations = begun.filter((other) => isMigration(other) && other.node === action.node).length;
-    if (begun.length >= atOnce || (isMigration(action) && migrations >= migrationsAtOnce)) return false;
-    begun.push(action);
+    const migrations = inFlight.filter((other) => isMigration(other) && other.node === action.node).length;
+    if (inFlight.length >= atOnce || (isMigration(action) && migrations >= migrationsAtOnce)) return false;
+    inFlight.push(action);
     return true;
   });
 }
@@ -54,46 +55,49 @@ function isMigration(action: Action): action is ResourceAction {
   return action.kind === "resource" && /^migrate_(to|from)$/.test(action.operation);
 }
 
-export function actionStarted(walk: Transition, id: number): Transition {
-  const progress = walk.progress.copy();
+export function actionStarted(transition: Transition, id: number): Transition {
+  const progress = transition.progress.copy();
   progress.start(id);
-  return { ...walk, progress };
+  return { ...transition, progress };
 }
 
-export function actionEnded(walk: Transition, id: number, succeeded: boolean): Transition {
-  const progress = walk.progress.copy();
+export function actionEnded(transition: Transition, id: number, succeeded: boolean): Transition {
+  const progress = transition.progress.copy();
   progress.end(id, succeeded);
-  return { ...walk, progress };
+  return { ...transition, progress };
 }
 
 /** Marks the transition as aborted. Keeps the first reason, which is the root cause. */
-export function abortWalk(walk: Transition, why: string): Transition {
-  return walk.aborted === undefined ? { ...walk, aborted: why } : walk;
+export function markAborted(transition: Transition, reason: string): Transition {
+  return transition.aborted === undefined ? { ...transition, aborted: reason } : transition;
 }
 
 /** Whether no action is in flight and none can start. */
-export function isOver(walk: Transition): boolean {
-  return !walk.progress.anyRunning && (walk.aborted === undefined ? !walk.progress.anyReady : !anyReady(walk));
+export function isFinished(transition: Transition): boolean {
+  return (
+    !transition.progress.anyRunning &&
+    (transition.aborted === undefined ? !transition.progress.anyReady : !anyReady(transition))
+  );
 }
 
-export function anyReady(walk: Transition): boolean {
-  return readyActions(walk).length > 0;
+export function anyReady(transition: Transition): boolean {
+  return readyActions(transition).length > 0;
 }
 
 /** Whether every action has succeeded. */
-export function isComplete(walk: Transition): boolean {
-  return walk.progress.complete;
+export function isComplete(transition: Transition): boolean {
+  return transition.progress.complete;
 }
 
-export function runningActions(walk: Transition): readonly Action[] {
-  return walk.graph.actions.filter((action) => walk.progress.stateOf(action.id) === "running");
+export function runningActions(transition: Transition): readonly Action[] {
+  return transition.graph.actions.filter((action) => transition.progress.stateOf(action.id) === "running");
 }
 
 /** Summarizes a transition for status output: `transition 7: start vip on lb2, fence lb1 (reboot)`. */
-export function describeWalk(walk: Transition): string {
-  const under = runningActions(walk).map(describeAction).join(", ");
-  const aborted = walk.aborted === undefined ? "" : ` (aborted: ${walk.aborted})`;
-  const [delayed] = under ? [] : readyActions(walk);
+export function describeTransition(transition: Transition): string {
+  const running = runningActions(transition).map(describeAction).join(", ");
+  const aborted = transition.aborted === undefined ? "" : ` (aborted: ${transition.aborted})`;
+  const [delayed] = running ? [] : readyActions(transition);
   const idle = delayed ? `waiting to retry ${describeAction(delayed)}` : "nothing under way";
-  return `transition ${walk.id}: ${under || idle}${aborted}`;
+  return `transition ${transition.id}: ${running || idle}${aborted}`;
 }

@@ -12,7 +12,7 @@ import { mkdir, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { isSecretName, OBSCURED } from "../../core/cib/secrets.js";
 import { formatDuration } from "../../core/model/duration.js";
-import { ocfWord } from "../../core/model/ocf.js";
+import { describeExitCode } from "../../core/model/ocf.js";
 import type { OperationRun } from "../../core/protocol/host-io.js";
 import { type AgentResult, type AgentRun, runAgent } from "./agent-process.js";
 
@@ -84,7 +84,7 @@ function formatTrace(run: AgentRun, spec: OperationRun, result: AgentResult, sta
 function formatResult(result: AgentResult, { timeoutMs }: OperationRun): string {
   switch (result.kind) {
     case "exited":
-      return `exit code ${result.rc} (${ocfWord(result.rc)})`;
+      return `exit code ${result.rc} (${describeExitCode(result.rc)})`;
     case "signalled":
       return `killed by ${result.signal}`;
     case "timed-out":

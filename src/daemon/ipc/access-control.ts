@@ -6,26 +6,32 @@
  * check and the commit. Objects that are hidden from the user are preserved.
  */
 
-import { asWritten } from "../../core/access/as-written.js";
-import { alsoNeededFor, type Needed, neededFor, subjectFor, withOtherValues } from "../../core/access/needed.js";
+import { restoreOriginal } from "../../core/access/as-written.js";
+import {
+  additionalAccess,
+  type RequiredAccess,
+  requiredAccess,
+  suggestSubject,
+  withImpossibleValues,
+} from "../../core/access/needed.js";
 import { privilegedChange } from "../../core/access/privileged.js";
 import { type Projection, PUBLIC, project } from "../../core/access/projection.js";
-import { accessAt, deniedChange, isControlled, permissionsOf, readable } from "../../core/access/rules.js";
+import { accessAt, filterReadable, findDeniedChange, isAclEnabled, userPermissions } from "../../core/access/rules.js";
 import { credentialMask, withoutStashedValues } from "../../core/access/secret-text.js";
-import { unjudgedValues } from "../../core/access/unjudged.js";
+import { valuesLostInCib } from "../../core/access/unjudged.js";
 import { visibleStatus } from "../../core/access/visible-status.js";
 import type { Permission } from "../../core/cib/acl-permission.js";
 import { allResources, type Configuration, EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
 import { applyEdit, type Edit } from "../../core/cib/edits.js";
 import { formatPath } from "../../core/cib/path.js";
-import { withoutErrors } from "../../core/cib/prune-invalid.js";
+import { pruneInvalid } from "../../core/cib/prune-invalid.js";
 import { compareVersions } from "../../core/cib/revision.js";
-import { SECRET_MARK, secretOf, secretsFor } from "../../core/cib/secret-values.js";
-import { OBSCURED, withParams } from "../../core/cib/secrets.js";
-import { reconcile } from "../../core/cib/three-way-merge.js";
+import { lookUpSecret, referencedSecrets, SECRET_PLACEHOLDER } from "../../core/cib/secret-values.js";
+import { mapParams, OBSCURED } from "../../core/cib/secrets.js";
+import { threeWayMerge } from "../../core/cib/three-way-merge.js";
 import type { CibElement } from "../../core/cib/xpath.js";
 import { PERMITTED_LIMITS, truncate } from "../../core/journal/truncation.js";
-import { sameData } from "../../core/model/deep-equal.js";
+import { deepEqual } from "../../core/model/deep-equal.js";
 import { memoize } from "../../core/model/records.js";
 import type { RefusalCode } from "../../core/model/refusal.js";
 import { type ClusterState, confirmation, type Request, type Response } from "../../core/protocol/client-api.js";
@@ -79,8 +85,8 @@ export class AccessControl {
         return this.authorizeEdit(name, permissions, request);
       default: {
         const denial =
-          this.checkPermission(name, permissions, neededFor(request)) ??
-          this.checkPermission(name, permissions, alsoNeededFor(request)) ??
+          this.checkPermission(name, permissions, requiredAccess(request)) ??
+          this.checkPermission(name, permissions, additionalAccess(request)) ??
           this.checkTargetVisible(name, permissions, request);
         return denial ?? { kind: "allowed", request };
       }
@@ -109,7 +115,7 @@ export class AccessControl {
     if (seen.kind !== "state" || response.kind !== "state") return seen;
     const { revision, status } = seen.state;
     const hidden = hiddenResources(response.state.revision.configuration, revision.configuration);
-    const { secrets } = secretsFor(revision.configuration, response.state.revision.secrets);
+    const { secrets } = referencedSecrets(revision.configuration, response.state.revision.secrets);
     const state = {
       ...seen.state,
       revision: secrets && writesCib(permissions) ? { ...revision, secrets } : revision,
@@ -125,8 +131,8 @@ export class AccessControl {
     const configuration = (whole: Configuration) => {
       const visible = this.filterConfiguration(whole, name, permissions);
       if (whole === current.configuration) return visible;
-      return withParams(visible, (owner, param, value) => {
-        if (secretOf(secrets, owner, param) !== undefined) return SECRET_MARK;
+      return mapParams(visible, (owner, param, value) => {
+        if (lookUpSecret(secrets, owner, param) !== undefined) return SECRET_PLACEHOLDER;
         // Permissions follow a renamed object, so they no longer protect it under its old name.
         return readsAll(permissions) || paramOwners(current.configuration).has(owner) ? value : OBSCURED;
       });
@@ -155,13 +161,17 @@ export class AccessControl {
     isProven,
   }: Caller): { kind: "user"; name: string; permissions?: readonly Permission[] } | Refused {
     const { configuration } = this.state().revision;
-    if (!isControlled(configuration)) return { kind: "user", name };
+    if (!isAclEnabled(configuration)) return { kind: "user", name };
     if (!isProven) return refused(UNAUTHENTICATED);
-    const permissions = permissionsOf(name, configuration);
+    const permissions = userPermissions(name, configuration);
     return { kind: "user", name, ...(permissions ? { permissions } : {}) };
   }
 
-  private checkPermission(name: string, permissions: readonly Permission[], needed: Needed): Refused | undefined {
+  private checkPermission(
+    name: string,
+    permissions: readonly Permission[],
+    needed: RequiredAccess,
+  ): Refused | undefined {
     switch (needed) {
       case "read":
         return undefined;
@@ -194,7 +204,8 @@ export class AccessControl {
     if (edited.kind === "refused") return edited;
     const { message } = edited;
     // A user who can read every value has nothing to guess, and may be limited to certain values by an XPath.
-    const probed = !readsAll(permissions) && this.checkEditTargets(name, permissions, withOtherValues(request.edit));
+    const probed =
+      !readsAll(permissions) && this.checkEditTargets(name, permissions, withImpossibleValues(request.edit));
     if (probed) return probed;
     if (edited.configuration === configuration)
       return { kind: "allowed", request: confirmation(this.state()), message };
@@ -219,7 +230,7 @@ export class AccessControl {
     const visibleDenial = shown !== now && checkElements(name, permissions, shown, request.configuration);
     if (visibleDenial) return visibleDenial;
     const { xmlNotes: _, ...submitted } = request.configuration;
-    const whole = reconcile(shown, submitted, now);
+    const whole = threeWayMerge(shown, submitted, now);
     if (whole.kind === "conflict")
       return refused(`${whole.paths.map(formatPath).join(", ")}: ${name} may not see all of it`);
     const { configuration } = whole;
@@ -236,7 +247,7 @@ export class AccessControl {
     if (writesCib(permissions) && permissions.every(({ kind }) => kind === "write")) return undefined;
     const [oldValues, newValues] = [valuesOutsideCib(before), valuesOutsideCib(after)];
     const path = [...newValues.keys(), ...oldValues.keys()].find(
-      (at) => oldValues.has(at) !== newValues.has(at) || !sameData(oldValues.get(at), newValues.get(at)),
+      (at) => oldValues.has(at) !== newValues.has(at) || !deepEqual(oldValues.get(at), newValues.get(at)),
     );
     return path === undefined
       ? undefined
@@ -266,7 +277,7 @@ function toCib(configuration: Configuration): XmlElement {
 }
 
 function valuesOutsideCib(configuration: Configuration): ReadonlyMap<string, unknown> {
-  return unjudgedValues(configuration, configurationOf(configurationElement(configuration, {})));
+  return valuesLostInCib(configuration, configurationOf(configurationElement(configuration, {})));
 }
 
 function checkElements(
@@ -276,8 +287,8 @@ function checkElements(
   after: Configuration,
 ): Refused | undefined {
   const cib = toCib(before);
-  const chain = deniedChange(permissions, cib, toCib(after));
-  return chain && denied(name, `change ${describeElement(chain)}`, `write ${subjectFor(chain, cib)}`);
+  const chain = findDeniedChange(permissions, cib, toCib(after));
+  return chain && denied(name, `change ${describeElement(chain)}`, `write ${suggestSubject(chain, cib)}`);
 }
 
 function writesCib(permissions: readonly Permission[]): boolean {
@@ -295,7 +306,7 @@ function isRedacted(configuration: Configuration): boolean {
 
 const paramOwners = memoize((configuration: Configuration): ReadonlySet<string> => {
   const owners = new Set<string>();
-  withParams(configuration, (owner, _name, value) => {
+  mapParams(configuration, (owner, _name, value) => {
     owners.add(owner);
     return value;
   });
@@ -309,13 +320,13 @@ function visibleConfiguration(
   nodes: readonly string[],
   permissions: readonly Permission[],
 ): Configuration {
-  const seen = readable(permissions, cib);
+  const seen = filterReadable(permissions, cib);
   // The notes can quote values that were since hidden or stashed.
   const { xmlNotes, ...written } = whole;
   if (seen === cib) return xmlNotes ? written : whole;
   const [all, left] = [cib, seen].map((root) => childOf(root, "configuration"));
   if (!all || !left) return EMPTY_CONFIGURATION;
-  return withoutErrors(asWritten(configurationOf(left), configurationOf(all), written), { nodes }).configuration;
+  return pruneInvalid(restoreOriginal(configurationOf(left), configurationOf(all), written), { nodes }).configuration;
 }
 
 function hiddenResources(whole: Configuration, visible: Configuration): ReadonlySet<string> {

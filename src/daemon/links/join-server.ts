@@ -9,7 +9,7 @@ import { randomBytes } from "node:crypto";
 import type { TLSSocket } from "node:tls";
 import { type Credentials, type Keyring, knownKeys } from "../../core/cib/credentials.js";
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
-import type { Guest } from "../../core/joining/admission.js";
+import type { JoiningNode } from "../../core/joining/admission.js";
 import { unexpiredTokens } from "../../core/joining/tokens.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { Request, Response } from "../../core/protocol/client-api.js";
@@ -105,7 +105,7 @@ export class JoinServer implements ListenerHost {
     return quota;
   }
 
-  private async redeem(id: string, joiner: Guest & ProtocolVersion, from: string): Promise<JoinResponse> {
+  private async redeem(id: string, joiner: JoiningNode & ProtocolVersion, from: string): Promise<JoinResponse> {
     const invalid = versionRefusal(joiner) ?? checkJoiningNode(joiner, from);
     if (invalid !== undefined) return { kind: "refused", code: "invalid", message: invalid };
     const { node, addresses } = joiner;
@@ -124,7 +124,7 @@ export class JoinServer implements ListenerHost {
   }
 }
 
-function checkJoiningNode({ node, addresses }: Guest, from: string): string | undefined {
+function checkJoiningNode({ node, addresses }: JoiningNode, from: string): string | undefined {
   if (!isNodeName(node)) return `${JSON.stringify(node)} is not a valid node name: change the host name`;
   if (addresses.includes(from)) return undefined;
   return `${node} claims the address ${addresses.join(", ")} but connects from ${from}: nodes must reach each other directly`;

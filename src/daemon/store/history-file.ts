@@ -11,7 +11,7 @@
 import { link, readFile } from "node:fs/promises";
 import * as z from "zod/mini";
 import { BASE_FEATURE_LEVEL, supportedLevel } from "../../core/cib/feature-level.js";
-import { HISTORY_LIMIT, historyOf, isEmpty } from "../../core/cib/history.js";
+import { buildHistory, HISTORY_LIMIT, isEmptyVersion } from "../../core/cib/history.js";
 import { compareVersions, type Revision, type RevisionVersion } from "../../core/cib/revision.js";
 import { revision as revisionCodec } from "../../wire/codecs/revision.js";
 import { shareStructure } from "../workers/delta.js";
@@ -81,7 +81,7 @@ export class HistoryFile {
       const file = await AppendedFile.open(path, whole ? content.length - tornBytes : repaired.length);
       return new HistoryFile(path, header, file, indexOf(good));
     };
-    const kept = historyOf(revisions).filter(({ version }) => !isEmpty(version));
+    const kept = buildHistory(revisions).filter(({ version }) => !isEmptyVersion(version));
     return { revisions: kept, missing: content === undefined && !replaced, damage, open };
   }
 

@@ -3,7 +3,7 @@
  *
  * Group ACLs and ACLs from schemas before pacemaker-2.0 are ignored with a warning, so they grant no access.
  */
-import { subjectOf, xpathOf } from "../../core/cib/acl-permission.js";
+import { subjectToXPath, xpathToSubject } from "../../core/cib/acl-permission.js";
 import type { AclRole, AclTarget, Configuration } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
 import { childrenOf, element, type XmlElement } from "../xml/element.js";
@@ -48,7 +48,7 @@ export class AccessReader {
 function subjectIn({ reference, "object-type": type, attribute, xpath = "" }: XmlElement["attributes"]): string {
   if (reference !== undefined) return `ref:${reference}`;
   if (type !== undefined) return `type:${type}${attribute === undefined ? "" : ` attribute:${attribute}`}`;
-  const short = subjectOf(xpath);
+  const short = xpathToSubject(xpath);
   return /^(ref|type):/.test(short) ? `xpath:${xpath}` : short;
 }
 
@@ -74,7 +74,7 @@ function printSubject(subject: string): XmlElement["attributes"] {
   if (reference !== undefined) return { reference };
   const [, type, attribute] = /^(?:type|tag):(\S+)(?: attribute:(\S+))?$/.exec(subject) ?? [];
   if (type !== undefined) return defined({ "object-type": type, attribute });
-  return { xpath: xpathOf(subject) ?? subject };
+  return { xpath: subjectToXPath(subject) ?? subject };
 }
 
 function printTarget({ id, roles }: AclTarget): XmlElement {

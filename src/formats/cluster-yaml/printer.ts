@@ -7,12 +7,12 @@ import {
   type Configuration,
   type FencingLevel,
   formatAgent,
+  formatLevelTarget,
   type NodeConfig,
   type OperationConfig,
   type Primitive,
   type Resource,
   type Template,
-  targetName,
   type Values,
 } from "../../core/cib/configuration.js";
 import { formatDuration } from "../../core/model/duration.js";
@@ -118,11 +118,11 @@ function operationTree({ id, interval, options, paramSets, metaSets }: Operation
 function topologyTree(levels: readonly FencingLevel[]): Tree {
   const byTarget = new Map<string, Tree[]>();
   for (const level of [...levels].sort((a, b) => a.index - b.index)) {
-    const name = targetName(level);
+    const name = formatLevelTarget(level);
     const before = byTarget.get(name) ?? [];
     byTarget.set(name, [...before, levelTree(level, before.length + 1)]);
   }
-  const targets = [...new Set(levels.map(targetName))];
+  const targets = [...new Set(levels.map(formatLevelTarget))];
   return new Map(targets.map((target) => [target, byTarget.get(target) ?? []]));
 }
 

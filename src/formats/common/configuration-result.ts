@@ -5,7 +5,7 @@
  * the same position; only the former is reported.
  */
 import { type Configuration, EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
-import { withoutErrors } from "../../core/cib/prune-invalid.js";
+import { pruneInvalid } from "../../core/cib/prune-invalid.js";
 import { restoreIds } from "../../core/cib/restored-ids.js";
 import { restoreSecrets } from "../../core/cib/secrets.js";
 import { type Issue, validateChange } from "../../core/cib/validation.js";
@@ -56,9 +56,9 @@ export function judged(
   const given = context.base ? completed(merged, context.base) : merged;
   const warnings = problemList(text.file);
   const nodes = Object.keys(context.nodeIds);
-  const { configuration, leftOut } = context.leaveOut
-    ? withoutErrors(given, { nodes })
-    : { configuration: given, leftOut: [] };
+  const { configuration, removed: leftOut } = context.leaveOut
+    ? pruneInvalid(given, { nodes })
+    : { configuration: given, removed: [] };
   for (const { path, part, message } of leftOut) warnings.report(text.places.find(path, part), `left out: ${message}`);
   const issues = validateChange(context.base ?? EMPTY_CONFIGURATION, configuration, { nodes });
   const known = new Set(text.problems.map(placeKey));

@@ -20,9 +20,9 @@ import {
   type Configuration,
   EMPTY_CONFIGURATION,
   type FencingLevel,
+  formatLevelTarget,
   type NodeConfig,
   type Tag,
-  targetName,
 } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
 import { bundleRefusal } from "../../core/cib/unsupported.js";
@@ -388,6 +388,6 @@ class CrmReader {
       for (const position of devices.keys()) this.places.note([...path, String(index), String(position)], word.at);
       return { ...targetOf(target), index: index + 1, devices };
     });
-    this.fencingTopology = [...this.fencingTopology.filter((level) => targetName(level) !== target), ...levels];
+    this.fencingTopology = [...this.fencingTopology.filter((level) => formatLevelTarget(level) !== target), ...levels];
   }
 }

@@ -9,12 +9,12 @@ import {
   type Configuration,
   type Constraint,
   formatAgent,
+  formatLevelTarget,
   type Group,
   type OperationConfig,
   type Primitive,
   type Resource,
   type Template,
-  targetName,
   type Values,
 } from "../../core/cib/configuration.js";
 import { obscureSecrets } from "../../core/cib/secrets.js";
@@ -164,9 +164,11 @@ function reference(id: string): string {
 
 function topology({ fencingTopology }: Configuration): PrintedStatement[] {
   if (fencingTopology.length === 0) return [];
-  const targets = [...new Set(fencingTopology.map(targetName))];
+  const targets = [...new Set(fencingTopology.map(formatLevelTarget))];
   const lines = targets.map((target) => {
-    const levels = fencingTopology.filter((level) => targetName(level) === target).sort((a, b) => a.index - b.index);
+    const levels = fencingTopology
+      .filter((level) => formatLevelTarget(level) === target)
+      .sort((a, b) => a.index - b.index);
     // A pattern or attribute target needs a trailing colon only if its text ends in one.
     const text = /^(attr|pattern):.*[^:]$/s.test(target) ? target : `${target}:`;
     const name = /^[^\s"'\\]+$/.test(text) ? text : `"${text.replace(/["\\]/g, "\\$&")}"`;

@@ -1,6 +1,6 @@
 /** Node attributes, those that last until a restart above the permanent ones; not the ones that only the cluster itself uses. */
 import type { Values } from "../../core/cib/configuration.js";
-import { resourceOfFailures } from "../../core/cib/failure-attributes.js";
+import { failureAttributeResource } from "../../core/cib/failure-attributes.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { DisplayOptions } from "../display-options.js";
 import type { ViewPicture } from "../model.js";
@@ -23,7 +23,7 @@ export function attributeLines(picture: ViewPicture, options: DisplayOptions): L
 
 /** Those that somebody else than the cluster itself works with. */
 export function listedAttributes(node: NodeName, picture: ViewPicture): Values {
-  const isListed = (name: string) => !INTERNAL.test(name) && resourceOfFailures(name) === undefined;
+  const isListed = (name: string) => !INTERNAL.test(name) && failureAttributeResource(name) === undefined;
   return Object.fromEntries(Object.entries(shownAttributes(node, picture)).filter(([name]) => isListed(name)));
 }
 

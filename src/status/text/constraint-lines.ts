@@ -1,7 +1,7 @@
 /** Constraints that keep resources off nodes, and the pins that operators set by command. */
 import type { LocationConstraint } from "../../core/cib/configuration.js";
-import { endOf, hasEnded } from "../../core/cib/pin-end.js";
-import { isPin } from "../../core/cib/pins.js";
+import { expiryTime, hasExpired } from "../../core/cib/pin-end.js";
+import { isCliConstraint } from "../../core/cib/pins.js";
 import { compareNames } from "../../core/model/names.js";
 import type { DisplayOptions } from "../display-options.js";
 import type { StatusModel } from "../model.js";
@@ -34,12 +34,12 @@ export function pinLines(picture: StatusModel, options: DisplayOptions): Line[] 
 }
 
 export function pinsInForce(picture: StatusModel): LocationConstraint[] {
-  return locations(picture).filter((location) => isPin(location) && !hasEnded(location, picture.now));
+  return locations(picture).filter((location) => isCliConstraint(location) && !hasExpired(location, picture.now));
 }
 
 function pinText(pin: LocationConstraint): string {
   const { resource, node, score } = pin;
-  const until = endOf(pin);
+  const until = expiryTime(pin);
   const end = until === undefined ? "" : ` until ${formatDate(until)}`;
   const undo = `undo: crm resource clear ${resource}`;
   return `${resource} is ${score < 0 ? "kept off" : "pinned to"} ${node}${end} (${undo})`;

@@ -2,7 +2,7 @@
 import { isDegraded, isProbe } from "../../core/cib/operation-result.js";
 import type { OperationRecord } from "../../core/cib/status.js";
 import { formatDuration } from "../../core/model/duration.js";
-import { ocfWord } from "../../core/model/ocf.js";
+import { describeExitCode } from "../../core/model/ocf.js";
 import type { DisplayOptions } from "../display-options.js";
 import { showsHistory, showsNode } from "../focus.js";
 import {
@@ -56,7 +56,7 @@ function operationText(record: OperationRecord, timing: boolean): string {
 
 function timingText(record: OperationRecord): string {
   const times = `exec-time="${record.execMs}ms" queue-time="${record.queueMs}ms"`;
-  return ` last-rc-change="${formatDate(record.lastRcChange)}" ${times} rc=${record.rc} (${ocfWord(record.rc)})`;
+  return ` last-rc-change="${formatDate(record.lastRcChange)}" ${times} rc=${record.rc} (${describeExitCode(record.rc)})`;
 }
 
 function operationName(record: OperationRecord): string {
@@ -88,14 +88,14 @@ function whatHappened(record: OperationRecord): string {
     case "timed-out":
       return `could not be executed (Timed Out${reason ? `: ${reason}` : ""})`;
     case "not-run":
-      return `could not be executed (${reason || ocfWord(record.rc)})`;
+      return `could not be executed (${reason || describeExitCode(record.rc)})`;
     default:
-      return `returned '${ocfWord(record.rc)}'${reason ? ` (${reason})` : ""}`;
+      return `returned '${describeExitCode(record.rc)}'${reason ? ` (${reason})` : ""}`;
   }
 }
 
 function failureDetail({ node, record }: FailedAction): string {
-  const start = `${record.resource}_${record.operation}_${record.interval} on ${node} '${ocfWord(record.rc)}' (${record.rc})`;
+  const start = `${record.resource}_${record.operation}_${record.interval} on ${node} '${describeExitCode(record.rc)}' (${record.rc})`;
   const end = `last-rc-change='${formatDate(record.lastRcChange)}', queued=${record.queueMs}ms, exec=${record.execMs}ms`;
   return `${start}: call=${record.callId}, status='${OUTCOMES[record.outcome]}', exitreason='${record.exitReason}', ${end}`;
 }

@@ -2,11 +2,11 @@
  * Entries of the journal as sentences. The only place that makes them: the journal itself has none.
  */
 import { formatVersion } from "../../core/cib/revision.js";
-import { type FencingRecord, schedulerText } from "../../core/cib/status.js";
+import { describeSchedulerError, type FencingRecord } from "../../core/cib/status.js";
 import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
 import type { AskedCommand, JournalEvent, OrderedAction } from "../../core/journal/event.js";
 import { assertNever } from "../../core/model/invariant.js";
-import { ocfWord } from "../../core/model/ocf.js";
+import { describeExitCode } from "../../core/model/ocf.js";
 import { formatViewId } from "../../core/model/view-id.js";
 import type { SummaryLine } from "../../core/scheduler/graph.js";
 import { fencedAction } from "./fencing-lines.js";
@@ -64,7 +64,7 @@ export function tell(entry: JournalEntry, find: FindEntry): Told {
     case "fault":
       return plain(event.message, "bad");
     case "scheduler":
-      return plain(schedulerText(event.error), event.error === undefined ? "good" : "bad");
+      return plain(describeSchedulerError(event.error), event.error === undefined ? "good" : "bad");
     case "awaited":
       return plain(awaitedText(event), "warning");
     case "repair":
@@ -134,7 +134,8 @@ export function isFailure({ outcome, rc, expectedRc }: EventOf<"operation">): bo
 
 function operationText(event: EventOf<"operation">): string {
   const { outcome, rc, exitReason, execMs } = event;
-  const how = outcome === "complete" ? ocfWord(rc) : outcome === "timed-out" ? "timed out" : "could not be run";
+  const how =
+    outcome === "complete" ? describeExitCode(rc) : outcome === "timed-out" ? "timed out" : "could not be run";
   const reason = exitReason ? ` (${exitReason})` : "";
   return `${actionText(event)}: ${how}${reason} after ${spanText(execMs)}`;
 }

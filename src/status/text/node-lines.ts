@@ -3,8 +3,8 @@
  * was tried and what comes next, for "UNCLEAN" alone has cost operators nights.
  */
 
-import { countsOnWatchdogs } from "../../core/cib/option-tables.js";
-import type { Awaited, FencingRecord } from "../../core/cib/status.js";
+import { usesWatchdogFencing } from "../../core/cib/option-tables.js";
+import type { FencingRecord, RestartGrace } from "../../core/cib/status.js";
 import { compareNames, type NodeName } from "../../core/model/names.js";
 import type { NodeView } from "../../core/scheduler/current.js";
 import type { DisplayOptions } from "../display-options.js";
@@ -64,7 +64,7 @@ export function nodeWords(node: NodeView): Span {
 
 /** Of a member, where watchdogs are counted on; only where details are asked for. */
 function watchdogWords({ name, online }: NodeView, { state }: ViewPicture, options: DisplayOptions): Span[] {
-  if (!options.detail || !online || !state || !countsOnWatchdogs(state.revision.configuration)) return [];
+  if (!options.detail || !online || !state || !usesWatchdogFencing(state.revision.configuration)) return [];
   const guarded = state.status.nodes[name]?.watchdogMs !== undefined;
   return [{ text: ", " }, guarded ? styled("watchdog: fed", "good") : styled("watchdog: not used", "warning")];
 }
@@ -105,7 +105,7 @@ export function fencingWait(node: NodeView, picture: ViewPicture, depth: number)
 }
 
 /** By two clocks, this machine's and the DC's: what is said of the past is never in the future. */
-function awaitedText({ since, until }: Awaited, { now, view }: StatusModel): string {
+function awaitedText({ since, until }: RestartGrace, { now, view }: StatusModel): string {
   const seconds = (ms: number) => `${(Math.max(0, ms) / 1000).toFixed(1)} s`;
   const then = view.settings.options["stonith-enabled"] ? "it is fenced" : "what it ran is recovered";
   return `its daemon ended ${seconds(now - since)} ago; it has until +${seconds(until - since)} to come back before ${then}`;

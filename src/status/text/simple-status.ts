@@ -7,7 +7,7 @@
  */
 import type { LocationConstraint } from "../../core/cib/configuration.js";
 import { isDegraded } from "../../core/cib/operation-result.js";
-import { endOf } from "../../core/cib/pin-end.js";
+import { expiryTime } from "../../core/cib/pin-end.js";
 import type { NodeName } from "../../core/model/names.js";
 import { type ClusterView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
 import { DEFAULT_DISPLAY } from "../display-options.js";
@@ -148,7 +148,7 @@ function aboutResource(text: string, id: string, critical = false): Trouble {
 
 /** A pin with an end takes care of itself. */
 function isForgettable(pin: LocationConstraint): boolean {
-  return endOf(pin) === undefined;
+  return expiryTime(pin) === undefined;
 }
 
 /** A clone may have fewer copies than are allowed: it is down when it has none. */

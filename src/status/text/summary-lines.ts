@@ -1,6 +1,6 @@
 /** The head of a status display: who leads, whether there is quorum, when all this was so, how much there is of it. */
 
-import { schedulerText } from "../../core/cib/status.js";
+import { describeSchedulerError } from "../../core/cib/status.js";
 import { instanceViews } from "../../core/scheduler/current.js";
 import type { DisplayOptions, Section } from "../display-options.js";
 import { ADD_DEVICE, fencingTrust } from "../fencing-trust.js";
@@ -94,7 +94,7 @@ function warningLines(picture: StatusModel): Line[] {
   const fencing = view.settings.hasFenceDevice ? fencingTrust(picture) : (fencingTrust(picture) ?? NO_DEVICE_YET);
   return [
     ...(state.quorate ? [] : [item(1, "Quorum: ", styled(`no, ${state.quorumNote}`, "bad"))]),
-    ...(schedulerError === undefined ? [] : [item(1, styled(schedulerText(schedulerError), "bad"))]),
+    ...(schedulerError === undefined ? [] : [item(1, styled(describeSchedulerError(schedulerError), "bad"))]),
     ...(fencing === undefined ? [] : [item(1, "Fencing: ", styled(fencing.text, fencing.style))]),
     ...stallLines(picture),
     ...keyRotationWarnings(picture.state).map((warning) => item(1, styled(warning, "warning"))),

@@ -3,7 +3,7 @@
 import { isProbe } from "../../core/cib/operation-result.js";
 import { type FencingRecord, type OperationRecord, operationKey } from "../../core/cib/status.js";
 import { shownFencing } from "../../core/fencing/facts.js";
-import { ocfWord } from "../../core/model/ocf.js";
+import { describeExitCode } from "../../core/model/ocf.js";
 import type { XmlElement } from "../../formats/xml/element.js";
 import { element } from "../../formats/xml/element.js";
 import type { DisplayOptions } from "../display-options.js";
@@ -42,7 +42,7 @@ function operationXml(record: OperationRecord): XmlElement {
     call: record.callId,
     task: isProbe(record) ? "probe" : record.operation,
     rc: record.rc,
-    rc_text: ocfWord(record.rc),
+    rc_text: describeExitCode(record.rc),
     interval: record.interval > 0 ? `${record.interval}ms` : undefined,
     "last-rc-change": formatDate(record.lastRcChange),
     "exec-time": `${record.execMs}ms`,
@@ -58,7 +58,7 @@ function failureXml({ node, record }: FailedAction): XmlElement {
   return element("failure", {
     op_key: operationKey(record.resource, record.operation, record.interval),
     node,
-    exitstatus: ocfWord(record.rc),
+    exitstatus: describeExitCode(record.rc),
     exitreason: record.exitReason,
     exitcode: record.rc,
     call: record.callId,

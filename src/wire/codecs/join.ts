@@ -1,7 +1,7 @@
 /** Codecs for the join protocol (proto/join.proto). */
 import * as enums from "#enums";
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
-import type { Guest } from "../../core/joining/admission.js";
+import type { JoiningNode } from "../../core/joining/admission.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { RefusalCode } from "../../core/model/refusal.js";
 import { bytes, count, enumeration, list, name, number, record, text, union } from "../codec.js";
@@ -18,7 +18,7 @@ export interface JoinToken {
 }
 
 export type JoinFrame =
-  | ({ readonly kind: "question" } & ProtocolVersion & Guest)
+  | ({ readonly kind: "question" } & ProtocolVersion & JoiningNode)
   | ({ readonly kind: "welcome" } & Welcome)
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 

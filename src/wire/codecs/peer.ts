@@ -1,6 +1,6 @@
 /** Codecs for the messages between daemons (proto/peer.proto). */
 import * as enums from "#enums";
-import type { SentHere } from "../../core/cib/migrations.js";
+import type { IncomingMigration } from "../../core/cib/migrations.js";
 import type { RevisionVersion } from "../../core/cib/revision.js";
 import type { StatusChange } from "../../core/cib/status-changes.js";
 import type { ViewId } from "../../core/model/view-id.js";
@@ -43,7 +43,7 @@ const memberReport = record<MemberReport>({
   highestCallId: number,
   endings: list(record<EndingReport>({ node: name, incarnation: count, agoMs: number })),
   lastHeard: list(record<LastHeard>({ node: name, agoMs: number })),
-  sentHere: list(record<SentHere>({ node: name, incarnation: count, operations: list(text) })),
+  sentHere: list(record<IncomingMigration>({ node: name, incarnation: count, operations: list(text) })),
   tableView: optional(viewId),
   tableNumber: count,
 });

@@ -1,14 +1,14 @@
 /** Codecs for the status section of the CIB (proto/status.proto). */
 import * as enums from "#enums";
 import type {
-  Awaited,
   ClusterStatus,
   FencingRecord,
-  LeaseWord,
+  LeaseStatus,
   NodeStatus,
   OneShotRequest,
   OperationRecord,
   QuorumStatus,
+  RestartGrace,
 } from "../../core/cib/status.js";
 import {
   count,
@@ -54,7 +54,7 @@ export const nodeStatus = record<NodeStatus>({
   epoch: count,
   wasQuorate: optional(flag),
   requestIds: optionalItems(list(text)),
-  awaited: optional(record<Awaited>({ since: number, until: number })),
+  awaited: optional(record<RestartGrace>({ since: number, until: number })),
   watchdogMs: optional(number),
   attributes: stringMap,
   operations: dictionary(operationRecord),
@@ -93,7 +93,7 @@ export const quorumStatus = record<QuorumStatus>({
   note: text,
 });
 
-export const leaseStatus = record<LeaseWord>({ over: flag, until: number });
+export const leaseStatus = record<LeaseStatus>({ over: flag, until: number });
 
 export const clusterStatus = record<ClusterStatus>({
   nodes: dictionary(nodeStatus),

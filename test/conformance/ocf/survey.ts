@@ -11,7 +11,7 @@ import { installedAgents } from "../../../src/agents/agent-files.js";
 import type { AgentMetadata } from "../../../src/agents/metadata.js";
 import { type MetadataLookup, readAgentMetadata } from "../../../src/agents/metadata-run.js";
 import { type AgentName, formatAgent } from "../../../src/core/cib/configuration.js";
-import { OcfRc, ocfWord } from "../../../src/core/model/ocf.js";
+import { describeExitCode, OcfRc } from "../../../src/core/model/ocf.js";
 import type { OperationResult } from "../../../src/core/protocol/host-io.js";
 import { Executor } from "../../../src/daemon/executor/executor.js";
 import { PARAMETERS } from "./parameters.js";
@@ -73,7 +73,8 @@ export function judge({ kind, rc }: Pick<OperationResult, "kind" | "rc">, { acti
 
 /** `6 not configured: Please set OCF_RESKEY_device`. */
 export function answerInWords({ kind, rc, exitReason }: OperationResult): string {
-  const code = kind === "exited" ? `${rc} ${ocfWord(rc)}` : kind === "timed-out" ? "did not end" : "could not be run";
+  const code =
+    kind === "exited" ? `${rc} ${describeExitCode(rc)}` : kind === "timed-out" ? "did not end" : "could not be run";
   return exitReason ? `${code}: ${exitReason}` : code;
 }
 

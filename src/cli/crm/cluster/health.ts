@@ -5,7 +5,7 @@
  * service are checked on the local node only.
  */
 import { describeMembershipChanges } from "../../../core/cib/membership-changes.js";
-import { durationInWords } from "../../../core/model/duration.js";
+import { formatRoundedDuration } from "../../../core/model/duration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
@@ -80,7 +80,7 @@ function linkTroubles({ links, status }: ClusterState): readonly string[] {
 function clockTroubles({ machines, self }: ClusterState, { clockIsKept }: MachineFacts): readonly string[] {
   const apart = machines.filter(({ clockAheadMs }) => clockAheadMs !== 0);
   const words = apart.map(({ node, clockAheadMs }) => {
-    const how = `${durationInWords(Math.abs(clockAheadMs))} ${clockAheadMs > 0 ? "ahead of" : "behind"}`;
+    const how = `${formatRoundedDuration(Math.abs(clockAheadMs))} ${clockAheadMs > 0 ? "ahead of" : "behind"}`;
     return `${node} is ${how} ${self}; run a time service such as chrony on both`;
   });
   return [...words, ...(clockIsKept === false ? [`the clock of ${self} is not synchronized; install chrony`] : [])];

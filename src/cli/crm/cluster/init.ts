@@ -6,7 +6,7 @@
  */
 import type { MembershipConfig } from "../../../core/cib/membership-config.js";
 import { DEFAULT_QUORUM } from "../../../core/cib/membership-config.js";
-import { firstConfiguration } from "../../../core/joining/first-configuration.js";
+import { initialConfiguration } from "../../../core/joining/first-configuration.js";
 import { isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
 import { type QuorateConfig, STANDARD_PORT, STANDARD_TOKEN_MS } from "../../../formats/node-config/quorate-config.js";
 import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";
@@ -142,7 +142,7 @@ function hostAddress(text: string): string {
 
 /** Writes the initial configuration, unless the cluster already has one. */
 function configurationStep(session: Session, name: string, admin: string | undefined, comment: string): Step {
-  const configuration = { ...firstConfiguration(admin), properties: { "cluster-name": name } };
+  const configuration = { ...initialConfiguration(admin), properties: { "cluster-name": name } };
   const defaults = Object.entries(configuration.rscDefaults).map(([name, value]) => `${name}=${value}`);
   const floating = admin === undefined ? "" : `, and the virtual IP ${admin}`;
   return {

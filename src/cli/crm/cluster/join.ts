@@ -13,7 +13,7 @@ import {
   readJoinToken,
   type Welcome,
 } from "../../../client/joining.js";
-import { type Guest, quorumForSize } from "../../../core/joining/admission.js";
+import { type JoiningNode, quorumForSize } from "../../../core/joining/admission.js";
 import { NEW_TOKEN_HINT } from "../../../core/joining/tokens.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { RefusalCode } from "../../../core/model/refusal.js";
@@ -149,7 +149,7 @@ async function hasJoined(session: Session): Promise<boolean> {
 }
 
 /** Retries for up to `BUSY_MS`, because the cluster admits one machine at a time. */
-async function untilWelcome(token: JoinToken, guest: Guest): Promise<Welcome> {
+async function untilWelcome(token: JoinToken, guest: JoiningNode): Promise<Welcome> {
   let inDoubt = false;
   for (const end = performance.now() + BUSY_MS; ; ) {
     const answer = await askToJoin(token, guest).catch((error: Error) => {

@@ -6,7 +6,7 @@ import { spawn } from "node:child_process";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { sectionIds, withoutObjects } from "../../../core/cib/removal.js";
+import { removeObjects, sectionIds } from "../../../core/cib/removal.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { definedIds } from "../../../formats/crm/parser.js";
 import { CommandError } from "../../common/command-error.js";
@@ -72,7 +72,7 @@ async function takeEdited(
   // Empty the edited option sets first, so that options removed from the text are deleted.
   const { configuration: all } = state.revision;
   const sections = sectionIds(all).filter((id) => ids.includes(id));
-  const base = withConfiguration(state, withoutObjects(all, sections).configuration);
+  const base = withConfiguration(state, removeObjects(all, sections).configuration);
   const { configuration, warnings } = await readConfiguration(text, base, { ...reading, method: "update" });
   const defined = definedIds(text);
   const gone = ids.filter((id) => !defined.includes(id) && !sections.includes(id));

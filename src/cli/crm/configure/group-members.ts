@@ -1,6 +1,6 @@
 /** `crm configure modgroup`: adds, removes and reorders the members of a group. */
 import { allResources, type Configuration, type Group, type Primitive } from "../../../core/cib/configuration.js";
-import { withEachResource } from "../../../core/cib/each-resource.js";
+import { mapResources } from "../../../core/cib/each-resource.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
@@ -60,7 +60,5 @@ function withoutMember(configuration: Configuration, group: Group, id: string): 
 }
 
 function withMembers(configuration: Configuration, id: string, members: readonly Primitive[]): Configuration {
-  return withEachResource(configuration, (each) =>
-    each.id === id && each.kind === "group" ? { ...each, members } : each,
-  );
+  return mapResources(configuration, (each) => (each.id === id && each.kind === "group" ? { ...each, members } : each));
 }

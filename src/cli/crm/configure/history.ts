@@ -1,5 +1,5 @@
 /** `crm configure history`: lists the stored revisions, newest first. All nodes store the same ones. */
-import { isEmpty, type Orphan, orphansOf } from "../../../core/cib/history.js";
+import { findOrphans, isEmptyVersion, type Orphan } from "../../../core/cib/history.js";
 import { formatVersion, type Revision } from "../../../core/cib/revision.js";
 import { formatDate } from "../../../status/text/date.js";
 import { usageError } from "../../common/command-error.js";
@@ -9,7 +9,7 @@ import type { Call } from "../command.js";
 
 export async function history({ words, session, options }: Call): Promise<number> {
   if (words.length > 0) throw usageError(`history takes no arguments: '${words[0]}'`);
-  const revisions = (await session.revisions()).filter(({ version }) => !isEmpty(version));
+  const revisions = (await session.revisions()).filter(({ version }) => !isEmptyVersion(version));
   if (wantsJson(options)) session.print([historyJson(revisions)]);
   else session.print(historyLines(revisions));
   return ExitCode.ok;
@@ -23,7 +23,7 @@ function wantsJson({ outputAs }: Call["options"]): boolean {
 
 function historyLines(revisions: readonly Revision[]): readonly string[] {
   if (revisions.length === 0) return ["The cluster has never been configured."];
-  const orphans = orphansOf(revisions);
+  const orphans = findOrphans(revisions);
   const rows = [...revisions].reverse().map((revision) => {
     const { version, time, author, comment } = revision;
     return [formatVersion(version), formatDate(time), author, `${comment}${flag(revision, revisions, orphans)}`];
@@ -34,12 +34,12 @@ function historyLines(revisions: readonly Revision[]): readonly string[] {
 function flag(revision: Revision, revisions: readonly Revision[], orphans: readonly Orphan[]): string {
   if (revision === revisions.at(-1)) return " (current)";
   const orphan = orphans.find((each) => each.revision === revision);
-  return orphan ? ` (orphaned: superseded by ${formatVersion(orphan.outrunBy.version)})` : "";
+  return orphan ? ` (orphaned: superseded by ${formatVersion(orphan.supersededBy.version)})` : "";
 }
 
 /** The version in `format` increases with every incompatible change. Times are ISO 8601 in UTC. */
 function historyJson(revisions: readonly Revision[]): string {
-  const orphans = orphansOf(revisions);
+  const orphans = findOrphans(revisions);
   const entries = [...revisions].reverse().map((revision) => {
     const orphan = orphans.find((each) => each.revision === revision);
     return {
@@ -50,7 +50,7 @@ function historyJson(revisions: readonly Revision[]): string {
       comment: revision.comment,
       inForce: revision === revisions.at(-1),
       orphaned: orphan !== undefined,
-      outrunBy: orphan ? formatVersion(orphan.outrunBy.version) : null,
+      outrunBy: orphan ? formatVersion(orphan.supersededBy.version) : null,
     };
   });
   return JSON.stringify({ format: "quorate-configuration-history/1", revisions: entries }, undefined, 2);

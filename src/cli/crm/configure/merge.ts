@@ -10,18 +10,18 @@ import {
   type Clone,
   type Configuration,
   EMPTY_CONFIGURATION,
+  formatLevelTarget,
   type Group,
   type NodeConfig,
   type Primitive,
   type Resource,
-  targetName,
   type Values,
   type XmlNote,
 } from "../../../core/cib/configuration.js";
-import { changedSets } from "../../../core/cib/option-changes.js";
+import { applySetChanges } from "../../../core/cib/option-changes.js";
 
 export function mergeConfiguration(base: Configuration, update: Configuration): Configuration {
-  const targets = new Set(update.fencingTopology.map(targetName));
+  const targets = new Set(update.fencingTopology.map(formatLevelTarget));
   const properties = mergeOptions([base.properties, base.propertySets], [update.properties, update.propertySets]);
   const rscDefaults = mergeOptions(
     [base.rscDefaults, base.rscDefaultSets],
@@ -42,7 +42,7 @@ export function mergeConfiguration(base: Configuration, update: Configuration): 
     resources: update.resources.reduce(withResource, base.resources),
     constraints: replaceById(base.constraints, update.constraints),
     fencingTopology: [
-      ...base.fencingTopology.filter((level) => !targets.has(targetName(level))),
+      ...base.fencingTopology.filter((level) => !targets.has(formatLevelTarget(level))),
       ...update.fencingTopology,
     ],
     ...(properties.sets ? { propertySets: properties.sets } : {}),
@@ -70,7 +70,7 @@ function mergeOptions([plain = {}, sets]: Options, [newPlain = {}, newSets]: Opt
     const before = sets ?? (Object.keys(plain).length > 0 ? [{ id: "", score: 0, values: plain }] : []);
     return { plain: {}, sets: replaceById(before, newSets) };
   }
-  if (sets) return { plain: {}, sets: changedSets(sets, { set: newPlain, remove: [] }) };
+  if (sets) return { plain: {}, sets: applySetChanges(sets, { set: newPlain, remove: [] }) };
   return { plain: { ...plain, ...newPlain } };
 }
 

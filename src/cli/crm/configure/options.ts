@@ -5,7 +5,7 @@
 import type { AttributeSet, Configuration, Values } from "../../../core/cib/configuration.js";
 import { applyEdit } from "../../../core/cib/edits.js";
 import { findOption } from "../../../core/cib/option.js";
-import { changedSets, changedValues, type ValueChanges } from "../../../core/cib/option-changes.js";
+import { applySetChanges, applyValueChanges, type ValueChanges } from "../../../core/cib/option-changes.js";
 import { CLUSTER_PROPERTIES, canonicalProperty, effectiveProperty } from "../../../core/cib/option-tables.js";
 import { plainProperties, plainValues } from "../../../core/cib/plain-values.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
@@ -63,7 +63,7 @@ export function changedOptions(
     sets: S,
     values: Values,
     old?: readonly AttributeSet[],
-  ) => (old ? { [sets]: changedSets(old, changes) } : { [plain]: changedValues(values, changes) });
+  ) => (old ? { [sets]: applySetChanges(old, changes) } : { [plain]: applyValueChanges(values, changes) });
   switch (keyword) {
     case "property":
       return changedProperties(configuration, changes);

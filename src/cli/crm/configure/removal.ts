@@ -2,8 +2,8 @@
  * `delete`, `rename` and `erase`. These commands check for references and running resources before changing anything.
  */
 import { allResources, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
-import { sectionIds, withoutObjects } from "../../../core/cib/removal.js";
-import { renamed } from "../../../core/cib/renaming.js";
+import { removeObjects, sectionIds } from "../../../core/cib/removal.js";
+import { renameObject } from "../../../core/cib/renaming.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -30,7 +30,7 @@ export function removal(ids: readonly string[], state: ClusterState, force: bool
   const { configuration } = state.revision;
   const known = objectIds(configuration);
   for (const id of ids) checkDeletion(id, [...known, ...sectionIds(configuration)], state);
-  const { emptied, referring, configuration: without } = withoutObjects(configuration, ids);
+  const { emptied, referring, configuration: without } = removeObjects(configuration, ids);
   if (referring.length > 0 && !force) {
     const why = `still used by ${referring.join(", ")}`;
     throw new CommandError(ExitCode.unsafe, `${ids.join(" ")}: ${why}; delete those as well, or add --force`);
@@ -90,7 +90,7 @@ export async function rename(call: Call): Promise<number> {
     const why = `${from} is running on ${running[1].join(" ")} and would be restarted as ${to}`;
     throw new CommandError(ExitCode.unsafe, `${why}; stop it first, or add --force`);
   }
-  return changeDraft(call, state, renamed(configuration, from, to));
+  return changeDraft(call, state, renameObject(configuration, from, to));
 }
 
 export async function erase(call: Call): Promise<number> {

@@ -1,5 +1,5 @@
 /** `crm configure diff` and `rollback`. Revisions are identified by the versions that `history` lists. */
-import { findRevision, isEmpty } from "../../../core/cib/history.js";
+import { findRevision, isEmptyVersion } from "../../../core/cib/history.js";
 import { formatVersion, type Revision } from "../../../core/cib/revision.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -9,7 +9,7 @@ import { changeDraft } from "./staging.js";
 
 /** `diff [A [B]]`. B defaults to the current revision, and A to its parent. */
 export async function diff({ words, session }: Call): Promise<number> {
-  const revisions = (await session.revisions()).filter(({ version }) => !isEmpty(version));
+  const revisions = (await session.revisions()).filter(({ version }) => !isEmptyVersion(version));
   const last = revisions.at(-1);
   const [from, to] = words.map((word) => named(word, revisions));
   const before = from ?? (last?.parent && findRevision(revisions, last.parent));

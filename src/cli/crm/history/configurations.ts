@@ -3,7 +3,7 @@
  * identifies the revision, and the daemon stores the newest hundred.
  */
 
-import { findRevision, isEmpty } from "../../../core/cib/history.js";
+import { findRevision, isEmptyVersion } from "../../../core/cib/history.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
 import { compareVersions, formatVersion, type Revision } from "../../../core/cib/revision.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
@@ -24,7 +24,7 @@ interface Moment {
 }
 
 async function momentOf(which: string, session: Session): Promise<Moment> {
-  const revisions = (await session.revisions()).filter(({ version }) => !isEmpty(version));
+  const revisions = (await session.revisions()).filter(({ version }) => !isEmptyVersion(version));
   const last = revisions.at(-1);
   if (!last) throw noSuchObject("the cluster has never been configured");
   if (which === NOW) return { entry: undefined, revision: last };

@@ -2,7 +2,7 @@
  * `crm resource secret`: manages parameters that are stored outside the configuration (core/cib/secret-values.ts). The
  * value `-` reads the first line of standard input, which keeps the secret out of the process list.
  */
-import { SECRET_CHANGES, secretNames, secretOf } from "../../../core/cib/secret-values.js";
+import { lookUpSecret, SECRET_CHANGES, secretNames } from "../../../core/cib/secret-values.js";
 import { OBSCURED } from "../../../core/cib/secrets.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -45,7 +45,7 @@ function secretIn({ revision }: ClusterState, resource: string, name: string): s
   if (!secretNames(revision.configuration, resource).includes(name)) {
     throw noSuchObject(`parameter ${name} of ${resource} is not a secret`);
   }
-  const value = secretOf(revision.secrets, resource, name);
+  const value = lookUpSecret(revision.secrets, resource, name);
   if (value !== undefined) return value;
   throw new CommandError(
     ExitCode.error,

@@ -7,7 +7,14 @@
  */
 import { allResources, type Primitive, type Values } from "../../../core/cib/configuration.js";
 import { plainOptions } from "../../../core/cib/plain-values.js";
-import { ALL_RUNS, TRACE, TRACE_DIRECTORY, TRACEABLE, tracedRun, tracedRuns } from "../../../core/cib/tracing.js";
+import {
+  ALL_RUNS,
+  formatTraceSelector,
+  parseTraceSelectors,
+  TRACE,
+  TRACE_DIRECTORY,
+  TRACEABLE,
+} from "../../../core/cib/tracing.js";
 import { formatDuration, type Millis, parseDuration } from "../../../core/model/duration.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -70,7 +77,7 @@ function nameOf({ id }: Primitive, run: string): string {
 }
 
 function runsOf(primitive: Primitive, state: ClusterState): readonly string[] {
-  return tracedRuns(metaOf(primitive, state)[TRACE]);
+  return parseTraceSelectors(metaOf(primitive, state)[TRACE]);
 }
 
 function metaOf(primitive: Primitive, { revision }: ClusterState): Values {
@@ -109,7 +116,9 @@ function readRun(
   if (interval === undefined || surplus !== undefined)
     throw usageError(`'${surplus ?? every}' is neither an interval (such as 10s) nor an absolute directory path`);
   if (interval > 0) checkInterval(primitive, state, operation, interval);
-  return operation === "monitor" && every !== undefined && interval === 0 ? "probe" : tracedRun(operation, interval);
+  return operation === "monitor" && every !== undefined && interval === 0
+    ? "probe"
+    : formatTraceSelector(operation, interval);
 }
 
 function unknownOperation(word: string): CommandError {

@@ -4,7 +4,7 @@
  */
 import type { AgentMetadata, AgentParameter } from "../../../agents/metadata.js";
 import { allResources, formatAgent, primitivesOf } from "../../../core/cib/configuration.js";
-import { type OptionSpec, type ValueKind, valueWords } from "../../../core/cib/option.js";
+import { type OptionSpec, type ValueKind, valueKeywords } from "../../../core/cib/option.js";
 import {
   CLONE_META,
   CLUSTER_PROPERTIES,
@@ -75,7 +75,12 @@ const LINES: Readonly<Record<string, (begun: Begun) => Candidates>> = {
   import: ({ word, names }) => names.files(word),
 };
 
-const SYMMETRICAL: OptionSpec = { name: "symmetrical", value: { kind: "boolean" }, byDefault: "true", about: "" };
+const SYMMETRICAL: OptionSpec = {
+  name: "symmetrical",
+  value: { kind: "boolean" },
+  defaultValue: "true",
+  description: "",
+};
 
 // ---- resources ----
 
@@ -120,7 +125,7 @@ function parameters(agent: string, metadata: AgentMetadata | undefined): readonl
 
 function parameterSpec({ name, type, byDefault = "", shortDescription }: AgentParameter): OptionSpec {
   const value: ValueKind = type === "boolean" ? { kind: "boolean" } : { kind: "text" };
-  return { name, value, byDefault, about: shortDescription };
+  return { name, value, defaultValue: byDefault, description: shortDescription };
 }
 
 function operationNames(metadata: AgentMetadata | undefined): readonly string[] {
@@ -134,8 +139,8 @@ function operation([name = "", ...given]: readonly string[], word: string, metad
   const interval: OptionSpec = {
     name: "interval",
     value: { kind: "text" },
-    byDefault: advice?.interval ?? "10s",
-    about: "",
+    defaultValue: advice?.interval ?? "10s",
+    description: "",
   };
   const options = OPERATION_OPTIONS.map((option) =>
     option.name === "timeout" && advice?.timeout ? { ...option, byDefault: advice.timeout } : option,
@@ -194,7 +199,7 @@ function pairs(options: readonly OptionSpec[], given: readonly string[], word: s
   }
   const option = options.find(({ name }) => name === word.slice(0, at));
   if (!option) return [];
-  const known = valueWords(option.value);
-  const values = known.length > 0 ? known : [option.byDefault].filter(Boolean);
+  const known = valueKeywords(option.value);
+  const values = known.length > 0 ? known : [option.defaultValue].filter(Boolean);
   return values.map((value) => `${option.name}=${value}`);
 }

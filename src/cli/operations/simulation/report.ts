@@ -1,5 +1,5 @@
 /** The sections of `crm_simulate`'s output. The status comes from the renderer of `crm_mon`. */
-import { ocfWord } from "../../../core/model/ocf.js";
+import { describeExitCode } from "../../../core/model/ocf.js";
 import type { AppliedGraph } from "../../../core/planner/apply-graph.js";
 import type { ClusterView } from "../../../core/scheduler/current.js";
 import { scoreLines } from "../../../core/scheduler/explain/scores.js";
@@ -71,7 +71,7 @@ export function executionLines({ executed, abortedBy }: AppliedGraph): readonly 
   const lines = executed.filter((action) => action.kind !== "pseudo").map(actionLine);
   if (abortedBy) {
     const { action, rc } = abortedBy;
-    lines.push(`Transition aborted: ${describeAction(action)} returned ${rc} (${ocfWord(rc)})`);
+    lines.push(`Transition aborted: ${describeAction(action)} returned ${rc} (${describeExitCode(rc)})`);
   }
   return lines.map(bullet);
 }

@@ -9,10 +9,10 @@
 import type { Configuration } from "../../cib/configuration.js";
 import type { Credentials } from "../../cib/credentials.js";
 import { newestFeatureUsed } from "../../cib/feature-level.js";
-import { isEmpty } from "../../cib/history.js";
+import { isEmptyVersion } from "../../cib/history.js";
 import type { MembershipConfig } from "../../cib/membership-config.js";
 import { formatVersion, type Revision, type SecretValues } from "../../cib/revision.js";
-import { secretsFor } from "../../cib/secret-values.js";
+import { referencedSecrets } from "../../cib/secret-values.js";
 import { isError, validateChange } from "../../cib/validation.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
@@ -111,7 +111,7 @@ export function propose(turn: StepContext, draft: Draft, then: (revision: Revisi
 function secretsOf(turn: StepContext, { configuration, secrets }: Draft): Revision["secrets"] {
   const before = turn.dc.revision;
   if (!secrets && configuration === before.configuration) return before.secrets;
-  return secretsFor(configuration, secrets ?? before.secrets).secrets;
+  return referencedSecrets(configuration, secrets ?? before.secrets).secrets;
 }
 
 /** Every member has the revision on its disk, or one could not write it. */
@@ -222,7 +222,7 @@ function hasAllNodes(turn: StepContext): boolean {
 function isDurable(turn: StepContext): boolean {
   const { version, layoutBefore } = turn.dc.revision;
   const members = memberNames(turn.dc.view);
-  const holders = members.filter((node) => isEmpty(version) || hasOnDisk(turn, node, version));
+  const holders = members.filter((node) => isEmptyVersion(version) || hasOnDisk(turn, node, version));
   if (holders.length === members.length) return isRemembered(turn);
   const layout = layoutInForce(turn.state);
   if (layout.quorum.twoNode) return false;

@@ -7,7 +7,7 @@
 
 import { type Credentials, type JoinTokenInfo, withRotationRequested } from "../../cib/credentials.js";
 import { credentialsOf } from "../../cib/revision.js";
-import { admit } from "../../joining/admission.js";
+import { admitNode } from "../../joining/admission.js";
 import { MAX_TOKEN_TTL_MS, MAX_TOKEN_USES, MAX_TOKENS, NEW_TOKEN_HINT, unexpiredTokens } from "../../joining/tokens.js";
 import { memberNames } from "../../membership/view.js";
 import { formatDuration } from "../../model/duration.js";
@@ -32,7 +32,7 @@ export function changeCredentials(
   const credentials = applyChange(turn, queued.author, change);
   if ("code" in credentials) return credentials;
   if (change.kind === "redeem-token") {
-    const admission = admit(layoutInForce(turn.state), change);
+    const admission = admitNode(layoutInForce(turn.state), change);
     if (admission.kind === "refused") return { code: admission.code, message: admission.message };
     if (admission.kind === "new") {
       return changeLayout(

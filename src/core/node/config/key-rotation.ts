@@ -25,7 +25,7 @@ import {
 import { credentialsOf } from "../../cib/revision.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
-import { sameData } from "../../model/deep-equal.js";
+import { deepEqual } from "../../model/deep-equal.js";
 import { sortedKeys } from "../../model/names.js";
 import { type Cause, cause } from "../../model/trace.js";
 import type { ClusterState } from "../../protocol/client-api.js";
@@ -62,7 +62,7 @@ export function followKeys(turn: StepContext): void {
   const { keys } = turn.state;
   if (!stored && !keys.ring.alternate) return;
   const ring = resolveKeyring(stored, keys.ring.current);
-  if (sameData(ring, keys.ring)) return;
+  if (deepEqual(ring, keys.ring)) return;
   turn.update({ keys: { ...keys, ring } });
   turn.emit({ kind: "keyring", keyring: ring });
 }
@@ -145,7 +145,7 @@ function updateWitness(
   const update = { witness, action, key };
   const last = turn.state.keys.witness;
   const isRetryDue = last?.retryAt !== undefined && last.retryAt <= turn.now.mono;
-  if (last && sameData(last.update, update) && !isRetryDue) return last.stored;
+  if (last && deepEqual(last.update, update) && !isRetryDue) return last.stored;
   const ticket = turn.takeTicket();
   turn.update({ keys: { ...turn.state.keys, witness: { update, ticket, stored: false } } });
   turn.emit({ kind: "update-witness-key", ticket, update });

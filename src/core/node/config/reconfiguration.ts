@@ -26,13 +26,13 @@
 import type { Configuration } from "../../cib/configuration.js";
 import { type Credentials, withRotationRequested } from "../../cib/credentials.js";
 import type { MembershipConfig } from "../../cib/membership-config.js";
-import { devicesNaming, mentionsOf, withoutNode } from "../../cib/node-mentions.js";
+import { nodeReferences, sharedDevicesForNode, withoutNode } from "../../cib/node-mentions.js";
 import { compareVersions, credentialsOf, type Revision } from "../../cib/revision.js";
 import { type ClusterStatus, NEW_NODE_STATUS, type OneShotRequest } from "../../cib/status.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
-import { sameData } from "../../model/deep-equal.js";
+import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause, traceCause } from "../../model/trace.js";
@@ -89,7 +89,7 @@ export function changeLayout(
   const members = memberNames(turn.dc.view);
   const layout = adaptMembership(edited.layout, members, false)?.layout ?? edited.layout;
   const to: Client = { node: queued.from, id: queued.id };
-  if (sameData(before, layout)) return confirmCurrent(turn, to, "it is so already");
+  if (deepEqual(before, layout)) return confirmCurrent(turn, to, "it is so already");
   const obstacle =
     changeObstacle(turn, layout, request.force) ??
     validationRefusal(turn, removed.reduce(withoutNode, configuration), sortedKeys(layout.nodes));
@@ -120,7 +120,7 @@ function removalObstacle(turn: StepContext, removed: readonly NodeName[], force:
     if (!force && !isOff(turn, node)) {
       return `it is not known whether ${node} is off: fence it, or confirm that it is off (crm node clearstate ${node}); or force it`;
     }
-    const mentions = mentionsOf(configuration, node);
+    const mentions = nodeReferences(configuration, node);
     if (!force && mentions.length > 0) {
       return `the configuration names ${node}: ${mentions.join(", ")}; delete these first, or force it to drop them, too`;
     }
@@ -146,8 +146,8 @@ function countAsOff(turn: StepContext, nodes: readonly NodeName[]): void {
 
 function leftNotes(configuration: Configuration, removed: readonly NodeName[]): readonly string[] {
   return removed.flatMap((node) => {
-    const dropped = mentionsOf(configuration, node);
-    const left = devicesNaming(configuration, node);
+    const dropped = nodeReferences(configuration, node);
+    const left = sharedDevicesForNode(configuration, node);
     return [
       ...(dropped.length > 0 ? [`dropped: ${dropped.join(", ")}`] : []),
       ...(left.length > 0 ? [`removed ${node} from the fence devices: ${left.join(", ")}`] : []),

@@ -3,7 +3,7 @@
 import { operationKey } from "../../cib/status.js";
 import type { NodeName } from "../../model/names.js";
 import { type Cause, traceCause } from "../../model/trace.js";
-import { abortWalk, actionEnded } from "../../transition/transition.js";
+import { actionEnded, markAborted } from "../../transition/transition.js";
 import type { StepContext } from "../context/step-context.js";
 import { journalTrigger } from "../journal/dc-events.js";
 import { beginPatience } from "./in-flight-actions.js";
@@ -11,7 +11,7 @@ import { beginPatience } from "./in-flight-actions.js";
 /** Something is not as the last decision assumed. */
 export function abortTransition(turn: StepContext, cause: Cause): void {
   const why = traceCause(turn, cause);
-  const walk = turn.dc.walk && abortWalk(turn.dc.walk, why);
+  const walk = turn.dc.walk && markAborted(turn.dc.walk, why);
   if (turn.dc.walk && turn.dc.walk.aborted === undefined) beginPatience(turn);
   if (turn.dc.wanted === undefined) journalTrigger(turn);
   turn.updateDc({ wanted: turn.dc.wanted ?? why, ...(walk ? { walk } : {}) });

@@ -1,6 +1,6 @@
 /** The DC takes what came of operations: into the status of their nodes, their fail counts, the journal, and the transition that waits for them. */
 
-import { arrivedDuringStop, arrivesNow } from "../../cib/migrations.js";
+import { arrivedDuringStop, unconfirmedOnCompletion } from "../../cib/migrations.js";
 import { isFailedOperation, isProbe, leavesRecord } from "../../cib/operation-result.js";
 import { type OperationRecord, operationKey } from "../../cib/status.js";
 import type { Millis } from "../../model/duration.js";
@@ -50,7 +50,7 @@ export function takeResult(turn: StepContext, node: NodeName, record: OperationR
     // Ordered by a former DC or out of sight, perhaps while it was still on its way.
     if (record.operation === "stop")
       lookAgainAt(turn, arrivedDuringStop(turn.state.table.nodes, node, record.resource));
-    lookAgainAt(turn, arrivesNow(turn.state.table.nodes, record));
+    lookAgainAt(turn, unconfirmedOnCompletion(turn.state.table.nodes, record));
     const goesOn = endLeftBehind(turn, callKey(node, record.callId, record), result);
     if (news || !goesOn) abortTransition(turn, result);
     return;

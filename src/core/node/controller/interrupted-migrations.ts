@@ -1,6 +1,6 @@
 /** Forces a new probe on nodes that an interrupted migration may have reached. cib/migrations.ts finds those nodes. */
 
-import { lookAgain, type UnconfirmedMigration } from "../../cib/migrations.js";
+import { reprobeChanges, type UnconfirmedMigration } from "../../cib/migrations.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { sortedNames } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
@@ -23,5 +23,5 @@ export function reprobeMigrationTargets(
       turn,
       cause("migration-uncertain", [nodes], `${nodes.join(" and ")} may have got what was migrating`),
     );
-  return arrivals.flatMap(lookAgain);
+  return arrivals.flatMap(reprobeChanges);
 }

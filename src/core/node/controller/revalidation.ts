@@ -8,8 +8,8 @@
 
 import type { ClusterStatus } from "../../cib/status.js";
 import type { EntryId } from "../../journal/entry.js";
-import { type Cause } from "../../model/trace.js";
-import type { Decision } from "../../planner/scheduler-job.js";
+import type { Cause } from "../../model/trace.js";
+import type { TransitionPlan } from "../../planner/scheduler-job.js";
 import type { TableFacts } from "../../scheduler/table-input.js";
 import type { StepContext } from "../context/step-context.js";
 import { changeDesk, lastEntry } from "../journal/replication.js";
@@ -49,7 +49,7 @@ function asKnownNow(basis: TableFacts, { nodes }: ClusterStatus): TableFacts {
 }
 
 /** False: that was asked for another reason. `decision` is undefined if the scheduler failed. */
-export function takeSecondThought(turn: StepContext, ticket: number, decision: Decision | undefined): boolean {
+export function takeSecondThought(turn: StepContext, ticket: number, decision: TransitionPlan | undefined): boolean {
   const { secondThought, walk } = turn.dc;
   if (secondThought?.ticket !== ticket) return false;
   const holds = walk !== undefined && JSON.stringify(decision?.graph) === JSON.stringify(walk.graph);

@@ -7,17 +7,22 @@
  * Never: an action that could make something active, or a shot, is ordered before every member has its intent.
  */
 
-import { arrivalsAt, arrivalsFrom, lookAgain, underWayTo } from "../../cib/migrations.js";
-import { leavesRecord, migrationEnds } from "../../cib/operation-result.js";
+import {
+  pendingMigrationsTo,
+  reprobeChanges,
+  unconfirmedAtTarget,
+  unconfirmedFromSource,
+} from "../../cib/migrations.js";
+import { leavesRecord, migrationEndpoints } from "../../cib/operation-result.js";
 import { clusterProperty } from "../../cib/option-tables.js";
 import {
+  describeSchedulerError,
   lastFailureKey,
   type NodeStatus,
   type OperationRecord,
   operationKey,
-  schedulerText,
 } from "../../cib/status.js";
-import { forgettingChanges, type StatusChange } from "../../cib/status-changes.js";
+import { clearingChanges, type StatusChange } from "../../cib/status-changes.js";
 import { fencerDeadline, nextFencingTry } from "../../fencing/fencer.js";
 import type { FencerState } from "../../fencing/fencer-state.js";
 import { memberNames } from "../../membership/view.js";
@@ -25,7 +30,7 @@ import type { Millis } from "../../model/duration.js";
 import { invariant } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
 import { cause, storedText, traceCause } from "../../model/trace.js";
-import type { Decision } from "../../planner/scheduler-job.js";
+import type { TransitionPlan } from "../../planner/scheduler-job.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { instanceViews } from "../../scheduler/current.js";
 import {
@@ -38,13 +43,13 @@ import {
 } from "../../scheduler/graph.js";
 import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
 import type { TableFacts } from "../../scheduler/table-input.js";
-import { forgottenBy } from "../../transition/clear-history.js";
+import { recordsToClear } from "../../transition/clear-history.js";
 import {
   actionStarted,
   anyReady,
-  beginWalk,
+  beginTransition,
   isComplete,
-  isOver,
+  isFinished,
   readyActions,
   runningActions,
   type Transition,
@@ -93,7 +98,7 @@ export function advanceTransition(turn: StepContext): void {
 }
 
 function canFinish(turn: StepContext, walk: Transition): boolean {
-  if (walk.aborted === undefined) return isOver(walk);
+  if (walk.aborted === undefined) return isFinished(walk);
   return !anyReady(walk) && !runningActions(walk).some((action) => isWaitedFor(turn, action));
 }
 
@@ -136,7 +141,7 @@ function decide(turn: StepContext, why: string): void {
 }
 
 /** The scheduler's answer. What it rests on may have changed meanwhile: then it is asked again. */
-export function takeDecision(turn: StepContext, ticket: number, decision: Decision): void {
+export function takeDecision(turn: StepContext, ticket: number, decision: TransitionPlan): void {
   if (takeSecondThought(turn, ticket, decision)) return;
   const { thinking, wanted } = turn.dc;
   if (thinking?.ticket !== ticket) return;
@@ -163,11 +168,11 @@ function reportSchedulerError(turn: StepContext, error: string | undefined): voi
     error === undefined ? "info" : "error",
     error === undefined ? "transition.scheduler-recovered" : "transition.scheduler-failed",
     {},
-    schedulerText(error),
+    describeSchedulerError(error),
   );
 }
 
-function follow(turn: StepContext, decision: Decision, why: string): void {
+function follow(turn: StepContext, decision: TransitionPlan, why: string): void {
   const targets = decision.graph.actions.flatMap((action) => (action.kind === "fence" ? [action.node] : []));
   driveFencer(turn, { kind: "decided", targets });
   turn.updateDc({ recheckAt: turn.now.mono + recheckDelay(turn, decision) });
@@ -176,21 +181,21 @@ function follow(turn: StepContext, decision: Decision, why: string): void {
     settle(turn);
     return;
   }
-  const walk = beginWalk(turn.dc.nextWalk, decision.graph);
+  const walk = beginTransition(turn.dc.nextWalk, decision.graph);
   turn.updateDc({ walk, nextWalk: walk.id + 1 });
   announce(turn, walk, decision, why);
   journalDecision(turn, walk, decision, why);
 }
 
 /** Time until the scheduler runs again without an event; Infinity for never. */
-function recheckDelay({ dc, now }: StepContext, { recheckAt = Number.POSITIVE_INFINITY }: Decision): Millis {
+function recheckDelay({ dc, now }: StepContext, { recheckAt = Number.POSITIVE_INFINITY }: TransitionPlan): Millis {
   const interval = clusterProperty(dc.revision.configuration, "cluster-recheck-interval") || Number.POSITIVE_INFINITY;
   // A time that had already passed when the scheduler ran would make the DC spin.
   const isFuture = recheckAt > (dc.basis?.now ?? now.wall);
   return Math.min(interval, isFuture ? Math.max(0, recheckAt - now.wall) : retryDelay(1));
 }
 
-function logNewWarnings(turn: StepContext, { warnings }: Decision): void {
+function logNewWarnings(turn: StepContext, { warnings }: TransitionPlan): void {
   for (const warning of warnings)
     if (!turn.dc.warnings.includes(warning)) turn.trace("warn", "transition.warning", {}, warning);
   turn.updateDc({ warnings });
@@ -207,7 +212,7 @@ function waitsForNodes(turn: StepContext, { configuration, status, quorate, now 
   return unseen && mayRecover ? until - turn.now.mono : 0;
 }
 
-function announce(turn: StepContext, walk: Transition, decision: Decision, why: string): void {
+function announce(turn: StepContext, walk: Transition, decision: TransitionPlan, why: string): void {
   const clears = decision.graph.actions.filter((action) => action.kind === "forget");
   const forgets = clears.map(describeAction);
   const actions = [
@@ -253,7 +258,7 @@ function settle(turn: StepContext): void {
   const drained = leaving
     .filter((name) => isDrained(turn, name))
     .sort((a, b) => Number(a === turn.self) - Number(b === turn.self));
-  const arrivals = drained.flatMap((node) => arrivalsAt(status.nodes, node));
+  const arrivals = drained.flatMap((node) => unconfirmedAtTarget(status.nodes, node));
   lookAgainAt(turn, arrivals);
   if (arrivals.length > 0) return;
   const [node] = drained.filter((name) => !isAwaitingMore(turn, name));
@@ -261,7 +266,7 @@ function settle(turn: StepContext): void {
 }
 
 function isAwaitingMore(turn: StepContext, node: NodeName): boolean {
-  const coming = underWayTo(turn.state.table.nodes, node);
+  const coming = pendingMigrationsTo(turn.state.table.nodes, node);
   if (coming.length > 0)
     turn.trace(
       "info",
@@ -304,7 +309,7 @@ function grantShutdown(turn: StepContext, node: NodeName): void {
   if (granted || !known || known.state === "left") return;
   const status: NodeStatus = { ...known, state: "left", attributes: {}, operations: {} };
   // With it goes the knowledge of what it has sent away.
-  const arrivals = arrivalsFrom(turn.state.table.nodes, known).flatMap(lookAgain);
+  const arrivals = unconfirmedFromSource(turn.state.table.nodes, known).flatMap(reprobeChanges);
   changeStatus(turn, [{ kind: "node", node, status }, ...arrivals], { kind: "grant-shutdown", node });
 }
 
@@ -381,12 +386,12 @@ function endedMonitors(turn: StepContext, { node, resource, operation }: Resourc
   const keys = Object.entries(turn.state.table.nodes[node]?.operations ?? {})
     .filter(([key, record]) => record.resource === resource && record.interval > 0 && key !== lastFailureKey(resource))
     .map(([key]) => key);
-  return forgettingChanges(node, { attributes: [], operations: keys });
+  return clearingChanges(node, { attributes: [], operations: keys });
 }
 
 function forget(turn: StepContext, action: ForgetAction): void {
   const status = turn.state.table.nodes[action.node];
-  if (status) changeStatus(turn, forgettingChanges(action.node, forgottenBy(action, status)), { kind: "nothing" });
+  if (status) changeStatus(turn, clearingChanges(action.node, recordsToClear(action, status)), { kind: "nothing" });
   endAction(turn, action.id, true);
 }
 
@@ -424,7 +429,7 @@ function intentOf(action: ResourceAction, callId: number, now: number): StatusCh
     execMs: 0,
     queueMs: 0,
     digest,
-    ...migrationEnds(action),
+    ...migrationEndpoints(action),
   };
   return { kind: "operation", node: action.node, key: operationKey(resource, operation, interval), record };
 }

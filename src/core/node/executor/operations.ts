@@ -6,12 +6,12 @@
  * A result of a recurring monitor is reported when it differs from the last one: silence means "as before".
  */
 
-import { leavesRecord, migrationEnds } from "../../cib/operation-result.js";
+import { leavesRecord, migrationEndpoints } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { secretNames } from "../../cib/secret-values.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
 import { applyChanges, type StatusChange } from "../../cib/status-changes.js";
-import { traceOf } from "../../cib/tracing.js";
+import { traceForRun } from "../../cib/tracing.js";
 import { actingView } from "../../membership/membership.js";
 import type { ResourceId } from "../../model/names.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
@@ -117,7 +117,7 @@ export function start(turn: StepContext, call: Call): void {
 function withTrace(turn: StepContext, spec: OperationSpec): OperationRun {
   const { configuration } = newestRevision(turn.state);
   const resource = spec.resource.replace(/:\d+$/, "");
-  const trace = traceOf(configuration, resource, spec);
+  const trace = traceForRun(configuration, resource, spec);
   return trace ? { ...spec, trace: { ...trace, hidden: secretNames(configuration, resource) } } : spec;
 }
 
@@ -183,7 +183,7 @@ function recordOf(
     queueMs: result.queueMs,
     digest: call.digest,
     ...restartFacts(spec, result),
-    ...migrationEnds(spec),
+    ...migrationEndpoints(spec),
   };
   const unchanged = before?.callId === call.callId && sameResult(before, record);
   return unchanged ? { ...record, lastRcChange: before.lastRcChange } : record;

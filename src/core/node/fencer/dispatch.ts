@@ -4,7 +4,7 @@
  * Never: a device is told to shoot before every member knows of the shot; a node that is alone shoots itself.
  */
 
-import { arrivalsFrom } from "../../cib/migrations.js";
+import { unconfirmedFromSource } from "../../cib/migrations.js";
 import { withSecretValues } from "../../cib/secret-values.js";
 import { type FencingAction, NEW_NODE_STATUS, type NodeStatus, type OneShotRequest } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
@@ -166,7 +166,7 @@ export function markFenced(turn: StepContext, node: NodeName, incarnation: numbe
     const { awaited: _awaited, watchdogMs: _watchdog, ...row } = known ?? NEW_NODE_STATUS;
     const status: NodeStatus = { ...row, state: "fenced", attributes: {}, operations: {} };
     changes.push({ kind: "node", node, status });
-    if (known) changes.push(...reprobeMigrationTargets(turn, arrivalsFrom(turn.state.table.nodes, known)));
+    if (known) changes.push(...reprobeMigrationTargets(turn, unconfirmedFromSource(turn.state.table.nodes, known)));
   }
   changeStatus(turn, changes, { kind: "nothing" });
 }

@@ -12,7 +12,7 @@
  */
 
 import { type Configuration, type Primitive, primitivesOf } from "../../cib/configuration.js";
-import { mayHaveArrived, underWayTo } from "../../cib/migrations.js";
+import { mayHaveArrived, pendingMigrationsTo } from "../../cib/migrations.js";
 import { clusterProperty } from "../../cib/option-tables.js";
 import type { FencingRecord } from "../../cib/status.js";
 import { WATCHDOG } from "../../fencing/watchdog.js";
@@ -110,7 +110,8 @@ function mayRunUnknown({ state, self }: StepContext): boolean {
     agent?.class === "stonith" || known.some((resource) => resource === id || resource.startsWith(`${id}:`));
   const { resources } = newestRevision(state).configuration;
   // A stop here does not rule out an arrival while the source is still sending.
-  const isMigrationTarget = mayHaveArrived(state.table.nodes, self) || underWayTo(state.table.nodes, self).length > 0;
+  const isMigrationTarget =
+    mayHaveArrived(state.table.nodes, self) || pendingMigrationsTo(state.table.nodes, self).length > 0;
   return isMigrationTarget || !resources.flatMap(primitivesOf).every(isKnown);
 }
 

@@ -6,7 +6,7 @@
  */
 
 import type { ClusterStatus, FencingRecord } from "../../cib/status.js";
-import { FENCING_HISTORY } from "../../cib/status-changes.js";
+import { MAX_FENCING_RECORDS } from "../../cib/status-changes.js";
 import { VIEW_CHANGED } from "../../fencing/outcome.js";
 import type { JournalEntry } from "../../journal/entry.js";
 import type { StepContext } from "../context/step-context.js";
@@ -28,7 +28,7 @@ export function mergedFencing(
   }
   const inOrder = [...known.values()].sort((a, b) => a.time - b.time || (a.id < b.id ? -1 : 1));
   return inOrder
-    .slice(-FENCING_HISTORY)
+    .slice(-MAX_FENCING_RECORDS)
     .map((record) => (underWay.includes(record.id) ? record : closeOrphaned(record)));
 }
 
@@ -42,7 +42,7 @@ function saysMore(record: FencingRecord, other: FencingRecord): boolean {
 export function recallFencing(turn: StepContext, entries: readonly JournalEntry[]): void {
   if (turn.dc.phase !== "ready") return;
   const { fencing } = turn.state.table;
-  const oldest = fencing.length < FENCING_HISTORY ? Number.NEGATIVE_INFINITY : (fencing[0]?.time ?? 0);
+  const oldest = fencing.length < MAX_FENCING_RECORDS ? Number.NEGATIVE_INFINITY : (fencing[0]?.time ?? 0);
   const missing = mergedFencing([], entries, []).filter(
     ({ id, time }) => time > oldest && !fencing.some((record) => record.id === id),
   );

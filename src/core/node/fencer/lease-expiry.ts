@@ -6,7 +6,7 @@
  * Never: over without quorum. With `two_node`, whose quorum both halves of a split have, nobody counts on leases.
  */
 
-import type { LeaseWord } from "../../cib/status.js";
+import type { LeaseStatus } from "../../cib/status.js";
 import { runOutAfter } from "../../lease/lease.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
@@ -51,7 +51,7 @@ export function tendLeaseEnd(turn: StepContext): void {
 }
 
 /** Undefined where nobody but the members could hold any. */
-function judge({ state, dc, now }: StepContext): LeaseWord | undefined {
+function judge({ state, dc, now }: StepContext): LeaseStatus | undefined {
   const end = leaseEnd(state, dc);
   if (end === Number.NEGATIVE_INFINITY) return undefined;
   const over = end <= now.mono && dc.quorateSince !== undefined;

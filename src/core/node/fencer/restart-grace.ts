@@ -18,7 +18,7 @@
  * Stories: test/scenario/restart-*.scn
  */
 
-import type { Awaited, NodeStatus } from "../../cib/status.js";
+import type { NodeStatus, RestartGrace } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { silenceOf } from "../../membership/state.js";
 import type { Member, View } from "../../membership/view.js";
@@ -185,13 +185,13 @@ function earliestEnd(graces: readonly Grace[]): number {
   return Math.min(...graces.map(({ until }) => until));
 }
 
-function awaitedOf({ now }: StepContext, node: NodeName, graces: readonly Grace[]): Awaited | undefined {
+function awaitedOf({ now }: StepContext, node: NodeName, graces: readonly Grace[]): RestartGrace | undefined {
   const grace = graces.find((each) => each.node === node);
   const wall = (mono: number) => Math.round(now.wall + mono - now.mono);
   return grace && { since: wall(grace.since), until: wall(grace.until) };
 }
 
-function withAwaited({ awaited: _awaited, ...status }: NodeStatus, awaited: Awaited | undefined): NodeStatus {
+function withAwaited({ awaited: _awaited, ...status }: NodeStatus, awaited: RestartGrace | undefined): NodeStatus {
   return awaited ? { ...status, awaited } : status;
 }
 

@@ -10,7 +10,7 @@
  *   could turn the option on again does not take this node for guarded before it says so anew.
  */
 import type { Configuration } from "../../cib/configuration.js";
-import { countsOnWatchdogs } from "../../cib/option-tables.js";
+import { usesWatchdogFencing } from "../../cib/option-tables.js";
 import type { Revision } from "../../cib/revision.js";
 import type { OperationRecord } from "../../cib/status.js";
 import { leaseMs, watchdogTimeout, whyNotRelied } from "../../fencing/watchdog.js";
@@ -236,7 +236,7 @@ function isIdle(turn: StepContext): boolean {
 
 export function takeGuarded(turn: StepContext, node: NodeName, watchdogMs: Millis): void {
   if (turn.dc.phase !== "ready" || turn.state.table.nodes[node]?.watchdogMs === watchdogMs) return;
-  if (!countsOnWatchdogs(turn.dc.revision.configuration)) return;
+  if (!usesWatchdogFencing(turn.dc.revision.configuration)) return;
   changeStatus(turn, [{ kind: "watchdog", node, watchdogMs }], { kind: "nothing" });
 }
 
@@ -248,7 +248,7 @@ function releaseMembers(turn: StepContext): void {
   if (dc?.phase !== "ready" || watchdog.timeoutMs > 0 || !isQuorate(turn.state)) return;
   const members = memberNames(dc.view);
   const guarded = members.filter((node) => (table.nodes[node]?.watchdogMs ?? RELEASED) !== RELEASED);
-  if (guarded.length === 0 || countsOnWatchdogs(dc.revision.configuration)) return;
+  if (guarded.length === 0 || usesWatchdogFencing(dc.revision.configuration)) return;
   if (!members.every((node) => hasOnDisk(turn, node, dc.revision.version))) return;
   for (const node of guarded)
     changeStatus(turn, [{ kind: "watchdog", node, watchdogMs: RELEASED }], { kind: "released", node });
@@ -257,7 +257,7 @@ function releaseMembers(turn: StepContext): void {
 /** Every member knows it. Turned on again meanwhile, the option leaves the node guarded. */
 export function released(turn: StepContext, node: NodeName): void {
   const row = turn.state.table.nodes[node];
-  if (row?.watchdogMs !== RELEASED || countsOnWatchdogs(turn.dc.revision.configuration)) return;
+  if (row?.watchdogMs !== RELEASED || usesWatchdogFencing(turn.dc.revision.configuration)) return;
   const { watchdogMs: _released, ...status } = row;
   changeStatus(turn, [{ kind: "node", node, status }], { kind: "nothing" });
 }

@@ -9,8 +9,13 @@
  * is counted in quorate views: what a part without quorum wishes or remembers of fencing does not count.
  */
 
-import { findRevision, isEmpty } from "../../cib/history.js";
-import { arrivalsBefore, arrivalsFrom, lookAgain, untoldArrivals } from "../../cib/migrations.js";
+import { findRevision, isEmptyVersion } from "../../cib/history.js";
+import {
+  migrationsUnknownToSource,
+  reprobeChanges,
+  unconfirmedAtViewChange,
+  unconfirmedFromSource,
+} from "../../cib/migrations.js";
 import { compareVersions, type Revision } from "../../cib/revision.js";
 import { type ClusterStatus, NEW_NODE_STATUS, type NodeStatus } from "../../cib/status.js";
 import { applyChanges, type StatusChange } from "../../cib/status-changes.js";
@@ -175,7 +180,9 @@ function synchronise(turn: StepContext, table: ClusterStatus, doubts: readonly S
   const members = memberNames(turn.dc.view);
   const revision = newestRevision(turn.state);
   turn.updateDc({ phase: "syncing", revision });
-  const behind = isEmpty(revision.version) ? [] : members.filter((node) => !hasOnDisk(turn, node, revision.version));
+  const behind = isEmptyVersion(revision.version)
+    ? []
+    : members.filter((node) => !hasOnDisk(turn, node, revision.version));
   if (behind.length > 0) replicate(turn, behind, { kind: "write-revision", revision }, { kind: "synced" });
   const quorum = judge(turn);
   if (quorum.quorate) turn.updateDc({ quorateSince: turn.now.mono });
@@ -222,10 +229,10 @@ function inDoubt(
   // Daemons that have started anew know nothing of what their last ones did.
   const lost = names.flatMap((node) => {
     const before = lastWord(tables, node);
-    return before && before.incarnation !== nodes[node]?.incarnation ? arrivalsFrom(nodes, before) : [];
+    return before && before.incarnation !== nodes[node]?.incarnation ? unconfirmedFromSource(nodes, before) : [];
   });
-  const untold = names.flatMap((node) => untoldArrivals(nodes, node, turn.dc.reports[node]?.sentHere ?? []));
-  return [...lost, ...arrivalsBefore(nodes), ...untold].flatMap(lookAgain);
+  const untold = names.flatMap((node) => migrationsUnknownToSource(nodes, node, turn.dc.reports[node]?.sentHere ?? []));
+  return [...lost, ...unconfirmedAtViewChange(nodes), ...untold].flatMap(reprobeChanges);
 }
 
 function ownAttempts(turn: StepContext): readonly string[] {

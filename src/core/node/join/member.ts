@@ -3,7 +3,7 @@
  */
 
 import { findRevision, isSameVersion } from "../../cib/history.js";
-import { sentTo } from "../../cib/migrations.js";
+import { incomingMigrations } from "../../cib/migrations.js";
 import type { Revision } from "../../cib/revision.js";
 import { NEW_NODE_STATUS, type NodeStatus } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
@@ -56,7 +56,7 @@ export function reportToDc(turn: StepContext, view: View): void {
     highestCallId: highestCallId(turn.state.execution),
     endings: endingReports(turn.state, turn.now.mono),
     lastHeard: lastHeard(turn),
-    sentHere: sentTo(turn.self, nodes),
+    sentHere: incomingMigrations(turn.self, nodes),
     ...(turn.state.tableView ? { tableView: turn.state.tableView } : {}),
     tableNumber: turn.state.tableNumber,
   };

@@ -11,7 +11,7 @@ import type { AskedCommand, JournalEvent, OrderedAction } from "../../journal/ev
 import { DENIED_LIMITS, PERMITTED_LIMITS, truncate, truncateCommand } from "../../journal/truncation.js";
 import type { NodeName } from "../../model/names.js";
 import type { RefusalCode } from "../../model/refusal.js";
-import type { Decision } from "../../planner/scheduler-job.js";
+import type { TransitionPlan } from "../../planner/scheduler-job.js";
 import { type QueuedRequest, REQUEST_CLASSES, type Request } from "../../protocol/client-api.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import { type Action, LINES_TOLD } from "../../scheduler/graph.js";
@@ -28,7 +28,7 @@ export function journalTrigger(turn: StepContext): void {
   if (trigger) changeDesk(turn, { trigger });
 }
 
-export function journalDecision(turn: StepContext, walk: Transition, { summary }: Decision, why: string): void {
+export function journalDecision(turn: StepContext, walk: Transition, { summary }: TransitionPlan, why: string): void {
   const { trigger, ...desk } = turn.dc.journal;
   const more = Math.max(0, summary.length - LINES_TOLD);
   const event: JournalEvent = {

@@ -3,7 +3,7 @@
  *
  * In: the state before a step and after it.   Out: notes, and at the DC entries. Nothing when nothing of it has changed.
  */
-import { orphansOf } from "../../cib/history.js";
+import { findOrphans } from "../../cib/history.js";
 import { formatVersion } from "../../cib/revision.js";
 import type { LinkStatus } from "../../links/links.js";
 import type { NodeState } from "../context/state.js";
@@ -50,8 +50,8 @@ function nameOf({ peer, link }: LinkStatus): string {
 }
 
 function journalOrphans(turn: StepContext, before: NodeState): void {
-  const known = orphansOf(before.revisions).map(({ revision }) => formatVersion(revision.version));
-  for (const { revision } of orphansOf(turn.state.revisions)) {
+  const known = findOrphans(before.revisions).map(({ revision }) => formatVersion(revision.version));
+  for (const { revision } of findOrphans(turn.state.revisions)) {
     if (!known.includes(formatVersion(revision.version))) journalRevision(turn, revision, true);
   }
 }

@@ -25,7 +25,7 @@ import {
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import { BEATS, type Exclusions, NEVER, overdueAfter, silenceOf } from "../../membership/state.js";
 import { memberNames } from "../../membership/view.js";
-import { sameData } from "../../model/deep-equal.js";
+import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { type Cause, cause, traceCause } from "../../model/trace.js";
@@ -212,7 +212,7 @@ export function checkProgress(turn: StepContext): Exclusions | undefined {
     unconnected: others.filter((node) => progress.connections[node]?.receivedBytes === 0),
     withdrawal: expired.some(isLocalFault) ? chooseWithdrawal(turn) : "none",
   };
-  return sameData(exclusions, membership.exclusions) ? undefined : exclusions;
+  return deepEqual(exclusions, membership.exclusions) ? undefined : exclusions;
 }
 
 function faultsOf(kind: NodeFault["kind"], subjects: readonly string[]): readonly NodeFault[] {
@@ -306,7 +306,7 @@ function chooseWithdrawal({ state, now }: StepContext): Exclusions["withdrawal"]
 function setFaults(turn: StepContext, node: NodeName, faults: readonly NodeFault[]): void {
   const { progress } = turn.state;
   const before = progress.faults[node] ?? NONE;
-  if (sameData(before, faults)) return;
+  if (deepEqual(before, faults)) return;
   const alerted = faultsExcept(faults, before).some(({ kind }) => kind === "connection");
   const alertedAt = alerted ? turn.now.mono : progress.alertedAt;
   const recoveredAt = faultsExcept(before, faults).some(isLocalFault) ? turn.now.mono : progress.recoveredAt;
@@ -321,7 +321,7 @@ function updateSilent(turn: StepContext): void {
   const silent = membership.roster.others.filter(
     (node) => involved.includes(node) && silenceOf(membership, node, turn.now.mono) > settings.tokenMs,
   );
-  if (!sameData(silent, progress.silent)) set(turn, { silent });
+  if (!deepEqual(silent, progress.silent)) set(turn, { silent });
 }
 
 function logChanges(turn: StepContext, before: readonly NodeFault[], after: readonly NodeFault[]): void {

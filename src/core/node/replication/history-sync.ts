@@ -7,7 +7,7 @@
  * One at a time, each acknowledged: a node that comes with an empty disk takes a hundred, and must not be flooded.
  * A member whose disk refuses one, or takes too long, rests for a while, and the others go on without it.
  */
-import { findRevision, isEmpty, newest } from "../../cib/history.js";
+import { findRevision, isEmptyVersion, truncateHistory } from "../../cib/history.js";
 import { compareVersions, formatVersion, includesVersion, type RevisionVersion } from "../../cib/revision.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
@@ -34,10 +34,10 @@ function isExchanging(turn: StepContext): boolean {
 /** All that anybody's disk has, as far as it is to be kept; newest first. What is just being written is on its way. */
 function wantedVersions(turn: StepContext): readonly RevisionVersion[] {
   const all = [versionsOnDisk(turn.state), ...memberNames(turn.dc.view).map((node) => diskOf(turn, node))].flat();
-  if (!isEmpty(turn.dc.revision.version)) all.push(turn.dc.revision.version);
+  if (!isEmptyVersion(turn.dc.revision.version)) all.push(turn.dc.revision.version);
   const distinct = [...new Map(all.map((version) => [formatVersion(version), version])).values()];
   const underWay = Object.values(turn.dc.waiting).flatMap(({ revision }) => revision ?? []);
-  return newest(distinct.sort(compareVersions))
+  return truncateHistory(distinct.sort(compareVersions))
     .filter((version) => !includesVersion(underWay, version))
     .reverse();
 }

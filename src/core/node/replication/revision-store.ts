@@ -6,13 +6,13 @@
  */
 
 import {
+  buildHistory,
+  findOrphans,
   findRevision,
-  historyOf,
-  isEmpty,
+  isEmptyVersion,
   isSameVersion,
-  newest,
   type Orphan,
-  orphansOf,
+  truncateHistory,
   withRevision,
 } from "../../cib/history.js";
 import { formatVersion, includesVersion, type Revision, type RevisionVersion } from "../../cib/revision.js";
@@ -23,12 +23,12 @@ import type { StepContext } from "../context/step-context.js";
 type Known = Pick<NodeState, "revisions" | "unwritten">;
 
 export function knownFromDisk(revisions: readonly Revision[]): Known {
-  return { revisions: historyOf(revisions), unwritten: [] };
+  return { revisions: buildHistory(revisions), unwritten: [] };
 }
 
 export function versionsOnDisk({ revisions, unwritten }: Known): readonly RevisionVersion[] {
   const versions = revisions.map(({ version }) => version);
-  return versions.filter((version) => !isEmpty(version) && !includesVersion(unwritten, version));
+  return versions.filter((version) => !isEmptyVersion(version) && !includesVersion(unwritten, version));
 }
 
 export function isOnDisk(state: Known, version: RevisionVersion): boolean {
@@ -50,7 +50,7 @@ export function takeWritten(turn: StepContext, revision: Revision, error: string
   const others = unwritten.filter((version) => !isSameVersion(version, revision.version));
   turn.update({
     revisions: withRevision(before, revision),
-    unwritten: newest(error === undefined ? others : [...others, revision.version]),
+    unwritten: truncateHistory(error === undefined ? others : [...others, revision.version]),
   });
   if (!findRevision(before, revision.version)) announce(turn, revision);
 }
@@ -62,7 +62,7 @@ export function knowUnwritten(turn: StepContext): void {
     const { revisions, unwritten } = turn.state;
     turn.update({
       revisions: withRevision(revisions, write.revision),
-      unwritten: newest([...unwritten, write.revision.version]),
+      unwritten: truncateHistory([...unwritten, write.revision.version]),
     });
     announce(turn, write.revision);
   }
@@ -81,14 +81,17 @@ function announce(turn: StepContext, revision: Revision): void {
   };
   if (revisions.at(-1) === revision) turn.trace("info", "config.revision", fields, text);
   else turn.trace("debug", "config.older-revision", fields, `keeps ${text}`);
-  for (const orphan of orphansOf(revisions)) {
-    const news = orphan.revision === revision || orphan.outrunBy === revision;
-    const versions = { version: formatVersion(orphan.revision.version), by: formatVersion(orphan.outrunBy.version) };
+  for (const orphan of findOrphans(revisions)) {
+    const news = orphan.revision === revision || orphan.supersededBy === revision;
+    const versions = {
+      version: formatVersion(orphan.revision.version),
+      by: formatVersion(orphan.supersededBy.version),
+    };
     if (news) turn.trace("warn", "config.orphaned", versions, describeOrphan(orphan));
   }
 }
 
-function describeOrphan({ revision, outrunBy }: Orphan): string {
-  const [orphan, winner] = [formatVersion(revision.version), formatVersion(outrunBy.version)];
+function describeOrphan({ revision, supersededBy: supersededBy }: Orphan): string {
+  const [orphan, winner] = [formatVersion(revision.version), formatVersion(supersededBy.version)];
   return `revision ${orphan} by ${revision.author} is orphaned: ${winner} was written meanwhile`;
 }

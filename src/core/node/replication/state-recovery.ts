@@ -27,7 +27,7 @@
  * the same reason: peers that heard it before see that its epoch has gone back, but they are not who needs to be told:
  * with one of them the view has what the node forgot.)
  */
-import { isEmpty } from "../../cib/history.js";
+import { isEmptyVersion } from "../../cib/history.js";
 import type { MembershipConfig } from "../../cib/membership-config.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
@@ -59,7 +59,7 @@ export function restoreVotes(turn: StepContext): void {
   if (phase !== "ready") return;
   const nodes = memberNames(turn.dc.view).filter((node) => {
     const forgot = reports[node]?.memory !== "whole" && !isResting(turn, node);
-    return forgot && (isEmpty(revision.version) || hasOnDisk(turn, node, revision.version));
+    return forgot && (isEmptyVersion(revision.version) || hasOnDisk(turn, node, revision.version));
   });
   if (nodes.length === 0 || Object.values(waiting).some(({ then }) => then.kind === "recovered")) return;
   replicate(turn, nodes, { kind: "recovered" }, { kind: "recovered", to: nodes });

@@ -4,10 +4,10 @@
  * A request id is stored in the same record as its change (the revision, or the status), so that both survive a change of
  * the view or neither does.
  */
-import { chainOf, findRevision, isSameVersion, NO_REVISION } from "../../cib/history.js";
+import { findRevision, isSameVersion, NO_REVISION, revisionChain } from "../../cib/history.js";
 import { compareVersions, formatVersion, type Revision } from "../../cib/revision.js";
 import type { StatusChange } from "../../cib/status-changes.js";
-import { sameData } from "../../model/deep-equal.js";
+import { deepEqual } from "../../model/deep-equal.js";
 import type { Refusal } from "../../model/refusal.js";
 import { REQUEST_CLASSES, type Request } from "../../protocol/client-api.js";
 import { nodesToRemove, type StepContext } from "../context/step-context.js";
@@ -21,7 +21,7 @@ export function findEarlierAttempt(turn: StepContext, request: Request): "none" 
     const status = request.kind === "set-status-attributes" ? table.nodes[request.node] : table;
     return status?.requestIds?.includes(id) ? "applied" : "none";
   }
-  const chain = chainOf(turn.state.revisions, turn.dc.revision);
+  const chain = revisionChain(turn.state.revisions, turn.dc.revision);
   const index = chain.findIndex(({ requestId }) => requestId === id);
   const found = chain[index];
   if (found) return resultOf(found, chain.slice(0, index));
@@ -57,8 +57,8 @@ export function isValidRead(
 ): boolean {
   const { revision: current } = turn.dc;
   const read = findRevision([NO_REVISION, ...turn.state.revisions], version);
-  if (read && sameData(read.configuration, current.configuration)) return true;
-  const chain = chainOf(turn.state.revisions, current);
+  if (read && deepEqual(read.configuration, current.configuration)) return true;
+  const chain = revisionChain(turn.state.revisions, current);
   const child = chain.find(({ parent }) => parent && isSameVersion(parent, version));
   return child?.version.epoch === epoch && !child.revertsParent;
 }

@@ -10,9 +10,9 @@ import { applyEdit } from "../../cib/edits.js";
 import { limitIssues } from "../../cib/limits.js";
 import { isFailedOperation } from "../../cib/operation-result.js";
 import { compareVersions, formatVersion } from "../../cib/revision.js";
-import { changeSecret, secretsFor, withSecretValues } from "../../cib/secret-values.js";
+import { changeSecret, referencedSecrets, withSecretValues } from "../../cib/secret-values.js";
 import { lastFailureKey, type NodeStatus, type OneShotRequest } from "../../cib/status.js";
-import { forgettingChanges, type StatusChange } from "../../cib/status-changes.js";
+import { clearingChanges, type StatusChange } from "../../cib/status-changes.js";
 import { shownFencing } from "../../fencing/facts.js";
 import { resetBackoff } from "../../fencing/outcome.js";
 import { memberNames } from "../../membership/view.js";
@@ -222,7 +222,7 @@ function write(
   if (exceeded) return { code: "invalid", message: exceeded.message };
   const invalid = validationRefusal(turn, configuration, sortedKeys(turn.state.nodeIds));
   if (invalid) return invalid;
-  const { missing } = secretsFor(configuration, secrets);
+  const { missing } = referencedSecrets(configuration, secrets);
   if (missing !== undefined) {
     const message = `${missing} is a secret that this cluster does not have: write its value, then \`crm resource secret RSC stash\``;
     return { code: "invalid", message };
@@ -393,7 +393,7 @@ function forgetOn(
     .filter(([, record]) => concerned(record.resource) && (all || failed.has(record.resource)))
     .map(([key]) => key);
   const attributes = failCountAttributes(status.attributes, concerned, operation);
-  return forgettingChanges(node, { attributes, operations: keys });
+  return clearingChanges(node, { attributes, operations: keys });
 }
 
 /**

@@ -1,5 +1,5 @@
 /** The relations that groups and clones imply among their own instances. */
-import { neighbours } from "../../cib/resource-set.js";
+import { adjacentPairs } from "../../cib/resource-set.js";
 import { INFINITY } from "../../model/score.js";
 import type { ObservedInstance } from "../observe/observation.js";
 import { type CloneSettings, type GroupSettings, primitivesIn } from "../resolve/settings.js";
@@ -19,7 +19,7 @@ export function groupRelations(context: Context, group: GroupSettings): Relation
   const relations: Relation<Source>[] = [];
   for (const replica of replicasOf(context, group)) {
     let influence = true;
-    for (const [previous, member] of neighbours(replica)) {
+    for (const [previous, member] of adjacentPairs(replica)) {
       influence &&= previous.resource.critical && member.resource.critical;
       for (const role of roles) {
         const dependent = { variables: [member.index], role };
@@ -37,7 +37,7 @@ export function groupOrders(context: Context, group: GroupSettings): Order[] {
   if (!group.ordered) return [];
   const source: Source = { kind: "group", id: group.id };
   const chain = (members: readonly ObservedInstance[], action: keyof typeof OPPOSITE, activates: boolean): Order[] =>
-    neighbours(members).map(([first, then]) => ({
+    adjacentPairs(members).map(([first, then]) => ({
       first: { instances: [first.index], action },
       then: { instances: [then.index], action },
       mandatory: true,

@@ -1,6 +1,6 @@
 /** Lowers colocation constraints (Pacemaker Explained, "Placing Resources Relative to other Resources"). */
 import type { ColocationConstraint, ColocationSetConstraint } from "../../cib/configuration.js";
-import { followedIn, followersIn, neighbours } from "../../cib/resource-set.js";
+import { adjacentPairs, dependentsIn, primariesIn } from "../../cib/resource-set.js";
 import type { Role } from "../../model/role.js";
 import { INFINITY, type Score } from "../../model/score.js";
 import type { ObservedInstance } from "../observe/observation.js";
@@ -48,10 +48,10 @@ function plainLinks(context: Context, constraint: ColocationConstraint): Link[] 
 /** Pacemaker Explained, "Colocating Sets of Resources": a member follows the previous one, and a set the next set. */
 function setLinks(context: Context, { sets, score }: ColocationSetConstraint): Link[] {
   const expanded = expandSets(context, sets);
-  const between = neighbours(expanded).map(([set, next]) => ({
-    dependents: followersIn(set),
+  const between = adjacentPairs(expanded).map(([set, next]) => ({
+    dependents: dependentsIn(set),
     role: set.role,
-    primaries: followedIn(next),
+    primaries: primariesIn(next),
     withRole: next.role,
     score,
   }));

@@ -4,7 +4,7 @@
  */
 
 import type { LocationConstraint, LocationRuleConstraint, ResourceDiscovery } from "../../cib/configuration.js";
-import { hasEnded } from "../../cib/pin-end.js";
+import { hasExpired } from "../../cib/pin-end.js";
 import { append } from "../../model/collections.js";
 import { compilePattern } from "../../model/pattern.js";
 import type { Role } from "../../model/role.js";
@@ -50,7 +50,7 @@ export function compileLocations(context: Context): ReadonlyMap<PrimitiveSetting
 }
 
 function inEffect(constraint: AnyLocation, now: number): boolean {
-  if (constraint.kind === "location") return constraint.until === undefined || !hasEnded(constraint, now);
+  if (constraint.kind === "location") return constraint.until === undefined || !hasExpired(constraint, now);
   return !constraint.lifetime || ruleHolds(constraint.lifetime, { now });
 }
 

@@ -1,6 +1,6 @@
 /** Expands order constraints, with their sets, interleaving and symmetry, to one-way links between resources. */
 import type { OrderAction, OrderConstraint, OrderSetConstraint } from "../../cib/configuration.js";
-import { firstInOrder, lastInOrder, neighbours } from "../../cib/resource-set.js";
+import { adjacentPairs, firstInOrder, lastInOrder } from "../../cib/resource-set.js";
 import type { ResourceSettings } from "../resolve/settings.js";
 import { type Context, cloneOf, expandSets, resourcesNamed } from "./context.js";
 import type { Source } from "./source.js";
@@ -49,9 +49,9 @@ function setLinks(context: Context, { id, orderKind, symmetrical, sets }: OrderS
   const within = expanded
     .filter(({ sequential }) => sequential !== false)
     .flatMap(({ members, action, kind }) =>
-      neighbours(members).map(([first, then]) => link(side([first], action), side([then], action), kind)),
+      adjacentPairs(members).map(([first, then]) => link(side([first], action), side([then], action), kind)),
     );
-  const between = neighbours(expanded).map(([set, next]) => {
+  const between = adjacentPairs(expanded).map(([set, next]) => {
     const any = set.requireAll === false;
     return link(side(any ? set.members : lastInOrder(set), set.action, any), side(firstInOrder(next), next.action));
   });

@@ -1,9 +1,9 @@
 /** The wording of scores, bans and node states, each with the command that changes it. */
 
 import type { AttributeCondition, Rule } from "../../cib/configuration.js";
-import { isPin } from "../../cib/pins.js";
+import { isCliConstraint } from "../../cib/pins.js";
 import { at } from "../../model/collections.js";
-import { OcfRc, ocfWord } from "../../model/ocf.js";
+import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { formatScore, INFINITY } from "../../model/score.js";
 import { causeCode } from "../../model/trace.js";
 import type { Source, Term, Unavailability } from "../compile/source.js";
@@ -28,7 +28,8 @@ export function sourceId(source: Source): string | undefined {
 /** The command that removes a constraint. Undefined for other sources. */
 export function removalCommand(context: Context, source: Source): string | undefined {
   const constraint = context.constraint(source);
-  if (constraint?.kind === "location" && isPin(constraint)) return `crm resource clear ${constraint.resource}`;
+  if (constraint?.kind === "location" && isCliConstraint(constraint))
+    return `crm resource clear ${constraint.resource}`;
   return source.kind === "constraint" ? `crm configure delete ${source.id}` : undefined;
 }
 
@@ -341,7 +342,7 @@ function describeFailedMigration(context: Context, instance: number, departure: 
 const EXECUTION_ERRORS: Readonly<Record<number, string>> = { [-1]: "interrupted", 2: "timed out", 7: "not installed" };
 
 function resultOf({ status, rc, exitReason }: OperationHistory): string {
-  const result = EXECUTION_ERRORS[status] ?? ocfWord(rc);
+  const result = EXECUTION_ERRORS[status] ?? describeExitCode(rc);
   return exitReason ? `${result}: ${exitReason}` : result;
 }
 

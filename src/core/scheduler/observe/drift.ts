@@ -3,7 +3,7 @@
  * After a Definition Change" and "Action History").
  */
 import type { Values } from "../../cib/configuration.js";
-import { SECRET_MARK } from "../../cib/secret-values.js";
+import { SECRET_PLACEHOLDER } from "../../cib/secret-values.js";
 import { OBSCURED } from "../../cib/secrets.js";
 import { type OperationHistory, Status } from "../input.js";
 import { digestOf, digestOfNamed, operationDigest } from "../resolve/digest.js";
@@ -31,7 +31,7 @@ export function driftOf(record: OperationHistory, resource: PrimitiveSettings, n
 
 /** Status displays do not get the values of secrets, so there a different digest does not prove a change. */
 export function hasHiddenValues(parameters: Values): boolean {
-  return Object.values(parameters).some((value) => value === SECRET_MARK || value === OBSCURED);
+  return Object.values(parameters).some((value) => value === SECRET_PLACEHOLDER || value === OBSCURED);
 }
 
 /** The digest of the parameters that are not sensitive. */

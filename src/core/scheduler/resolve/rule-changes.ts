@@ -8,7 +8,7 @@ import {
   type Rule,
   type Template,
 } from "../../cib/configuration.js";
-import { endOf } from "../../cib/pin-end.js";
+import { expiryTime } from "../../cib/pin-end.js";
 import { memoize } from "../../model/records.js";
 import { nextDateChange } from "./dates.js";
 import { leafConditions } from "./rules.js";
@@ -17,7 +17,9 @@ import { leafConditions } from "./rules.js";
 export function nextRuleChange(configuration: Configuration, now: number): number | undefined {
   const next = [
     ...dateConditions(configuration).map((condition) => nextDateChange(condition, now)),
-    ...configuration.constraints.flatMap((each) => (each.kind === "location" && each.until ? (endOf(each) ?? []) : [])),
+    ...configuration.constraints.flatMap((each) =>
+      each.kind === "location" && each.until ? (expiryTime(each) ?? []) : [],
+    ),
   ].reduce((earliest, time) => (time > now && time < earliest ? time : earliest), Number.POSITIVE_INFINITY);
   return Number.isFinite(next) ? next : undefined;
 }

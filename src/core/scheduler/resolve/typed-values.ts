@@ -3,7 +3,7 @@
  * legacy spellings that they contain.
  */
 import type { Values } from "../../cib/configuration.js";
-import { namesOf, type OptionSpec, type OptionValue, readOption, writtenValue } from "../../cib/option.js";
+import { type OptionSpec, type OptionValue, optionNames, readOption, writtenValue } from "../../cib/option.js";
 import { mapValues, memoize } from "../../model/records.js";
 import { clipScore, parseScore, type Score } from "../../model/score.js";
 import type { Utilization } from "./settings.js";
@@ -12,7 +12,7 @@ type TypedOptions<Spec extends OptionSpec> = { readonly [Name in Spec["name"]]: 
 
 /** Returns a function that reads all options of a registry table. Missing and invalid values get their defaults. */
 export function optionReader<Spec extends OptionSpec>(table: readonly Spec[]): (values: Values) => TypedOptions<Spec> {
-  const specs = new Map(table.flatMap((spec) => namesOf(spec).map((name) => [name, spec] as const)));
+  const specs = new Map(table.flatMap((spec) => optionNames(spec).map((name) => [name, spec] as const)));
   const defaults = Object.fromEntries(table.map(({ name }) => [name, readOption(table, {}, name)]));
   return memoize((values: Values) => {
     const options = { ...defaults };

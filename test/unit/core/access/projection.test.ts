@@ -77,8 +77,8 @@ test("every field of a denied request is truncated", () => {
 
 test("unauthenticated callers share one budget of journalled refusals, and cannot use up a known user's", () => {
   const budget = new RefusalBudget();
-  const stranger = (now: number) => budget.admit({ name: `user${now}`, isProven: false }, "denied", now);
-  assert.equal(Array.from({ length: 100 }, (_, index) => stranger(index * 6000)).filter(Boolean).length, 10);
+  const anonymous = (now: number) => budget.admit({ name: `user${now}`, isProven: false }, "denied", now);
+  assert.equal(Array.from({ length: 100 }, (_, index) => anonymous(index * 6000)).filter(Boolean).length, 10);
   assert.equal(budget.admit({ name: "alice", isProven: true }, "denied", 600_000), "denied");
-  assert.match(stranger(4_000_000) ?? "", /90 earlier refusals/);
+  assert.match(anonymous(4_000_000) ?? "", /90 earlier refusals/);
 });

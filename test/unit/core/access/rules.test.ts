@@ -1,9 +1,9 @@
 /** ACL evaluation, with one case for each rule in Pacemaker's manual. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { subjectFor } from "../../../../src/core/access/needed.js";
-import { accessAt, deniedChange, permissionsOf, readable } from "../../../../src/core/access/rules.js";
-import { type Permission, readPermission } from "../../../../src/core/cib/acl-permission.js";
+import { suggestSubject } from "../../../../src/core/access/needed.js";
+import { accessAt, filterReadable, findDeniedChange, userPermissions } from "../../../../src/core/access/rules.js";
+import { type Permission, parsePermission } from "../../../../src/core/cib/acl-permission.js";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import type { CibElement } from "../../../../src/core/cib/xpath.js";
 
@@ -11,7 +11,7 @@ function element(tag: string, attributes: CibElement["attributes"] = {}, ...chil
   return { tag, attributes, children };
 }
 
-interface Facts {
+interface CibVariant {
   readonly role?: string;
   readonly ip?: string;
   readonly mode?: string;
@@ -20,7 +20,7 @@ interface Facts {
 }
 
 /** A CIB with a primitive in a group, a cluster property and, optionally, a location constraint. */
-function cib({ role, ip = "192.0.2.1", mode = "false", pin = false, more = [] }: Facts = {}): CibElement {
+function cib({ role, ip = "192.0.2.1", mode = "false", pin = false, more = [] }: CibVariant = {}): CibElement {
   const pair = (set: string, name: string, value: string) => element("nvpair", { id: `${set}-${name}`, name, value });
   const meta = role === undefined ? [] : [element("meta_attributes", { id: "m" }, pair("m", "target-role", role))];
   const params = element("instance_attributes", { id: "p" }, pair("p", "ip", ip), pair("p", "password", "x"));
@@ -42,20 +42,20 @@ function cib({ role, ip = "192.0.2.1", mode = "false", pin = false, more = [] }:
 
 function permissions(...texts: readonly string[]): readonly Permission[] {
   return texts.map((text) => {
-    const read = readPermission(text);
+    const read = parsePermission(text);
     assert.ok("kind" in read, JSON.stringify(read));
     return read;
   });
 }
 
 /** The subject of the permission that the change lacks, or undefined if it is allowed. */
-function missing(rules: readonly string[], before: Facts, after: Facts): string | undefined {
-  const chain = deniedChange(permissions(...rules), cib(before), cib(after));
-  return chain && subjectFor(chain, cib(before));
+function missing(rules: readonly string[], before: CibVariant, after: CibVariant): string | undefined {
+  const chain = findDeniedChange(permissions(...rules), cib(before), cib(after));
+  return chain && suggestSubject(chain, cib(before));
 }
 
 test("a change needs write access, and the refusal names the narrowest sufficient permission", () => {
-  const cases: readonly (readonly [needed: string, before: Facts, after: Facts])[] = [
+  const cases: readonly (readonly [needed: string, before: CibVariant, after: CibVariant])[] = [
     ["meta:vip:target-role", { role: "Started" }, { role: "Stopped" }],
     ["meta:vip:target-role", {}, { role: "Stopped" }],
     ["meta:vip:target-role", { role: "Stopped" }, {}],
@@ -86,16 +86,16 @@ test("the innermost permission wins; on one element deny overrides write, which 
 
 test("unreadable elements are hidden, and ancestors of readable ones keep only their identity", () => {
   const whole = cib({ role: "Started" });
-  assert.equal(readable(permissions("read cib"), whole), whole);
-  assert.equal(readable(permissions("read ref:other"), whole), undefined);
+  assert.equal(filterReadable(permissions("read cib"), whole), whole);
+  assert.equal(filterReadable(permissions("read ref:other"), whole), undefined);
   const tags = (from: CibElement | undefined): readonly string[] =>
     from ? [from.attributes.name ?? from.tag, ...from.children.flatMap(tags)] : [];
-  const seen = readable(permissions("read cib", "deny params:vip", "read params:vip:ip", "deny property"), whole);
+  const seen = filterReadable(permissions("read cib", "deny params:vip", "read params:vip:ip", "deny property"), whole);
   assert.deepEqual(tags(seen), [
     ...["cib", "configuration", "resources", "group", "primitive", "instance_attributes", "ip"],
     ...["meta_attributes", "target-role", "constraints"],
   ]);
-  const part = readable(permissions("read meta:vip:target-role"), whole);
+  const part = filterReadable(permissions("read meta:vip:target-role"), whole);
   const group = part?.children[0]?.children[0]?.children[0];
   assert.deepEqual(group?.attributes, { id: "web" });
   assert.deepEqual(group?.children[0]?.attributes, { id: "vip", class: "ocf", type: "IPaddr2" });
@@ -112,7 +112,7 @@ test("with enable-acl, only root and hacluster have access without a role", () =
     aclTargets: ["joe", "root", "hacluster", "eve"].map((id) => ({ id, roles: id === "eve" ? [] : ["reader"] })),
   };
   const access = (user: string, changed = {}) => {
-    const found = permissionsOf(user, { ...configuration, ...changed });
+    const found = userPermissions(user, { ...configuration, ...changed });
     return found && accessAt(found, "cib", "status");
   };
   assert.deepEqual(

@@ -4,7 +4,7 @@ import { type AlertEvent, alertRuns } from "../../../../src/core/alerts/alert-ru
 import type { Alert } from "../../../../src/core/cib/configuration.js";
 import type { FencingRecord, OperationRecord } from "../../../../src/core/cib/status.js";
 
-const TELLING = { time: 1000, version: "1", sequence: 4, once: true };
+const CONTEXT = { time: 1000, version: "1", sequence: 4, once: true };
 const LOST: AlertEvent = { kind: "node", node: "lb1", nodeId: 1, state: "lost" };
 const PINGD: AlertEvent = { kind: "attribute", node: "lb1", name: "pingd", value: "100" };
 
@@ -17,8 +17,8 @@ function to(value: string, parts: Partial<Alert["recipients"][number]> = {}) {
 }
 
 /** The event-specific `CRM_alert_` variables of one run, without the prefix. */
-function facts(event: AlertEvent): object {
-  const [run] = alertRuns([alert({ select: ["nodes", "fencing", "resources", "attributes"] })], event, TELLING);
+function variables(event: AlertEvent): object {
+  const [run] = alertRuns([alert({ select: ["nodes", "fencing", "resources", "attributes"] })], event, CONTEXT);
   const named = Object.entries(run?.environment ?? {}).filter(([name]) => name.startsWith("CRM_alert_"));
   const common = ["version", "node_sequence"];
   return Object.fromEntries(
@@ -34,7 +34,7 @@ test("each recipient of each matching alert gets one run, with consecutive seque
     alert({ id: "b" }),
     alert({ id: "c", select: ["fencing"] }),
   ];
-  const runs = alertRuns(alerts, LOST, TELLING);
+  const runs = alertRuns(alerts, LOST, CONTEXT);
   assert.deepEqual(
     runs.map(({ alert: id, recipient, environment }) => [id, recipient, environment.CRM_alert_node_sequence]),
     [
@@ -48,11 +48,11 @@ test("each recipient of each matching alert gets one run, with consecutive seque
 });
 
 test("attribute events are sent only to alerts that select them", () => {
-  const told = (parts: Partial<Alert>) => alertRuns([alert(parts)], PINGD, TELLING).length;
-  assert.equal(told({}), 0);
-  assert.equal(told({ select: ["attributes"] }), 1);
-  assert.equal(told({ select: ["attributes"], selectAttributes: ["pingd"] }), 1);
-  assert.equal(told({ select: ["attributes"], selectAttributes: ["standby"] }), 0);
+  const runCount = (parts: Partial<Alert>) => alertRuns([alert(parts)], PINGD, CONTEXT).length;
+  assert.equal(runCount({}), 0);
+  assert.equal(runCount({ select: ["attributes"] }), 1);
+  assert.equal(runCount({ select: ["attributes"], selectAttributes: ["pingd"] }), 1);
+  assert.equal(runCount({ select: ["attributes"], selectAttributes: ["standby"] }), 0);
 });
 
 test("recipient options override alert options, and attributes cannot override event variables", () => {
@@ -61,7 +61,7 @@ test("recipient options override alert options, and attributes cannot override e
     to("y", { meta: { enabled: "false" } }),
   ];
   const attributes = { lang: "en", mode: "short", CRM_alert_kind: "joke" };
-  const [run, ...others] = alertRuns([alert({ attributes, meta: { timeout: "9s" }, recipients })], LOST, TELLING);
+  const [run, ...others] = alertRuns([alert({ attributes, meta: { timeout: "9s" }, recipients })], LOST, CONTEXT);
   assert.deepEqual(others, []);
   assert.equal(run?.timeoutMs, 2000);
   assert.equal(run?.timestampFormat, "%H:%M:%S.%06N");
@@ -70,22 +70,27 @@ test("recipient options override alert options, and attributes cannot override e
 });
 
 test("each kind of event sets the variables that Pacemaker documents", () => {
-  assert.deepEqual(facts(LOST), { kind: "node", node: "lb1", desc: "lost", nodeid: "1" });
-  assert.deepEqual(facts(PINGD), { kind: "attribute", node: "lb1", attribute_name: "pingd", attribute_value: "100" });
+  assert.deepEqual(variables(LOST), { kind: "node", node: "lb1", desc: "lost", nodeid: "1" });
+  assert.deepEqual(variables(PINGD), {
+    kind: "attribute",
+    node: "lb1",
+    attribute_name: "pingd",
+    attribute_value: "100",
+  });
   const record = {
     ...{ resource: "vip", operation: "monitor", interval: 10_000, outcome: "timed-out", rc: 1, expectedRc: 0 },
     ...{ execMs: 20_000, callId: 1, exitReason: "", lastRcChange: 0, queueMs: 0, digest: "" },
     agent: { class: "ocf", provider: "quorate", type: "vip" },
   } satisfies OperationRecord;
-  assert.deepEqual(facts({ kind: "resource", node: "lb1", record }), {
+  assert.deepEqual(variables({ kind: "resource", node: "lb1", record }), {
     ...{ kind: "resource", node: "lb1", rsc: "vip", task: "monitor", interval: "10000" },
     ...{ desc: "Timed Out", status: "2", rc: "1", target_rc: "0", exec_time: "20000" },
   });
-  const shot: FencingRecord = {
+  const fencing: FencingRecord = {
     ...{ id: "1", target: "lb1", action: "reboot", origin: "quorated@lb2", delegate: "lb3", device: "power" },
     ...{ state: "failed", reason: "", progress: "power: no answer", time: 0 },
   };
-  assert.deepEqual(facts({ kind: "fencing", record: shot }), {
+  assert.deepEqual(variables({ kind: "fencing", record: fencing }), {
     ...{ kind: "fencing", node: "lb1", task: "reboot", rc: "1" },
     desc: "Operation reboot of lb1 by lb3 for quorated@lb2: power: no answer",
   });

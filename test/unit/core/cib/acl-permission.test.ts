@@ -1,7 +1,12 @@
 /** Parsing of ACL permissions, their short forms and the XPath subset. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readPermission, subjectOf, withNewIds, xpathOf } from "../../../../src/core/cib/acl-permission.js";
+import {
+  parsePermission,
+  renamePermissionIds,
+  subjectToXPath,
+  xpathToSubject,
+} from "../../../../src/core/cib/acl-permission.js";
 import { parseXPath, selects } from "../../../../src/core/cib/xpath.js";
 
 test("short forms convert to an XPath and back", () => {
@@ -14,16 +19,16 @@ test("short forms convert to an XPath and back", () => {
     ["type:fencing-level attribute:target", "//fencing-level[@target]"],
     ["xpath:/cib/configuration/acls", "/cib/configuration/acls"],
   ];
-  for (const [words, xpath] of cases) {
-    assert.equal(xpathOf(words), xpath);
-    assert.equal(subjectOf(xpath), words);
+  for (const [subject, xpath] of cases) {
+    assert.equal(subjectToXPath(subject), xpath);
+    assert.equal(xpathToSubject(xpath), subject);
   }
-  assert.equal(xpathOf("tag:primitive"), xpathOf("type:primitive"));
+  assert.equal(subjectToXPath("tag:primitive"), subjectToXPath("type:primitive"));
 });
 
 test("malformed permissions and unsupported XPaths are refused", () => {
   const refused = ["write", "look cib", "read vip", "read meta:", "read xpath:", "read cib more"];
-  const beyond = [
+  const unsupported = [
     "cib",
     "/cib/",
     "//a[1]",
@@ -34,8 +39,8 @@ test("malformed permissions and unsupported XPaths are refused", () => {
     "/a[b]",
     "//a['b']",
   ];
-  for (const text of [...refused, ...beyond.map((xpath) => `deny xpath:${xpath}`)]) {
-    assert.ok("problem" in readPermission(text), text);
+  for (const text of [...refused, ...unsupported.map((xpath) => `deny xpath:${xpath}`)]) {
+    assert.ok("problem" in parsePermission(text), text);
   }
 });
 
@@ -65,11 +70,11 @@ test("an XPath selects elements by its steps and predicates", () => {
 
 test("renaming an object updates the permissions that refer to it", () => {
   const rename = (id: string) => (id === "vip" ? "address" : id);
-  assert.equal(withNewIds("deny ref:vip", rename), "deny ref:address");
-  assert.equal(withNewIds("write location:vip", rename), "write location:address");
+  assert.equal(renamePermissionIds("deny ref:vip", rename), "deny ref:address");
+  assert.equal(renamePermissionIds("write location:vip", rename), "write location:address");
   assert.equal(
-    withNewIds('read xpath://primitive[@id="vip"]//nvpair', rename),
+    renamePermissionIds('read xpath://primitive[@id="vip"]//nvpair', rename),
     'read xpath://primitive[@id="address"]//nvpair',
   );
-  assert.equal(withNewIds("read cib", rename), "read cib");
+  assert.equal(renamePermissionIds("read cib", rename), "read cib");
 });

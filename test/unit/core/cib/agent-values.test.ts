@@ -18,7 +18,7 @@ function after(configuration: Configuration, ...edits: readonly Omit<Extract<Edi
 
 const promoted = (node: string) => ({ set: { db_REPL: node }, remove: [], agentsSet: "redis_replication" });
 
-function complaints(configuration: Configuration): readonly string[] {
+function errors(configuration: Configuration): readonly string[] {
   const issues = validateConfiguration(configuration, { nodes: ["lb1"] });
   return issues.filter(({ severity }) => severity === "error").map(({ message }) => message);
 }
@@ -32,7 +32,7 @@ test("an agent's value is stored in its own set, apart from the cluster properti
       ["redis_replication", { db_REPL: "lb1" }],
     ],
   );
-  assert.deepEqual(complaints(kept), []);
+  assert.deepEqual(errors(kept), []);
   assert.deepEqual(plainProperties(after(kept, promoted("lb2"))), { "stonith-enabled": "false", db_REPL: "lb2" });
 });
 
@@ -52,8 +52,8 @@ test("a cluster property is never stored in an agent's set", () => {
 });
 
 test("unknown property names are refused outside an agent's set", () => {
-  assert.match(complaints(after(BASE, { set: { db_REPL: "lb1" }, remove: [] })).join(), /unknown property/);
+  assert.match(errors(after(BASE, { set: { db_REPL: "lb1" }, remove: [] })).join(), /unknown property/);
   const mixed = { id: "mine", score: 0, values: { "batch-limit": "3", "stonith-enbled": "true" } };
-  assert.match(complaints({ ...BASE, properties: {}, propertySets: [mixed] }).join(), /unknown property/);
-  assert.match(complaints(after(BASE, { ...promoted("lb1"), agentsSet: "no name" })).join(), /is no name/);
+  assert.match(errors({ ...BASE, properties: {}, propertySets: [mixed] }).join(), /unknown property/);
+  assert.match(errors(after(BASE, { ...promoted("lb1"), agentsSet: "no name" })).join(), /is no name/);
 });

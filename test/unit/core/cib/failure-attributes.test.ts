@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { countedFailures } from "../../../../src/core/cib/failure-attributes.js";
+import { totalFailCount } from "../../../../src/core/cib/failure-attributes.js";
 import { INFINITY } from "../../../../src/core/model/score.js";
 import { failCountAttributes } from "../../../../src/core/transition/clear-history.js";
 
@@ -23,7 +23,7 @@ test("failures of a resource are counted together, or by operation", () => {
     ["pingd", undefined, 0],
   ];
   for (const [resource, operation, count] of cases)
-    assert.equal(countedFailures(ATTRIBUTES, resource, operation), count, `${resource} ${operation}`);
+    assert.equal(totalFailCount(ATTRIBUTES, resource, operation), count, `${resource} ${operation}`);
 });
 
 test("failure attributes can be selected by operation", () => {

@@ -2,7 +2,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
-import { HISTORY_LIMIT, historyOf, NO_REVISION, orphansOf, withRevision } from "../../../../src/core/cib/history.js";
+import {
+  buildHistory,
+  findOrphans,
+  HISTORY_LIMIT,
+  NO_REVISION,
+  withRevision,
+} from "../../../../src/core/cib/history.js";
 import {
   compareVersions,
   formatVersion,
@@ -16,8 +22,8 @@ function version(text: string): RevisionVersion {
 }
 
 function revision(own: string, parent?: string): Revision {
-  const facts = { author: "root", time: 0, comment: "", configuration: EMPTY_CONFIGURATION };
-  return { version: version(own), ...facts, ...(parent === undefined ? {} : { parent: version(parent) }) };
+  const fields = { author: "root", time: 0, comment: "", configuration: EMPTY_CONFIGURATION };
+  return { version: version(own), ...fields, ...(parent === undefined ? {} : { parent: version(parent) }) };
 }
 
 function versions(history: readonly Revision[]): string {
@@ -25,15 +31,15 @@ function versions(history: readonly Revision[]): string {
 }
 
 function orphans(...revisions: readonly Revision[]): string {
-  return orphansOf(historyOf(revisions))
-    .map((orphan) => `${formatVersion(orphan.revision.version)}<${formatVersion(orphan.outrunBy.version)}`)
+  return findOrphans(buildHistory(revisions))
+    .map((orphan) => `${formatVersion(orphan.revision.version)}<${formatVersion(orphan.supersededBy.version)}`)
     .join(" ");
 }
 
 test("revisions are sorted by version and deduplicated, regardless of arrival order", () => {
-  assert.equal(versions(historyOf([])), formatVersion(NO_REVISION.version));
+  assert.equal(versions(buildHistory([])), formatVersion(NO_REVISION.version));
   assert.equal(
-    versions(historyOf([revision("7.3"), revision("1.1"), revision("8.1"), revision("7.3")])),
+    versions(buildHistory([revision("7.3"), revision("1.1"), revision("8.1"), revision("7.3")])),
     "1.1 7.3 8.1",
   );
 });
@@ -68,7 +74,7 @@ test("the retained revisions do not depend on arrival order, and include the new
   fc.assert(
     fc.property(shuffled, ([one, other]) => {
       const keep = (list: readonly number[]) =>
-        list.reduce((known, n) => withRevision(known, revision(`1.${n}`)), historyOf([]));
+        list.reduce((known, n) => withRevision(known, revision(`1.${n}`)), buildHistory([]));
       const [a, b] = [keep(one), keep(other)];
       assert.equal(versions(a), versions(b));
       assert.equal(a.length, Math.min(HISTORY_LIMIT, one.length));

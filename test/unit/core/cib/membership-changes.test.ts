@@ -24,6 +24,6 @@ test("changes to nodes, votes, addresses and options are listed", () => {
 });
 
 test("the DC's automatic adjustments are not listed", () => {
-  const layout = membershipConfig("a b c", { lastManStanding: true });
-  assert.deepEqual(describeMembershipChanges(layout, { ...layout, standing: { voters: ["a"] } }), []);
+  const membership = membershipConfig("a b c", { lastManStanding: true });
+  assert.deepEqual(describeMembershipChanges(membership, { ...membership, standing: { voters: ["a"] } }), []);
 });

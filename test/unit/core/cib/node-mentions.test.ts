@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
-import { devicesNaming, mentionsOf, withoutNode } from "../../../../src/core/cib/node-mentions.js";
+import { nodeReferences, sharedDevicesForNode, withoutNode } from "../../../../src/core/cib/node-mentions.js";
 import { isError, validateChange, validateConfiguration } from "../../../../src/core/cib/validation.js";
 
 const device = (id: string, params: Record<string, string>) =>
@@ -27,20 +27,20 @@ const CONFIGURATION: Configuration = {
 };
 
 test("a node's attributes, constraints and fencing levels are listed and removed", () => {
-  assert.deepEqual(mentionsOf(CONFIGURATION, "a"), [
+  assert.deepEqual(nodeReferences(CONFIGURATION, "a"), [
     "attributes of a (rack, standby)",
     "location l-a",
     "fencing_topology of a",
   ]);
   const without = withoutNode(CONFIGURATION, "a");
-  assert.deepEqual(mentionsOf(without, "a"), []);
-  assert.deepEqual(mentionsOf(without, "b"), ["location l-b", "fence device f1"]);
+  assert.deepEqual(nodeReferences(without, "a"), []);
+  assert.deepEqual(nodeReferences(without, "b"), ["location l-b", "fence device f1"]);
   assert.equal(withoutNode(without, "a"), without);
 });
 
 test("shared fence devices that refer to a node are listed", () => {
-  assert.deepEqual(devicesNaming(CONFIGURATION, "a"), ["f1 (pcmk_host_list)"]);
-  assert.deepEqual(devicesNaming(CONFIGURATION, "b"), ["f1 (pcmk_host_list)", "f2 (pcmk_host_map)"]);
+  assert.deepEqual(sharedDevicesForNode(CONFIGURATION, "a"), ["f1 (pcmk_host_list)"]);
+  assert.deepEqual(sharedDevicesForNode(CONFIGURATION, "b"), ["f1 (pcmk_host_list)", "f2 (pcmk_host_map)"]);
 });
 
 const FENCED: Configuration = {

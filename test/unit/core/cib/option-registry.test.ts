@@ -7,7 +7,7 @@ import {
   type Primitive,
   type Values,
 } from "../../../../src/core/cib/configuration.js";
-import { namesOf, type OptionSpec, readOption, type ValueKind } from "../../../../src/core/cib/option.js";
+import { type OptionSpec, optionNames, readOption, type ValueKind } from "../../../../src/core/cib/option.js";
 import * as tables from "../../../../src/core/cib/option-tables.js";
 import { validateConfiguration } from "../../../../src/core/cib/validation.js";
 
@@ -22,7 +22,7 @@ const DUMMY: Primitive = {
   operations: [],
 };
 
-const PLACES: [string, readonly OptionSpec[], (values: Values) => Partial<Configuration>][] = [
+const SCOPES: [string, readonly OptionSpec[], (values: Values) => Partial<Configuration>][] = [
   ["property", tables.CLUSTER_PROPERTIES, (properties) => ({ properties })],
   ["resource", tables.RESOURCE_META, (meta) => ({ resources: [{ ...DUMMY, meta }] })],
   ["clone", tables.CLONE_META, (meta) => ({ resources: [{ kind: "clone", id: "c", child: DUMMY, meta }] })],
@@ -53,23 +53,23 @@ function boundaries(kind: ValueKind): Record<string, unknown> {
       return { ...refused("-1", "2", "INFINITY"), 0: false, 1: true, OFF: false, Yes: true, n: false, true: true };
     case "integer":
       return {
-        ...refused("-2", "1.5", "1e3", "2147483648", HUGE, "INFINITY", `${kind.least - 1}`, `${kind.most + 1}`),
-        [kind.least]: kind.least,
-        [kind.most]: kind.most,
+        ...refused("-2", "1.5", "1e3", "2147483648", HUGE, "INFINITY", `${kind.min - 1}`, `${kind.max + 1}`),
+        [kind.min]: kind.min,
+        [kind.max]: kind.max,
         "-1": only(kind.orUnlimited, -1),
       };
     case "score":
       return {
         ...refused("1.5", "NaN"),
         ...{ 1: 1, 2147483648: 1e6, [HUGE]: 1e6, INFINITY: 1e6, "+inf": 1e6 },
-        ...{ 0: only(kind.least <= 0, 0), "-1": only(kind.least < 0, -1), "-INFINITY": only(kind.least < 0, -1e6) },
+        ...{ 0: only(kind.min <= 0, 0), "-1": only(kind.min < 0, -1), "-INFINITY": only(kind.min < 0, -1e6) },
       };
     case "duration":
       return {
         ...refused("-5s", HUGE, "INFINITY", "P", "PT", "P1D5M", "P10001D", "1constructor"),
         ...{ 1: 1000, PT1M: 60_000, P1M: 30 * DAY, P1Y: 365 * DAY, P10S: 10_000, "2147483648ms": 2 ** 31 },
-        0: only(kind.least === 0 || kind.orZero, 0),
-        "1ms": only(kind.least <= 1, 1),
+        0: only(kind.min === 0 || kind.orZero, 0),
+        "1ms": only(kind.min <= 1, 1),
         "-1": only(kind.derivable, -1),
       };
     case "enum":
@@ -81,11 +81,11 @@ function boundaries(kind: ValueKind): Record<string, unknown> {
   }
 }
 
-for (const [place, table, configure] of PLACES) {
-  test(`${place} options: aliases and boundary values`, () => {
+for (const [scope, table, configure] of SCOPES) {
+  test(`${scope} options: aliases and boundary values`, () => {
     for (const spec of table) {
-      const byDefault: unknown = readOption(table, {}, spec.name);
-      for (const name of namesOf(spec)) {
+      const defaultValue: unknown = readOption(table, {}, spec.name);
+      for (const name of optionNames(spec)) {
         for (const [text, expected] of Object.entries(boundaries(spec.value))) {
           const label = `${name}=${text.slice(0, 20)}`;
           const errors = issuesOf(configure({ [name]: text })).filter(({ severity }) => severity === "error");
@@ -99,7 +99,7 @@ for (const [place, table, configure] of PLACES) {
               errors.every(({ unsupported }) => unsupported),
               label,
             );
-          assert.equal(readOption(table, { [name]: text }, spec.name), expected ?? byDefault, label);
+          assert.equal(readOption(table, { [name]: text }, spec.name), expected ?? defaultValue, label);
         }
       }
     }

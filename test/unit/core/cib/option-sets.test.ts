@@ -39,35 +39,35 @@ function edited(configuration: Configuration, edit: Parameters<typeof applyEdit>
 }
 
 test("an option is set in the set that supplies it, and removed from all sets without a rule", () => {
-  const whole: Configuration = { ...EMPTY_CONFIGURATION, propertySets: SETS };
-  const after = edited(whole, { kind: "property", set: { b: "9", c: "1" }, remove: ["a"] });
+  const configuration: Configuration = { ...EMPTY_CONFIGURATION, propertySets: SETS };
+  const after = edited(configuration, { kind: "property", set: { b: "9", c: "1" }, remove: ["a"] });
   assert.deepEqual(after.propertySets, [SETS[0], set("low", 0, { b: "2" }), set("high", 5, { b: "9", c: "1" })]);
-  assert.equal(edited(whole, { kind: "property", set: { b: "3" }, remove: ["none"] }), whole);
+  assert.equal(edited(configuration, { kind: "property", set: { b: "3" }, remove: ["none"] }), configuration);
 });
 
 test("editing a resource or node preserves its other sets and fields", () => {
-  const whole: Configuration = {
+  const configuration: Configuration = {
     ...EMPTY_CONFIGURATION,
     nodes: { lb1: { attributes: {}, attributeSets: SETS, utilization: { cpu: "2" } } },
     resources: [primitive("f", { metaSets: SETS, paramSets: [set("p", 0, { x: "1" }, RULE)] })],
   };
-  const meta = edited(whole, { kind: "resource-meta", resource: "f", set: { a: "7" }, remove: [] });
+  const meta = edited(configuration, { kind: "resource-meta", resource: "f", set: { a: "7" }, remove: [] });
   assert.deepEqual(meta.resources[0]?.kind === "primitive" && meta.resources[0].metaSets?.[1]?.values, {
     a: "7",
     b: "2",
   });
-  const params = edited(whole, { kind: "resource-params", resource: "f", set: { x: "2" }, remove: [] });
+  const params = edited(configuration, { kind: "resource-params", resource: "f", set: { x: "2" }, remove: [] });
   assert.deepEqual(params.resources[0]?.kind === "primitive" && params.resources[0].paramSets, [
     set("p", 0, { x: "1" }, RULE),
     set("", 0, { x: "2" }),
   ]);
-  const node = edited(whole, { kind: "node-attribute", node: "lb1", set: {}, remove: ["a", "b"] });
+  const node = edited(configuration, { kind: "node-attribute", node: "lb1", set: {}, remove: ["a", "b"] });
   assert.deepEqual(node.nodes.lb1?.utilization, { cpu: "2" });
   assert.deepEqual(
     node.nodes.lb1?.attributeSets?.map(({ values }) => values),
     [{ a: "1" }, {}, {}],
   );
-  assert.deepEqual(diffConfigurations(whole, node), [
+  assert.deepEqual(diffConfigurations(configuration, node), [
     "- node lb1: attribute (set low) a: 2",
     "- node lb1: attribute (set low) b: 2",
     "- node lb1: attribute (set high) b: 3",
@@ -83,19 +83,19 @@ test("plainProperties skips sets with rules, and cib-bootstrap-options overrides
 test("a fence device inherits its template's parameters", () => {
   const { kind: _, ...body } = primitive("t", { params: { ip: "1", plug: "1" } });
   const device = primitive("f", { template: "t", params: {}, paramSets: [set("p", 0, { plug: "2" })] });
-  const whole: Configuration = {
+  const configuration: Configuration = {
     ...EMPTY_CONFIGURATION,
     templates: [{ kind: "template", ...body }],
     resources: [device],
   };
-  assert.deepEqual(fenceDevices(whole), [
+  assert.deepEqual(fenceDevices(configuration), [
     { id: "f", agent: "fence_lab", params: { ip: "1", plug: "2" }, unfences: false },
   ]);
 });
 
 test("passwords in sets, templates and XML notes are obscured and restored", () => {
   const { kind: _, ...body } = primitive("t", { params: { passwd: "one" } });
-  const whole: Configuration = {
+  const configuration: Configuration = {
     ...EMPTY_CONFIGURATION,
     templates: [{ kind: "template", ...body }],
     resources: [
@@ -103,10 +103,10 @@ test("passwords in sets, templates and XML notes are obscured and restored", () 
     ],
     xmlNotes: [{ path: "/x", children: [{ key: "k", xml: '<nvpair id="i" value="four" name="passwd"/>' }] }],
   };
-  const shown = obscureSecrets(whole);
+  const shown = obscureSecrets(configuration);
   assert.doesNotMatch(JSON.stringify(shown), /one|two|three|four/);
-  const { xmlNotes: __, ...restored } = restoreSecrets(shown, whole);
-  const { xmlNotes: ___, ...expected } = whole;
+  const { xmlNotes: __, ...restored } = restoreSecrets(shown, configuration);
+  const { xmlNotes: ___, ...expected } = configuration;
   assert.deepEqual(restored, expected);
 });
 

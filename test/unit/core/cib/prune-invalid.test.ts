@@ -7,7 +7,7 @@ import {
   type OperationConfig,
   type Primitive,
 } from "../../../../src/core/cib/configuration.js";
-import { withoutErrors } from "../../../../src/core/cib/prune-invalid.js";
+import { pruneInvalid } from "../../../../src/core/cib/prune-invalid.js";
 import { validateConfiguration } from "../../../../src/core/cib/validation.js";
 
 const CONTEXT = { nodes: ["lb1", "lb2"] };
@@ -24,7 +24,7 @@ test("invalid options, operations and resources are removed, along with their co
     { name: "monitor", interval: 2000, options: { role: "Boss" } },
     { name: "promot", interval: 0, options: {} },
   ];
-  const whole: Configuration = {
+  const original: Configuration = {
     ...EMPTY_CONFIGURATION,
     properties: { "no-quorum-policy": "stop", "shutdown-lock": "true" },
     nodes: { lb1: { attributes: { standby: "off", rack: "r1" } }, elsewhere: { attributes: {} } },
@@ -39,7 +39,7 @@ test("invalid options, operations and resources are removed, along with their co
       { kind: "colocation", id: "k2", score: 5, resource: "a", with: "h" },
     ],
   };
-  const { configuration, leftOut } = withoutErrors(whole, CONTEXT);
+  const { configuration, removed: leftOut } = pruneInvalid(original, CONTEXT);
   const errors = validateConfiguration(configuration, CONTEXT).filter(({ severity }) => severity === "error");
   assert.deepEqual(errors, []);
   assert.deepEqual(configuration, {
@@ -64,6 +64,6 @@ test("invalid options, operations and resources are removed, along with their co
 });
 
 test("a valid configuration is unchanged", () => {
-  const whole = { ...EMPTY_CONFIGURATION, resources: [primitive("a")] };
-  assert.deepEqual(withoutErrors(whole, CONTEXT), { configuration: whole, leftOut: [] });
+  const original = { ...EMPTY_CONFIGURATION, resources: [primitive("a")] };
+  assert.deepEqual(pruneInvalid(original, CONTEXT), { configuration: original, leftOut: [] });
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isReload, withReloaded } from "../../../../src/core/cib/reloaded.js";
+import { applyReload, isReload } from "../../../../src/core/cib/reloaded.js";
 import { type OperationRecord, operationKey } from "../../../../src/core/cib/status.js";
 
 function record(operation: string, callId: number, more: Partial<OperationRecord> = {}): OperationRecord {
@@ -22,30 +22,30 @@ function record(operation: string, callId: number, more: Partial<OperationRecord
   };
 }
 
-function tableOf(...records: readonly OperationRecord[]) {
+function byKey(...records: readonly OperationRecord[]) {
   return Object.fromEntries(records.map((one) => [operationKey(one.resource, one.operation, one.interval), one]));
 }
 
 const RELOAD = record("reload-agent", 9, { digest: "new", restartDigest: "r", restartNames: ["file"] });
-const NOW = { digest: "new", restartDigest: "r", restartNames: ["file"] };
+const NEW_DIGESTS = { digest: "new", restartDigest: "r", restartNames: ["file"] };
 
 test("a reload updates the digests of the start record, but not its call id", () => {
-  const before = tableOf(record("monitor", 1, { rc: 7 }), record("start", 2), record("promote", 3), record("stop", 0));
-  assert.deepEqual(withReloaded(before, RELOAD), {
+  const before = byKey(record("monitor", 1, { rc: 7 }), record("start", 2), record("promote", 3), record("stop", 0));
+  assert.deepEqual(applyReload(before, RELOAD), {
     ...before,
-    web_start_0: record("start", 2, NOW),
+    web_start_0: record("start", 2, NEW_DIGESTS),
     web_monitor_0: record("monitor", 1, { rc: 7, digest: "" }),
     web_promote_0: record("promote", 3, { digest: "" }),
   });
 });
 
 test("a reload updates the probe record if there is no start record", () => {
-  assert.deepEqual(withReloaded(tableOf(record("monitor", 1)), RELOAD), tableOf(record("monitor", 1, NOW)));
+  assert.deepEqual(applyReload(byKey(record("monitor", 1)), RELOAD), byKey(record("monitor", 1, NEW_DIGESTS)));
 });
 
 test("the restart digest is removed if the reload has none", () => {
-  const before = tableOf(record("start", 2, { restartDigest: "r", restartNames: ["file"] }));
-  const { web_start_0: start } = withReloaded(before, record("reload-agent", 9, { digest: "new" }));
+  const before = byKey(record("start", 2, { restartDigest: "r", restartNames: ["file"] }));
+  const { web_start_0: start } = applyReload(before, record("reload-agent", 9, { digest: "new" }));
   assert.equal(start?.restartDigest, undefined);
   assert.equal(start?.digest, "new");
 });

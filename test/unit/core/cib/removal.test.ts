@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Configuration, type Constraint, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
-import { sectionIds, withoutObjects } from "../../../../src/core/cib/removal.js";
-import { renamed } from "../../../../src/core/cib/renaming.js";
+import { removeObjects, sectionIds } from "../../../../src/core/cib/removal.js";
+import { renameObject } from "../../../../src/core/cib/renaming.js";
 import { API, CONFIGURATION, FENCE, HAPROXY, VIP, WEB } from "../../tui/cluster-states.js";
 
 const ORDER: Constraint = {
@@ -16,7 +16,7 @@ const ORDER: Constraint = {
     { id: "s2", members: ["api"] },
   ],
 };
-const WHOLE: Configuration = {
+const BASE: Configuration = {
   ...CONFIGURATION,
   constraints: [ORDER, { kind: "location", id: "l", resource: "g-web", node: "lb1", score: 1 }],
   fencingTopology: [{ target: "lb1", index: 1, devices: ["fence-lb1"] }],
@@ -24,37 +24,37 @@ const WHOLE: Configuration = {
 };
 
 test("members replace a removed group, and empty groups and clones are removed", () => {
-  const { resources, constraints } = withoutObjects(WHOLE, ["g-web"]).configuration;
+  const { resources, constraints } = removeObjects(BASE, ["g-web"]).configuration;
   assert.deepEqual(resources, [FENCE, VIP, HAPROXY, CONFIGURATION.resources[2]]);
   assert.deepEqual(constraints, [ORDER]);
-  const both = withoutObjects(WHOLE, ["vip", "haproxy", "api"]);
+  const both = removeObjects(BASE, ["vip", "haproxy", "api"]);
   assert.deepEqual(both.configuration.resources, [FENCE]);
   assert.deepEqual(both.emptied, ["g-web", "cl-api"]);
   assert.deepEqual(both.configuration.constraints, []);
 });
 
 test("referring objects are reported: sets shrink, and tags and fencing levels are removed", () => {
-  const { configuration, referring } = withoutObjects(WHOLE, ["vip", "fence-lb1"]);
+  const { configuration, referring } = removeObjects(BASE, ["vip", "fence-lb1"]);
   assert.deepEqual(referring, ["order o", "tag t", "fencing_topology of lb1"]);
   assert.deepEqual(configuration.resources[0], { ...WEB, members: [HAPROXY] });
   assert.equal(configuration.tags, undefined);
   assert.deepEqual(configuration.fencingTopology, []);
-  const one = withoutObjects(WHOLE, ["vip"]).configuration.constraints[0];
+  const one = removeObjects(BASE, ["vip"]).configuration.constraints[0];
   assert.deepEqual(one?.kind === "order-set" && one.sets.map(({ members }) => members), [["fence-lb1"], ["api"]]);
 });
 
 test("property sets and the fencing topology can be removed by their displayed ids", () => {
-  assert.deepEqual(sectionIds(WHOLE), ["cib-bootstrap-options", "fencing_topology"]);
-  const { configuration } = withoutObjects(WHOLE, sectionIds(WHOLE));
+  assert.deepEqual(sectionIds(BASE), ["cib-bootstrap-options", "fencing_topology"]);
+  const { configuration } = removeObjects(BASE, sectionIds(BASE));
   assert.deepEqual([configuration.properties, configuration.fencingTopology], [{}, []]);
   const sets = [{ id: "a", score: 0, values: { "batch-limit": "1" } }];
-  const left = withoutObjects({ ...EMPTY_CONFIGURATION, propertySets: sets }, ["a"]).configuration;
+  const left = removeObjects({ ...EMPTY_CONFIGURATION, propertySets: sets }, ["a"]).configuration;
   assert.deepEqual(left, EMPTY_CONFIGURATION);
 });
 
 test("renaming updates every reference", () => {
-  const after = renamed(renamed(WHOLE, "vip", "address"), "fence-lb1", "fence");
+  const after = renameObject(renameObject(BASE, "vip", "address"), "fence-lb1", "fence");
   assert.doesNotMatch(JSON.stringify(after), /"vip"|"fence-lb1"/);
-  assert.deepEqual(renamed(renamed(after, "address", "vip"), "fence", "fence-lb1"), WHOLE);
-  assert.deepEqual(renamed(WHOLE, "api", API.id), WHOLE);
+  assert.deepEqual(renameObject(renameObject(after, "address", "vip"), "fence", "fence-lb1"), BASE);
+  assert.deepEqual(renameObject(BASE, "api", API.id), BASE);
 });

@@ -3,12 +3,12 @@ import { test } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION, type Values } from "../../../../src/core/cib/configuration.js";
 import {
   changeSecret,
+  referencedSecrets,
   type SecretChange,
-  secretsFor,
   withSecretValues,
 } from "../../../../src/core/cib/secret-values.js";
 
-function having(params: Values): Configuration {
+function withDbParams(params: Values): Configuration {
   const agent = { class: "ocf", provider: "quorate", type: "Dummy" } as const;
   const db = { kind: "primitive", id: "db", agent, params, meta: {}, operations: [] } as const;
   return { ...EMPTY_CONFIGURATION, resources: [db] };
@@ -20,11 +20,11 @@ function paramsOf({ resources: [db] }: Configuration): Values | undefined {
 
 /** Returns the stored parameters, the agent's parameters and the secrets after a change, or the refusal. */
 function after(params: Values, kept: Values, change: Omit<SecretChange, "resource">) {
-  const revision = { configuration: having(params), secrets: { db: kept } };
+  const revision = { configuration: withDbParams(params), secrets: { db: kept } };
   const changed = changeSecret(revision, { resource: "db", ...change });
   if (changed.kind === "refused") return changed.message;
   const { configuration, secrets = revision.secrets } = changed;
-  const next = { configuration, ...secretsFor(configuration, secrets) };
+  const next = { configuration, ...referencedSecrets(configuration, secrets) };
   return [paramsOf(configuration), paramsOf(withSecretValues(next)), next.secrets ?? {}];
 }
 
@@ -52,11 +52,14 @@ test("invalid secret changes are refused", () => {
   assert.equal(after({ key: "x" }, {}, { name: "key", change: "unstash" }), "key of db is no secret");
   assert.equal(after({ key: "x" }, {}, { name: "key", change: "delete" }), "key of db is no secret");
   assert.equal(after({}, {}, { name: "key", change: "set" }), "the value of key is missing");
-  const other = changeSecret({ configuration: having({}) }, { resource: "dv", name: "key", change: "set", value: "x" });
+  const other = changeSecret(
+    { configuration: withDbParams({}) },
+    { resource: "dv", name: "key", change: "set", value: "x" },
+  );
   assert.equal(other.kind === "refused" && other.code, "no-such-object");
 });
 
 test("a placeholder without a stored value is reported", () => {
-  assert.equal(secretsFor(having(SECRET), {}).missing, "key of db");
-  assert.equal(secretsFor(having(SECRET), { db: { key: "" } }).missing, undefined);
+  assert.equal(referencedSecrets(withDbParams(SECRET), {}).missing, "key of db");
+  assert.equal(referencedSecrets(withDbParams(SECRET), { db: { key: "" } }).missing, undefined);
 });

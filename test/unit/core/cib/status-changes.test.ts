@@ -24,7 +24,7 @@ function record(changes: Partial<OperationRecord> = {}): OperationRecord {
   };
 }
 
-function table(node: Partial<NodeStatus> = {}): ClusterStatus {
+function clusterStatus(node: Partial<NodeStatus> = {}): ClusterStatus {
   const status: NodeStatus = { state: "member", incarnation: 1, epoch: 1, attributes: {}, operations: {}, ...node };
   return { nodes: { a: status }, fencing: [], wishes: [] };
 }
@@ -32,7 +32,7 @@ function table(node: Partial<NodeStatus> = {}): ClusterStatus {
 const KEY = "vip_monitor_1000";
 
 test("status: an older record from the DC does not overwrite a node's own record", () => {
-  const before = table({ operations: { [KEY]: record({ rc: 7 }) } });
+  const before = clusterStatus({ operations: { [KEY]: record({ rc: 7 }) } });
   const echo = { kind: "operation" as const, node: "a", key: KEY, record: record({ rc: 0 }) };
   assert.equal(applyChanges(before, [echo], "a").nodes.a?.operations[KEY]?.rc, 7);
   assert.equal(applyChanges(before, [echo], "b").nodes.a?.operations[KEY]?.rc, 0);
@@ -41,7 +41,7 @@ test("status: an older record from the DC does not overwrite a node's own record
 });
 
 test("status: a late result does not replace the pending record of a newer call", () => {
-  const before = table({ operations: { [KEY]: record({ outcome: "pending", callId: 6 }) } });
+  const before = clusterStatus({ operations: { [KEY]: record({ outcome: "pending", callId: 6 }) } });
   const late = { kind: "operation" as const, node: "a", key: KEY, record: record({ callId: 5 }) };
   assert.equal(applyChanges(before, [late], "b").nodes.a?.operations[KEY]?.outcome, "pending");
   const answer = { ...late, record: record({ callId: 6 }) };
@@ -55,7 +55,7 @@ test("status: changes are idempotent", () => {
     { kind: "forget-operations" as const, node: "a", keys: ["other"] },
     { kind: "wishes" as const, wishes: [] },
   ];
-  const once = applyChanges(table({ attributes: { y: "2" } }), changes, "b");
+  const once = applyChanges(clusterStatus({ attributes: { y: "2" } }), changes, "b");
   assert.deepEqual(applyChanges(once, changes, "b"), once);
   assert.deepEqual(once.nodes.a?.attributes, { x: "1" });
 });
@@ -87,7 +87,7 @@ for (const { why, record: changes, options = {}, count } of FAILURES) {
     const found = failureChanges(
       { ...EMPTY_CONFIGURATION, properties: options },
       "a",
-      table().nodes.a,
+      clusterStatus().nodes.a,
       result,
       0,
       120_000,
@@ -101,7 +101,7 @@ for (const { why, record: changes, options = {}, count } of FAILURES) {
 }
 
 test("fail counts: failures accumulate", () => {
-  const status = table({ attributes: { "fail-count-vip#monitor_1000": "2" } }).nodes.a;
+  const status = clusterStatus({ attributes: { "fail-count-vip#monitor_1000": "2" } }).nodes.a;
   const [change] = failureChanges(EMPTY_CONFIGURATION, "a", status, record({ rc: 7 }), 0, 120_000);
   assert.equal(change?.kind === "attributes" && change.set["fail-count-vip#monitor_1000"], "3");
 });
@@ -109,7 +109,7 @@ test("fail counts: failures accumulate", () => {
 test("fail counts: with a failure-timeout, only unexpired failures accumulate", () => {
   let attributes = {};
   const counts = [100, 160, 199, 201, 261].map((seconds) => {
-    const status = table({ attributes }).nodes.a;
+    const status = clusterStatus({ attributes }).nodes.a;
     const [change] = failureChanges(EMPTY_CONFIGURATION, "a", status, record({ rc: 7 }), 100_000, seconds * 1000);
     attributes = change?.kind === "attributes" ? { ...attributes, ...change.set } : attributes;
     return attributes["fail-count-vip#monitor_1000" as keyof typeof attributes];
@@ -118,7 +118,7 @@ test("fail counts: with a failure-timeout, only unexpired failures accumulate", 
 });
 
 test("fail counts: a manually set count is kept despite a failure-timeout", () => {
-  const status = table({ attributes: { "fail-count-vip#monitor_1000": "2" } }).nodes.a;
+  const status = clusterStatus({ attributes: { "fail-count-vip#monitor_1000": "2" } }).nodes.a;
   const [change] = failureChanges(EMPTY_CONFIGURATION, "a", status, record({ rc: 7 }), 100_000, 120_000);
   assert.equal(change?.kind === "attributes" && change.set["fail-count-vip#monitor_1000"], "3");
 });

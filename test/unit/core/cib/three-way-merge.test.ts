@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration, Constraint } from "../../../../src/core/cib/configuration.js";
-import { withoutObjects } from "../../../../src/core/cib/removal.js";
-import { reconcile } from "../../../../src/core/cib/three-way-merge.js";
+import { removeObjects } from "../../../../src/core/cib/removal.js";
+import { threeWayMerge } from "../../../../src/core/cib/three-way-merge.js";
 import { CONFIGURATION, FENCE, HAPROXY, primitive, VIP, WEB } from "../../tui/cluster-states.js";
 
 const [, , CLONE = FENCE] = CONFIGURATION.resources;
@@ -11,7 +11,7 @@ const location = (id: string): Constraint => ({ kind: "location", id, resource: 
 const BASE: Configuration = { ...CONFIGURATION, constraints: [location("l1")] };
 
 function merged(ours: Configuration, theirs: Configuration): unknown {
-  const result = reconcile(BASE, ours, theirs);
+  const result = threeWayMerge(BASE, ours, theirs);
   return result.kind === "merged" ? result.configuration : result.paths.map((path) => path.join("."));
 }
 
@@ -52,7 +52,7 @@ test("different changes to the same value are a conflict", () => {
   assert.deepEqual(merged(withAddress("198.18.0.8"), withAddress("198.18.0.9")), [
     "resources.g-web.members.vip.params.ip",
   ]);
-  assert.deepEqual(merged(withoutObjects(BASE, ["vip"]).configuration, withAddress("198.18.0.9")), [
+  assert.deepEqual(merged(removeObjects(BASE, ["vip"]).configuration, withAddress("198.18.0.9")), [
     "resources.g-web.members.vip",
   ]);
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION, type Values } from "../../../../src/core/cib/configuration.js";
-import { traceOf } from "../../../../src/core/cib/tracing.js";
+import { traceForRun } from "../../../../src/core/cib/tracing.js";
 import { validateConfiguration } from "../../../../src/core/cib/validation.js";
 
 function configured(meta: Values, agentClass: "ocf" | "stonith" | "systemd" = "ocf"): Configuration {
@@ -27,7 +27,7 @@ test("trace selectors match operations by name and interval", () => {
   for (const [trace, expected] of Object.entries(table)) {
     const configuration = configured({ trace });
     const traced = Object.entries(runs).filter(([, [operation, interval]]) =>
-      traceOf(configuration, "vip", { operation, interval }),
+      traceForRun(configuration, "vip", { operation, interval }),
     );
     assert.deepEqual(
       traced.map(([name]) => name),
@@ -36,20 +36,22 @@ test("trace selectors match operations by name and interval", () => {
     );
   }
   const start = { operation: "start", interval: 0 };
-  assert.deepEqual(traceOf(configured({ trace: "all", "trace-directory": "/x" }), "vip", start), { directory: "/x" });
-  assert.equal(traceOf(configured({}), "vip", start), undefined);
+  assert.deepEqual(traceForRun(configured({ trace: "all", "trace-directory": "/x" }), "vip", start), {
+    directory: "/x",
+  });
+  assert.equal(traceForRun(configured({}), "vip", start), undefined);
 });
 
 test("invalid trace settings are refused", () => {
-  const complaint = (configuration: Configuration) =>
+  const firstError = (configuration: Configuration) =>
     validateConfiguration(configuration, { nodes: [] }).find(({ severity }) => severity === "error")?.message;
-  const words = ", but must be all, or operations such as start, probe, monitor or monitor:10s";
-  assert.equal(complaint(configured({ trace: "start monitor:10s" })), undefined);
+  const suffix = ", but must be all, or operations such as start, probe, monitor or monitor:10s";
+  assert.equal(firstError(configured({ trace: "start monitor:10s" })), undefined);
   for (const trace of ["strat", "start:10s", "monitor:soon", ""])
-    assert.equal(complaint(configured({ trace })), `trace is ${JSON.stringify(trace)}${words}`);
+    assert.equal(firstError(configured({ trace })), `trace is ${JSON.stringify(trace)}${suffix}`);
   assert.equal(
-    complaint(configured({ trace: "all", "trace-directory": "x" })),
+    firstError(configured({ trace: "all", "trace-directory": "x" })),
     'trace-directory is "x", but must begin with /',
   );
-  assert.match(complaint(configured({ trace: "all" }, "systemd")) ?? "", /journalctl/);
+  assert.match(firstError(configured({ trace: "all" }, "systemd")) ?? "", /journalctl/);
 });

@@ -23,7 +23,7 @@ import {
   OPERATION_OPTIONS,
   RESOURCE_META,
 } from "../../../../src/core/cib/option-tables.js";
-import { whyUnsupported } from "../../../../src/core/cib/unsupported.js";
+import { unsupportedReason } from "../../../../src/core/cib/unsupported.js";
 import { validateConfiguration } from "../../../../src/core/cib/validation.js";
 
 const NODES = ["lb1", "lb2"];
@@ -172,12 +172,12 @@ describe("options", () => {
       NODE_ATTRIBUTES,
     ];
     for (const spec of tables.flat()) {
-      assert.ok(spec.about.length > 5, spec.name);
-      if (spec.byDefault !== "") assert.equal(checkValue(spec.value, spec.byDefault), undefined, spec.name);
+      assert.ok(spec.description.length > 5, spec.name);
+      if (spec.defaultValue !== "") assert.equal(checkValue(spec.value, spec.defaultValue), undefined, spec.name);
     }
     for (const spec of CLUSTER_PROPERTIES)
       if (!["concurrent-fencing", "cluster-name"].includes(spec.name))
-        assert.equal(whyUnsupported("property", spec.name, spec.byDefault), undefined, spec.name);
+        assert.equal(unsupportedReason("property", spec.name, spec.defaultValue), undefined, spec.name);
   });
 });
 

@@ -5,10 +5,10 @@ import {
   type MembershipConfig,
   type QuorumOptions,
 } from "../../../../src/core/cib/membership-config.js";
-import { admit, quorumForSize } from "../../../../src/core/joining/admission.js";
+import { admitNode, quorumForSize } from "../../../../src/core/joining/admission.js";
 import { applyMembershipEdits } from "../../../../src/core/quorum/membership-edits.js";
 
-function layoutOf(size: number, quorum: Partial<QuorumOptions> = {}): MembershipConfig {
+function membershipOfSize(size: number, quorum: Partial<QuorumOptions> = {}): MembershipConfig {
   const nodes = Array.from({ length: size }, (_, index) => {
     return [`lb${index + 1}`, { id: index + 1, addresses: [`198.18.0.${index + 1}`], votes: 1 }] as const;
   });
@@ -18,13 +18,13 @@ function layoutOf(size: number, quorum: Partial<QuorumOptions> = {}): Membership
 const lb3 = { node: "lb3", addresses: ["198.18.0.3"] };
 
 test("a new machine is added as a node", () => {
-  const admission = admit(layoutOf(1), lb3);
+  const admission = admitNode(membershipOfSize(1), lb3);
   assert.deepEqual(admission, { kind: "new", edits: [{ kind: "add-node", ...lb3 }] });
 });
 
 test("a third node disables two_node and wait_for_all", () => {
-  const two = layoutOf(2, { twoNode: true, waitForAll: true });
-  const admission = admit(two, lb3);
+  const two = membershipOfSize(2, { twoNode: true, waitForAll: true });
+  const admission = admitNode(two, lb3);
   assert.ok(admission.kind === "new");
   const edited = applyMembershipEdits(two, admission.edits);
   assert.ok(edited.kind === "edited");
@@ -33,15 +33,20 @@ test("a third node disables two_node and wait_for_all", () => {
 });
 
 test("a repeated join is accepted, and a duplicate name with other addresses is refused", () => {
-  assert.deepEqual(admit(layoutOf(3), lb3), { kind: "known" });
-  const other = admit(layoutOf(3), { node: "lb3", addresses: ["198.18.0.9"] });
+  assert.deepEqual(admitNode(membershipOfSize(3), lb3), { kind: "known" });
+  const other = admitNode(membershipOfSize(3), { node: "lb3", addresses: ["198.18.0.9"] });
   assert.ok(other.kind === "refused" && other.code === "already-so");
   assert.match(other.message, /lb3 is a node of this cluster already, at 198.18.0.3: .*crm cluster remove lb3$/);
 });
 
 test("two_node is enabled only for two nodes without another tie-breaker", () => {
-  assert.deepEqual(quorumForSize(layoutOf(2)), { two_node: "true" });
+  assert.deepEqual(quorumForSize(membershipOfSize(2)), { two_node: "true" });
   const witness = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
-  const settled = [layoutOf(1), layoutOf(3), layoutOf(2, { twoNode: true }), layoutOf(2, { witness })];
-  for (const layout of settled) assert.equal(quorumForSize(layout), undefined);
+  const unchanged = [
+    membershipOfSize(1),
+    membershipOfSize(3),
+    membershipOfSize(2, { twoNode: true }),
+    membershipOfSize(2, { witness }),
+  ];
+  for (const membership of unchanged) assert.equal(quorumForSize(membership), undefined);
 });

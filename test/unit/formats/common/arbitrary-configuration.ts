@@ -1,6 +1,6 @@
 /** fast-check generators of valid three-node configurations, for print-and-parse round trips. */
 import fc from "fast-check";
-import { checkCircles } from "../../../../src/core/cib/circle-checks.js";
+import { checkCycles } from "../../../../src/core/cib/circle-checks.js";
 import type {
   Alert,
   AttributeSet,
@@ -365,7 +365,7 @@ function withoutCircles(resources: readonly Resource[], list: readonly Constrain
   for (const each of list) {
     const configuration = { ...EMPTY_CONFIGURATION, resources, constraints: [...taken, each] };
     const issues = new Issues();
-    checkCircles(issues, configuration, knownNames(configuration, []));
+    checkCycles(issues, configuration, knownNames(configuration, []));
     if (issues.list.length === 0) taken.push(each);
   }
   return taken;
