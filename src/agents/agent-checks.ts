@@ -120,7 +120,7 @@ function checkParameters(
     ]);
   }
   for (const name of missingParameters(agent, params, metadata))
-    issues.keyError(path, `${primitive.id} needs the parameter ${name} of ${formatAgent(agent)}`);
+    issues.keyError(path, `${primitive.id} lacks the required parameter ${name} of ${formatAgent(agent)}`);
 }
 
 /** Required, without a default, and set under neither its new nor its old name. */
@@ -155,7 +155,7 @@ function checkAddresses(
         parseAddresses(other.params[name]).some((address) => own.includes(address)),
     );
     if (duplicate)
-      issues.error([...path, "params", name], `${id} and ${duplicate.id} claim one address: ${params[name]}`);
+      issues.error([...path, "params", name], `${id} and ${duplicate.id} use the same address: ${params[name]}`);
   }
 }
 

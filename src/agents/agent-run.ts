@@ -22,7 +22,7 @@ const MAX_OUTPUT_BYTES = 1024 * 1024;
 export function runAgent({ path, args, env, timeLimitMs }: AgentRun): Promise<RunResult> {
   return new Promise((resolve) => {
     const child = trySpawn(() => spawn(path, args, { detached: true, stdio: ["ignore", "pipe", "pipe"], env }));
-    if (child instanceof Error) return resolve({ kind: "failed", reason: `it cannot be run: ${child.message}` });
+    if (child instanceof Error) return resolve({ kind: "failed", reason: `cannot run the agent: ${child.message}` });
     const [output, errors]: [Buffer[], Buffer[]] = [[], []];
     let size = 0;
     // Only the first call takes effect.
@@ -38,15 +38,15 @@ export function runAgent({ path, args, env, timeLimitMs }: AgentRun): Promise<Ru
     };
     const collect = (chunks: Buffer[]) => (chunk: Buffer) => {
       size += chunk.length;
-      if (size > MAX_OUTPUT_BYTES) abort("it printed more than 1 MiB");
+      if (size > MAX_OUTPUT_BYTES) abort("the agent printed more than 1 MiB");
       else chunks.push(chunk);
     };
-    const timer = setTimeout(() => abort(`it did not answer within ${timeLimitMs} ms`), timeLimitMs);
+    const timer = setTimeout(() => abort(`the agent did not finish within ${timeLimitMs} ms`), timeLimitMs);
     child.stdout.on("data", collect(output));
     child.stderr.on("data", collect(errors));
-    child.once("error", (error) => finish({ kind: "failed", reason: `it cannot be run: ${error.message}` }));
+    child.once("error", (error) => finish({ kind: "failed", reason: `cannot run the agent: ${error.message}` }));
     child.once("close", (rc, signal) => {
-      if (rc === null) finish({ kind: "failed", reason: `it was killed by ${signal}` });
+      if (rc === null) finish({ kind: "failed", reason: `the agent was killed by ${signal}` });
       else finish({ kind: "exited", rc, output: text(output), errors: text(errors) });
     });
   });

@@ -34,7 +34,7 @@ function initScriptMetadata({ type }: AgentName): AgentMetadata {
 /** The unparsed XML, as the agent prints it. */
 export async function readMetadataText(agent: AgentName): Promise<string | { readonly why: string }> {
   const path = agentPath(agent);
-  if (path === undefined || !isInstalled(agent)) return { why: `there is no agent ${agent.type} on this node` };
+  if (path === undefined || !isInstalled(agent)) return { why: `agent ${agent.type} is not installed on this node` };
   const result = await runMetadataAction(path, agent, TIME_LIMIT_MS);
   return result.kind === "failed" ? { why: result.reason } : result.output;
 }
@@ -47,6 +47,6 @@ async function runMetadataAction(path: string, agent: AgentName, timeLimitMs: nu
   const args = agent.class === "stonith" ? ["-o", "metadata"] : ["meta-data"];
   const result = await runAgent({ path, args, env: agentEnvironment(agent, "meta-data"), timeLimitMs });
   if (result.kind === "failed") return result;
-  if (result.rc !== 0) return { kind: "failed", reason: `meta-data ended with exit status ${result.rc}` };
+  if (result.rc !== 0) return { kind: "failed", reason: `meta-data failed with exit status ${result.rc}` };
   return { kind: "output", output: result.output };
 }

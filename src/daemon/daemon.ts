@@ -226,7 +226,7 @@ export class Daemon {
       layout: (layout) => {
         const { nodes } = layout;
         file.update(layout);
-        this.logger.info({ nodes }, "the nodes and their addresses as the cluster has agreed upon them");
+        this.logger.info({ nodes }, "applied the membership configuration");
         heartbeats.setNodes(nodes);
         messages.setNodes(nodes);
         carriers.setNodes(nodes);

@@ -86,7 +86,10 @@ await inLab(import.meta.url, () => {
     assert.deepEqual(await asNobody("resource", "stop", "d"), { code: 0, stdout: "", stderr: "" });
     const refused = await asNobody("resource", "stop", "haproxy");
     assert.equal(refused.code, 4, refused.stderr);
-    assert.match(refused.stderr, /nobody may not .*: none of his roles has `write meta:haproxy:target-role`/);
+    assert.match(
+      refused.stderr,
+      /nobody may not .*: none of this user's roles grants `write meta:haproxy:target-role`/,
+    );
     const journal = await crm("history", "log");
     assert.match(journal, /nobody.*resource stop d/);
     assert.match(journal, /nobody.*haproxy.*(refused|may not)/);

@@ -161,7 +161,7 @@ function unreachable(cause: unknown): BusFailure {
 }
 
 function timedOut(): BusFailure {
-  return new BusFailure("timeout", "systemd, or the system bus, does not answer");
+  return new BusFailure("timeout", "no reply from systemd or the system bus");
 }
 
 function disconnect({ connection }: MessageBus): void {

@@ -74,13 +74,14 @@ export type KeyResult = { readonly ok: true; readonly key: Buffer } | { readonly
 /** Reads and validates a key file. `hint` tells the user how to obtain one. */
 export async function readClusterKey(
   path: string,
-  hint = `make one for all nodes with: (umask 077; openssl rand -hex 32 >${path})`,
+  hint = `copy it from another node, or create one for a new cluster with: (umask 077; openssl rand -hex 32 >${path})`,
 ): Promise<KeyResult> {
   try {
     return validateKeyFile(path, await stat(path), await readFile(path, "latin1"), hint);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    const problem = code === "ENOENT" ? `there is no key file ${path}` : `the key file cannot be read: ${message}`;
+    const problem =
+      code === "ENOENT" ? `the key file ${path} does not exist` : `the key file cannot be read: ${message}`;
     return { ok: false, why: `${problem}; ${hint}` };
   }
 }
@@ -89,9 +90,12 @@ function validateKeyFile(path: string, file: Stats, text: string, hint: string):
   const isAccessibleToOthers = file.mode & 0o077;
   const digits = text.trim();
   if (isAccessibleToOthers)
-    return { ok: false, why: `the key file ${path} is open to others (mode ${octal(file.mode)}): chmod 600 ${path}` };
+    return {
+      ok: false,
+      why: `the key file ${path} is accessible to other users (mode ${octal(file.mode)}); run: chmod 600 ${path}`,
+    };
   if (!/^[0-9a-fA-F]*$/.test(digits)) {
-    return { ok: false, why: `the key file ${path} contains something else than hexadecimal digits; ${hint}` };
+    return { ok: false, why: `the key file ${path} contains characters other than hexadecimal digits; ${hint}` };
   }
   if (digits.length !== DIGITS) {
     return {

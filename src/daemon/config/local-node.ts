@@ -28,8 +28,6 @@ export function findLocalNode(config: QuorateConfig, machine: Machine): LocalNod
   );
   const [found, ...others] = byName.length > 0 ? byName : byAddress;
   if (found !== undefined && others.length === 0) return { ok: true, name: found };
-  const problem = found
-    ? "several nodes of the list have an address of this machine"
-    : "no node of the list is this machine";
-  return { ok: false, why: `${problem} (host name ${machine.hostname}): say which one it is with "node: NAME"` };
+  const problem = found ? "several configured nodes match this machine" : "no configured node matches this machine";
+  return { ok: false, why: `${problem} (host name ${machine.hostname}): add "node: NAME" to the configuration` };
 }

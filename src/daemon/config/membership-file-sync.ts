@@ -28,7 +28,7 @@ export class MembershipFileSync {
     const differences = describeMembershipChanges(written, committed);
     this.mayOverwrite = differences.length === 0;
     if (this.mayOverwrite) return;
-    const text = `the cluster has other nodes or votes than ${path}, and goes by its own: ${differences.join("; ")}`;
+    const text = `${path} differs from the cluster's membership configuration, which takes precedence: ${differences.join("; ")}`;
     logger.warn({ differences }, text);
   }
 
@@ -51,10 +51,7 @@ export class MembershipFileSync {
       await chmod(path, mode & 0o777);
     } catch (error) {
       const reason = (error as Error).message;
-      this.logger.warn(
-        { reason },
-        `${this.path} does not name the nodes as they are now, and cannot be changed: ${reason}`,
-      );
+      this.logger.warn({ reason }, `cannot write the current node list to ${this.path}: ${reason}`);
     }
   }
 }

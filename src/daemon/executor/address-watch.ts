@@ -65,7 +65,7 @@ export class AddressWatch {
   private handleRemoval(nic: string, address: string): void {
     for (const resource of this.findResources((entry) => entry.nic === nic && entry.address === address)) {
       this.unwatch(resource);
-      this.events.removed(resource, `${address} was taken off ${nic}`);
+      this.events.removed(resource, `${address} was removed from ${nic}`);
     }
   }
 

@@ -55,7 +55,7 @@ export class AlertRunner {
         `alert ${formatAlert(run)} failed: ${exitReason(result, timeoutMs) || "no reason given"}`,
       );
     if (this.dropped === 0 || this.waiting.length > 0) return;
-    this.logger.warn(`${this.dropped} alerts were left out: more happened than their programs could take`);
+    this.logger.warn(`${this.dropped} alerts were dropped because the alert agents could not keep up`);
     this.dropped = 0;
   }
 }

@@ -215,8 +215,8 @@ export class Executor {
 
   private async runOcfAgent(spec: OperationRun): Promise<AgentResult> {
     const path = ocfAgentPath(spec.agent);
-    if (path === undefined) return notRun(`${JSON.stringify(spec.agent.type)} cannot be the name of an agent`);
-    if (!isFileName(spec.resource)) return notRun(`${JSON.stringify(spec.resource)} cannot be the id of a resource`);
+    if (path === undefined) return notRun(`${JSON.stringify(spec.agent.type)} is not a valid agent name`);
+    if (!isFileName(spec.resource)) return notRun(`${JSON.stringify(spec.resource)} is not a valid resource id`);
     this.bestEffort("recreate the agents' directories", () => this.createDirectories());
     const environment = ocfEnvironment(spec, { ...this.directories, sbin: this.sbin.path() });
     if (!environment.ok) return notRun(environment.reason);
@@ -227,7 +227,7 @@ export class Executor {
     const handoverData = this.handoverFiles.readIfChanged(spec.resource);
     if (handoverData !== undefined) this.callbacks.handoverData(spec.resource, handoverData);
     return result.kind === "not-run" && result.code === "ENOENT"
-      ? { ...result, reason: `there is no agent ${path}` }
+      ? { ...result, reason: `agent ${path} is not installed` }
       : result;
   }
 
@@ -255,7 +255,7 @@ export class Executor {
         return result;
       }
       default:
-        return syntheticResult(OcfRc.unimplemented, `a fence device has no ${spec.operation}`);
+        return syntheticResult(OcfRc.unimplemented, `fence devices do not support ${spec.operation}`);
     }
   }
 

@@ -37,13 +37,13 @@ async function runTimed(
 
 export async function invokeFenceAgent(spec: Omit<FenceAgentSpec, "device">): Promise<AgentResult> {
   const path = fenceAgentPath(spec.agent);
-  if (path === undefined) return notRun(`${JSON.stringify(spec.agent)} cannot be the name of a fence agent`);
+  if (path === undefined) return notRun(`${JSON.stringify(spec.agent)} is not a valid fence agent name`);
   return invokeProgram(path, spec);
 }
 
 async function invokeProgram(path: string, spec: Omit<FenceAgentSpec, "device">): Promise<AgentResult> {
   const input = fenceInput(spec);
-  if (input === undefined) return notRun(`a parameter of ${spec.agent} contains a line end`);
+  if (input === undefined) return notRun(`a parameter of ${spec.agent} contains a line break`);
   const keptBytes = MAX_OUTPUT_BYTES;
   return runAgent({ path, args: [], environment: ENVIRONMENT, input, timeoutMs: spec.timeoutMs, keptBytes });
 }

@@ -23,15 +23,15 @@ export async function runInitScript(
 ): Promise<AgentResult> {
   const path = initScriptPath(agent.type);
   const action = ACTIONS[operation];
-  if (path === undefined) return notRun(`${JSON.stringify(agent.type)} cannot be the name of an init script`);
+  if (path === undefined) return notRun(`${JSON.stringify(agent.type)} is not a valid init script name`);
   if (action === undefined) {
-    return { kind: "exited", rc: OcfRc.unimplemented, stdout: "", stderr: `an init script has no ${operation}` };
+    return { kind: "exited", rc: OcfRc.unimplemented, stdout: "", stderr: `init scripts do not support ${operation}` };
   }
   const result = await run({ path, args: [action], environment: ENVIRONMENT, input: "", timeoutMs });
   if (result.kind === "exited")
     return { ...result, rc: action === "status" ? statusRc(result.rc) : actionRc(result.rc) };
   return result.kind === "not-run" && result.code === "ENOENT"
-    ? { ...result, reason: `there is no init script ${path}` }
+    ? { ...result, reason: `init script ${path} does not exist` }
     : result;
 }
 

@@ -36,7 +36,11 @@ export type Environment =
 
 export function ocfEnvironment(spec: OperationSpec, directories: AgentDirectories): Environment {
   const invalid = Object.entries(spec.params).find(([name, value]) => !PARAMETER.test(name) || value.includes("\0"));
-  if (invalid) return { ok: false, reason: `parameter ${JSON.stringify(invalid[0])} cannot be handed to an agent` };
+  if (invalid)
+    return {
+      ok: false,
+      reason: `parameter ${JSON.stringify(invalid[0])} has a name or value that is invalid in an environment variable`,
+    };
   const params = Object.entries(spec.params).map(([name, value]) => {
     return [name === CHECK_LEVEL ? name : `OCF_RESKEY_${name}`, value] as const;
   });

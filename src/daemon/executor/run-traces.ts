@@ -40,7 +40,7 @@ export class RunTraces {
     );
     const directory = spec.trace.directory ?? join(this.directory, spec.resource);
     void writeTrace(directory, runName(spec), startedAt, text).catch((error: Error) =>
-      this.onError(`${spec.resource}: no trace of its ${spec.operation}: ${error.message}`),
+      this.onError(`${spec.resource}: cannot write the trace of ${spec.operation}: ${error.message}`),
     );
     return result;
   }
@@ -76,7 +76,7 @@ function formatTrace(run: AgentRun, spec: OperationRun, result: AgentResult, sta
     ...section("environment", environment.sort().join("\n")),
     ...section("standard output", stdout),
     ...section("standard error", stderr),
-    ...section("what its shell did", trace),
+    ...section("shell trace", trace),
     "",
   ].join("\n");
 }
@@ -88,7 +88,7 @@ function formatResult(result: AgentResult, { timeoutMs }: OperationRun): string 
     case "signalled":
       return `killed by ${result.signal}`;
     case "timed-out":
-      return `killed after ${formatDuration(timeoutMs)}, its timeout`;
+      return `timed out after ${formatDuration(timeoutMs)}`;
     case "not-run":
       return `not run: ${result.reason}`;
   }

@@ -45,10 +45,10 @@ export class SystemdExecutor {
   /** Never rejects. */
   async run({ agent, operation, timeoutMs }: OperationSpec): Promise<UnitResult> {
     const unit = unitName(agent.type);
-    if (unit === undefined) return notRun("EINVAL", `${JSON.stringify(agent.type)} cannot be the name of a unit`);
+    if (unit === undefined) return notRun("EINVAL", `${JSON.stringify(agent.type)} is not a valid unit name`);
     const action = Object.hasOwn(this.actions, operation) ? this.actions[operation] : undefined;
-    if (action === undefined) return exited(OcfRc.unimplemented, `a unit of systemd has no ${operation}`);
-    if (!isSystemdRunning()) return missing(operation, "systemd does not run on this machine");
+    if (action === undefined) return exited(OcfRc.unimplemented, `systemd units do not support ${operation}`);
+    if (!isSystemdRunning()) return missing(operation, "systemd is not running on this machine");
     const deadline = performance.now() + timeoutMs;
     try {
       return await withReconnect(() => action(unit, deadline), deadline);
@@ -65,7 +65,7 @@ export class SystemdExecutor {
     const { state, pids } = await this.readState(unit, deadline);
     if (!isSteady(state)) return stillPending(unit, state);
     if (RUNNING.includes(state.active)) return { ...exited(OcfRc.ok), pids };
-    if (state.load === "not-found") return missing("monitor", `there is no unit ${unit}`);
+    if (state.load === "not-found") return missing("monitor", `unit ${unit} not found`);
     if (!NOT_RUNNING.includes(state.active)) return exited(OcfRc.error, `${unit} is ${state.active}`);
     const reason = state.active === "inactive" ? "" : await this.describe(unit, state, deadline);
     return exited(OcfRc.notRunning, reason);
@@ -86,7 +86,7 @@ export class SystemdExecutor {
 
   private async start(unit: string, deadline: number): Promise<UnitResult> {
     const { load } = await this.units.state(unit, deadline);
-    if (load === "not-found") return missing("start", `there is no unit ${unit}`);
+    if (load === "not-found") return missing("start", `unit ${unit} not found`);
     addDropIn(unit);
     await this.units.reloadIfNeeded(unit, deadline);
     const outcome = await this.units.start(unit, deadline);
@@ -94,7 +94,7 @@ export class SystemdExecutor {
     if (RUNNING.includes(outcome.state.active)) return this.runningResult(outcome.state, deadline);
     return exited(
       OcfRc.error,
-      `${await this.describe(unit, outcome.state, deadline)} after its start${formatJobResult(outcome)}`,
+      `${await this.describe(unit, outcome.state, deadline)} after start${formatJobResult(outcome)}`,
     );
   }
 
@@ -104,7 +104,7 @@ export class SystemdExecutor {
     const outcome = isStopped ? { state: before, result: undefined } : await this.units.stop(unit, deadline);
     if (!isDone(outcome.state)) return stillPending(unit, outcome.state);
     if (!NOT_RUNNING.includes(outcome.state.active))
-      return exited(OcfRc.error, `${unit} is ${outcome.state.active} after its stop${formatJobResult(outcome)}`);
+      return exited(OcfRc.error, `${unit} is ${outcome.state.active} after stop${formatJobResult(outcome)}`);
     await this.releaseUnit(unit, deadline);
     return exited(OcfRc.ok);
   }
@@ -130,7 +130,7 @@ export class SystemdExecutor {
 }
 
 function formatJobResult({ result }: JobOutcome): string {
-  return result === undefined || result === "done" ? "" : `, whose job ended with ${result}`;
+  return result === undefined || result === "done" ? "" : `; job result: ${result}`;
 }
 
 async function withReconnect(action: () => Promise<UnitResult>, deadline: number): Promise<UnitResult> {
@@ -150,11 +150,11 @@ async function withReconnect(action: () => Promise<UnitResult>, deadline: number
 function errorResult(unit: string, error: unknown, timeoutMs: number): UnitResult {
   const { message } = error as Error;
   if (!(error instanceof BusFailure) || error.kind !== "timeout") return exited(OcfRc.error, `${unit}: ${message}`);
-  return timedOut(`${unit}: ${message}, for ${timeoutMs} ms`);
+  return timedOut(`${unit}: ${message} within ${timeoutMs} ms`);
 }
 
 function stillPending(unit: string, { active, sub, hasJob }: UnitState): UnitResult {
-  return timedOut(`${unit} is still ${active} (${sub})${hasJob ? ", its job goes on" : ""}`);
+  return timedOut(`${unit} is still ${active} (${sub})${hasJob ? "; its job is still running" : ""}`);
 }
 
 function timedOut(reason: string): UnitResult {

@@ -73,7 +73,7 @@ export class ToolProcess {
 
   private warn({ message }: Error): void {
     // Agents run every second, and each would log it again.
-    if (message !== this.lastError) this.logger.warn(`the helper for agents' tools is unavailable: ${message}`);
+    if (message !== this.lastError) this.logger.warn(`the tool server for agents is unavailable: ${message}`);
     this.lastError = message;
   }
 }

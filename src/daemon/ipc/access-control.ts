@@ -48,7 +48,7 @@ export type AccessDecision =
 type Refused = Extract<Response, { readonly kind: "refused" }>;
 
 const UNAUTHENTICATED =
-  "access is controlled here (enable-acl), and nobody can see who you are: be a member of the group haclient, or haclient-ro";
+  "ACLs are enabled (enable-acl) and your identity cannot be verified: use an account in the group haclient or haclient-ro";
 
 export class AccessControl {
   /** The visible part of the current configuration, by user. Cached because every status update includes it. */
@@ -67,7 +67,10 @@ export class AccessControl {
       isRedacted(request.configuration) &&
       !isRedacted(this.currentRevision().configuration)
     )
-      return refused(`the configuration contains a hidden value (${OBSCURED}): write the real one`, "invalid");
+      return refused(
+        `the configuration contains a hidden value (${OBSCURED}): replace it with the real value`,
+        "invalid",
+      );
     if (!permissions) return { kind: "allowed", request };
     const writes = request.kind === "replace-configuration" || request.kind === "edit";
     const decision = this.checkRestricted(name, permissions, request);
@@ -110,7 +113,7 @@ export class AccessControl {
     if (!permissions || (writesCib(permissions) && readsAll(permissions))) return response;
     if (accessAt(permissions, "cib", "status") === "deny") return denied(name, "see the status", "read status");
     if (response.kind === "journal" && this.hiddenResourceIds(name, permissions).size > 0)
-      return denied(name, "read the journal, which speaks of all resources", "read cib");
+      return denied(name, "read the journal, which covers hidden resources", "read cib");
     const seen = project(response, this.projection(name, permissions));
     if (seen.kind !== "state" || response.kind !== "state") return seen;
     const { revision, status } = seen.state;
@@ -180,7 +183,7 @@ export class AccessControl {
           ? undefined
           : denied(name, "change the status", "write status");
       case "cib":
-        return writesCib(permissions) ? undefined : denied(name, "do that", "write cib");
+        return writesCib(permissions) ? undefined : denied(name, "perform this operation", "write cib");
       default:
         return this.checkEditTargets(name, permissions, needed);
     }
@@ -224,7 +227,7 @@ export class AccessControl {
   ): AccessDecision {
     const { configuration: now, version } = this.currentRevision();
     if (request.base && compareVersions(request.base, version) !== 0)
-      return refused("the configuration has changed since: load it again", "conflict");
+      return refused("the configuration has changed since it was read: reload it and try again", "conflict");
     const shown = this.filterConfiguration(now, name, permissions);
     // Checked first, because the outcome of merging would reveal whether a guess at a hidden value is right.
     const visibleDenial = shown !== now && checkElements(name, permissions, shown, request.configuration);
@@ -232,7 +235,9 @@ export class AccessControl {
     const { xmlNotes: _, ...submitted } = request.configuration;
     const whole = threeWayMerge(shown, submitted, now);
     if (whole.kind === "conflict")
-      return refused(`${whole.paths.map(formatPath).join(", ")}: ${name} may not see all of it`);
+      return refused(
+        `${whole.paths.map(formatPath).join(", ")}: ${name} may not change an object that is partly hidden by ACLs`,
+      );
     const { configuration } = whole;
     const denial = this.checkChange(name, permissions, configuration);
     return denial ?? { kind: "allowed", request: { ...request, configuration, base: version } };
@@ -251,7 +256,9 @@ export class AccessControl {
     );
     return path === undefined
       ? undefined
-      : refused(`${name} may not change ${path}: ACLs cannot judge it, because the CIB does not show it; ask root`);
+      : refused(
+          `${name} may not change ${path}: ACLs cannot check a value that is not part of the CIB; make this change as root`,
+        );
   }
 
   private currentRevision() {
@@ -342,7 +349,7 @@ function describeElement(chain: readonly CibElement[]): string {
 }
 
 function denied(name: string, action: string, permission: string): Refused {
-  return refused(`${name} may not ${action}: none of his roles has \`${permission}\``);
+  return refused(`${name} may not ${action}: none of this user's roles grants \`${permission}\``);
 }
 
 function refused(message: string, code: RefusalCode = "not-permitted"): Refused {

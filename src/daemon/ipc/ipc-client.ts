@@ -172,9 +172,9 @@ export class IpcClient {
 
   private receive(bytes: Buffer): void {
     const decoded = clientFrameCodec.decode(bytes);
-    if (!decoded.ok) this.disconnect(`not understood: ${decoded.reason}`);
+    if (!decoded.ok) this.disconnect(`invalid frame: ${decoded.reason}`);
     else if (decoded.value.kind === "hello") this.handleHello(decoded.value);
-    else if (this.identity === undefined) this.disconnect("a conversation begins with a hello");
+    else if (this.identity === undefined) this.disconnect("expected a hello as the first frame");
     else if (decoded.value.kind === "watch") this.watch(decoded.value.id);
     else if (decoded.value.kind === "invite") this.invite(decoded.value.id, this.identity);
     else this.handleRequest(decoded.value.id, this.identity, decoded.value.request);
@@ -218,12 +218,12 @@ export class IpcClient {
 
   private checkRequest(id: number, caller: Caller, request: Request): Response | undefined {
     if (this.openRequests.has(id))
-      return { kind: "refused", code: "invalid", message: `request ${id} is not answered yet` };
+      return { kind: "refused", code: "invalid", message: `request ${id} is already in progress` };
     if (this.openRequests.size >= MAX_OPEN_REQUESTS) {
       return {
         kind: "refused",
         code: "try-again",
-        message: `${MAX_OPEN_REQUESTS} requests wait for an answer already`,
+        message: `too many pending requests on this connection (limit ${MAX_OPEN_REQUESTS})`,
       };
     }
     if (!this.readOnly || QUERY_KINDS.has(request.kind)) return undefined;
@@ -258,6 +258,6 @@ export class IpcClient {
 }
 
 function readOnlyError(action: string): Extract<Response, { kind: "refused" }> {
-  const message = `this socket is for looking only: be root or a member of the group haclient to ${action}`;
+  const message = `read-only access: only root and members of the group haclient may ${action}`;
   return { kind: "refused", code: "not-permitted", message };
 }

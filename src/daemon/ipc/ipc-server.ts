@@ -91,7 +91,7 @@ export class IpcServer {
   close(): void {
     clearTimeout(this.notifyTimer);
     for (const server of this.servers) server.close();
-    for (const client of [...this.clients.keys()]) client.disconnect("the daemon ends");
+    for (const client of [...this.clients.keys()]) client.disconnect("the daemon is shutting down");
   }
 
   private accept(socket: Socket, readOnly: boolean): void {
@@ -141,7 +141,7 @@ export class IpcServer {
     const quota = this.clients.get(client);
     if (!quota) return;
     if (quota.openRequests >= quota.limits.openRequests) {
-      const message = `${quota.openRequests} requests of this user are still unanswered`;
+      const message = `too many pending requests from this user (${quota.openRequests})`;
       client.answer(id, { kind: "refused", code: "try-again", message });
       return;
     }

@@ -14,7 +14,9 @@ const MAX_PATH_BYTES = 107;
 /** Replaces any existing file at `path`. The caller must hold the state lock, which proves that the file is stale. */
 export async function listenAt(path: string, group: string, accept: (socket: Socket) => void): Promise<Server> {
   if (Buffer.byteLength(path) > MAX_PATH_BYTES) {
-    throw new Error(`${path} is longer than a socket's path may be (${MAX_PATH_BYTES} bytes): choose a shorter "run"`);
+    throw new Error(
+      `${path} exceeds the ${MAX_PATH_BYTES}-byte limit for socket paths: set a shorter "run" directory in quorate.yaml`,
+    );
   }
   await rm(path, { force: true });
   const server = createServer(accept);

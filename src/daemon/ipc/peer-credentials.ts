@@ -48,7 +48,7 @@ export class ClientAuthenticator {
   async authenticate({ user, proof }: { readonly user: string; readonly proof: string }): Promise<Caller> {
     const uid = this.provenUid(proof);
     if (uid !== undefined) return { name: await userName(uid), isProven: true };
-    return { name: `${oneLine(user).slice(0, MAX_USER_LENGTH) || "unknown"} (not proven)`, isProven: false };
+    return { name: `${oneLine(user).slice(0, MAX_USER_LENGTH) || "unknown"} (unverified)`, isProven: false };
   }
 
   private provenUid(proof: string): number | undefined {

@@ -87,7 +87,7 @@ export class Bindings<T extends Bound> {
     for (const { address, link } of missing) {
       this.logger.warn(
         { link, address },
-        `link ${link}: ${address} is not on this machine yet: no ${this.purpose} there`,
+        `link ${link}: cannot listen for ${this.purpose}: ${address} is not a local address; retrying`,
       );
     }
     this.retry = setTimeout(() => this.retryNow(), RETRY_MS);
@@ -105,10 +105,13 @@ export class Bindings<T extends Bound> {
   private async retrySlot(slot: Slot<T>, link: number): Promise<void> {
     try {
       await this.bindSlot(slot, link);
-      this.logger.info({ link, address: slot.address }, `link ${link}: ${this.purpose} on ${slot.address} from now on`);
+      this.logger.info(
+        { link, address: slot.address },
+        `link ${link}: listening for ${this.purpose} on ${slot.address}`,
+      );
     } catch (error) {
       const fields = { link, address: slot.address, error: (error as Error).message };
-      this.logger.debug(fields, `link ${link}: still no ${this.purpose} on ${slot.address}`);
+      this.logger.debug(fields, `link ${link}: still cannot listen for ${this.purpose} on ${slot.address}`);
     }
   }
 }

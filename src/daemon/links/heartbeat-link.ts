@@ -87,7 +87,7 @@ export class HeartbeatLink {
       socket.send(datagram, port, address, (error) => {
         if (!error) return;
         const fields = { peer, link: this.link, address, error: error.message };
-        this.limitedLog.warn(`send ${peer}`, fields, `a heartbeat cannot be sent to ${peer} over link ${this.link}`);
+        this.limitedLog.warn(`send ${peer}`, fields, `cannot send a heartbeat to ${peer} over link ${this.link}`);
       });
     }
   }
@@ -101,9 +101,9 @@ export class HeartbeatLink {
     const { from, incarnation, payload } = opened;
     this.sources.set(from, source);
     const heartbeat = this.reader.read(from, payload);
-    if (!heartbeat.ok) this.drop(source, `unreadable, though sealed by ${from}`, heartbeat.reason);
+    if (!heartbeat.ok) this.drop(source, `undecodable heartbeat from ${from}`, heartbeat.reason);
     else if (heartbeat.value.incarnation !== incarnation)
-      this.drop(source, `two incarnations, though sealed by ${from}`);
+      this.drop(source, `inconsistent incarnation in a heartbeat from ${from}`);
     else this.deliver(from, heartbeat.value);
   }
 
@@ -117,7 +117,7 @@ export class HeartbeatLink {
     const dropped = (this.dropped.get(reason) ?? 0) + 1;
     this.dropped.set(reason, dropped);
     const fields = { link: this.link, address: source.address, port: source.port, dropped, detail };
-    this.limitedLog.warn(`${reason} ${source.address}`, fields, `dropped a datagram of ${source.address}: ${reason}`);
+    this.limitedLog.warn(`${reason} ${source.address}`, fields, `dropped a datagram from ${source.address}: ${reason}`);
   }
 }
 

@@ -40,12 +40,12 @@ const WINDOW = 64n;
 
 export type DropReason =
   | "not a heartbeat"
-  | "another protocol version"
-  | "another cluster"
-  | "an unknown node"
-  | "a wrong key"
-  | "an old incarnation"
-  | "a replay";
+  | "incompatible protocol version"
+  | "wrong cluster name"
+  | "unknown node"
+  | "wrong key"
+  | "outdated incarnation"
+  | "replayed datagram";
 
 export type OpenResult =
   | { readonly ok: true; readonly from: NodeName; readonly incarnation: number; readonly payload: Buffer }
@@ -153,15 +153,15 @@ export class HeartbeatOpener {
     const headerError = this.checkHeader(datagram);
     if (headerError) return { ok: false, reason: headerError };
     const sender = this.senders.get(datagram.readUInt32BE(8));
-    if (!sender) return { ok: false, reason: "an unknown node" };
+    if (!sender) return { ok: false, reason: "unknown node" };
     const salt = datagram.subarray(SALT_AT, INCARNATION_AT);
     const isKnownSalt = salt.equals(sender.salt);
     const keys = (isKnownSalt && sender.salted) || sender.keys.map((key) => saltedKey(key, salt));
     let payload: Buffer | undefined;
     for (const key of keys) payload ??= decrypt(key, datagram);
-    if (!payload) return { ok: false, reason: "a wrong key" };
+    if (!payload) return { ok: false, reason: "wrong key" };
     const incarnation = datagram.readUIntBE(INCARNATION_AT, 6);
-    if (incarnation === sender.incarnation && !isKnownSalt) return { ok: false, reason: "an old incarnation" };
+    if (incarnation === sender.incarnation && !isKnownSalt) return { ok: false, reason: "outdated incarnation" };
     const stale = checkReplay(sender, incarnation, BigInt(datagram.readUIntBE(COUNTER_AT, 6)));
     if (stale) return { ok: false, reason: stale };
     if (!isKnownSalt) sender.salt = Buffer.from(salt);
@@ -171,9 +171,9 @@ export class HeartbeatOpener {
 
   private checkHeader(datagram: Buffer): DropReason | undefined {
     if (datagram.length < HEADER_BYTES + TAG_BYTES || datagram.readUInt16BE(0) !== MAGIC) return "not a heartbeat";
-    if (datagram.readUInt8(2) !== PROTOCOL.major) return "another protocol version";
-    if (Math.abs(datagram.readUInt8(3) - PROTOCOL.minor) > 1) return "another protocol version";
-    return datagram.readUInt32BE(4) === this.tag ? undefined : "another cluster";
+    if (datagram.readUInt8(2) !== PROTOCOL.major) return "incompatible protocol version";
+    if (Math.abs(datagram.readUInt8(3) - PROTOCOL.minor) > 1) return "incompatible protocol version";
+    return datagram.readUInt32BE(4) === this.tag ? undefined : "wrong cluster name";
   }
 }
 
@@ -195,7 +195,7 @@ function decrypt(key: KeyObject, datagram: Buffer): Buffer | undefined {
 
 /** Updates the replay window. Call only after authentication: a forged counter must not move the window. */
 function checkReplay(sender: Sender, incarnation: number, counter: bigint): DropReason | undefined {
-  if (incarnation < sender.incarnation) return "an old incarnation";
+  if (incarnation < sender.incarnation) return "outdated incarnation";
   if (incarnation > sender.incarnation) {
     Object.assign(sender, { incarnation, highest: counter, seen: 1n });
     return undefined;
@@ -206,9 +206,9 @@ function checkReplay(sender: Sender, incarnation: number, counter: bigint): Drop
     return undefined;
   }
   // Checked before the shift, which for an old recording would allocate megabytes or throw.
-  if (sender.highest - counter >= WINDOW) return "a replay";
+  if (sender.highest - counter >= WINDOW) return "replayed datagram";
   const bit = 1n << (sender.highest - counter);
-  if ((sender.seen & bit) !== 0n) return "a replay";
+  if ((sender.seen & bit) !== 0n) return "replayed datagram";
   sender.seen |= bit;
   return undefined;
 }

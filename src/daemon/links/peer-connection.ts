@@ -53,12 +53,12 @@ export class PeerConnection {
   ) {
     socket.on("data", (chunk: Buffer) => this.read(chunk));
     socket.on("drain", () => this.pump());
-    socket.on("end", () => this.closeAfterPeer("the peer closed it"));
+    socket.on("end", () => this.closeAfterPeer("closed by the peer"));
     socket.on("error", (error: NodeJS.ErrnoException) => {
       if (RESET.includes(error.code ?? "")) this.closeAfterPeer(error.message);
       else this.close(error.message);
     });
-    socket.on("close", () => this.close("it was closed"));
+    socket.on("close", () => this.close("socket closed"));
   }
 
   /** The peer closed the connection without a goodbye. This indicates a crashed daemon on a live machine. */
@@ -72,7 +72,7 @@ export class PeerConnection {
   }
 
   get remoteAddress(): string {
-    return this.socket.remoteAddress ?? "an address that is gone";
+    return this.socket.remoteAddress ?? "an unknown address";
   }
 
   sendHello(hello: PeerHello): void {
@@ -93,7 +93,7 @@ export class PeerConnection {
   /** Called once per token timeout. */
   tick(): void {
     this.silentTicks += 1;
-    if (this.silentTicks > SILENT_TICKS) this.close("the peer is silent");
+    if (this.silentTicks > SILENT_TICKS) this.close("keepalive timeout");
     else if (this.session) this.acknowledge(KEEPALIVE_PADDING);
   }
 
@@ -112,7 +112,7 @@ export class PeerConnection {
   finish(): Promise<void> {
     return new Promise((resolve) => {
       this.socket.once("close", () => resolve());
-      this.refuse("this daemon ends");
+      this.refuse("the daemon is shutting down");
     });
   }
 
@@ -150,10 +150,10 @@ export class PeerConnection {
   }
 
   private receive(decoded: Decoded<PeerFrame>): void {
-    if (!decoded.ok) this.close(`an unreadable frame: ${decoded.reason}`);
+    if (!decoded.ok) this.close(`invalid frame: ${decoded.reason}`);
     else if (decoded.value.kind === "hello") this.handleHello(decoded.value);
-    else if (decoded.value.kind === "goodbye") this.close(`the peer ended it: ${decoded.value.reason}`);
-    else if (!this.session) this.close("the peer did not say who it is");
+    else if (decoded.value.kind === "goodbye") this.close(`closed by the peer: ${decoded.value.reason}`);
+    else if (!this.session) this.close("expected a hello as the first frame");
     else {
       this.confirm();
       if (decoded.value.kind === "data") this.handleData(this.session, decoded.value.number, decoded.value.message);
@@ -168,7 +168,7 @@ export class PeerConnection {
   }
 
   private handleHello(hello: PeerHello): void {
-    const answer = this.session ? { refused: "a second hello" } : this.events.onHello(this, hello);
+    const answer = this.session ? { refused: "duplicate hello" } : this.events.onHello(this, hello);
     if ("refused" in answer) {
       this.refuse(answer.refused);
       return;
@@ -181,7 +181,7 @@ export class PeerConnection {
 
   private handleData(session: PeerSession, number: number, message: Uint8Array): void {
     const arrival = session.recordArrival(number);
-    if (arrival === "gap") this.close(`message ${number} came before the one after ${session.receivedUpTo}`);
+    if (arrival === "gap") this.close(`expected message ${session.receivedUpTo + 1}, received ${number}`);
     else if (arrival === "new") this.events.onMessage(this, message);
   }
 

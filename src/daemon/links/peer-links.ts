@@ -154,7 +154,7 @@ export class PeerLinks {
   onHeartbeat(name: NodeName, incarnation: number): void {
     const peer = this.peers.get(name);
     if (!peer || this.closed) return;
-    if (peer.session.observeIncarnation(incarnation)) this.disconnect(peer, "the peer has started anew");
+    if (peer.session.observeIncarnation(incarnation)) this.disconnect(peer, "the peer has restarted");
     if (peer.connections.size > 0) return;
     const dials = [...peer.dials.values()];
     if (dials.some((dial) => !isStale(dial))) return;
@@ -225,9 +225,9 @@ export class PeerLinks {
     this.limitedLog.warn(
       `overflow ${peer.name}`,
       { peer: peer.name },
-      `${peer.name} takes no messages: dropped what waited`,
+      `${peer.name} is not acknowledging messages: dropped its full send buffer`,
     );
-    this.disconnect(peer, "it takes no messages");
+    this.disconnect(peer, "send buffer full");
   }
 
   /** The connections to send on. In passive mode this is the newest confirmed one, which is the dialer's choice. */
@@ -280,7 +280,7 @@ export class PeerLinks {
     const links = Math.max(theirs.length, theirsBefore.length);
     for (let link = 0; link < links; link++) {
       if (theirs[link] === theirsBefore[link] && mine?.[link] === mineBefore?.[link]) continue;
-      peer.connections.get(link)?.close("its address has changed");
+      peer.connections.get(link)?.close("the link's address has changed");
       const dial = peer.dials.get(link);
       if (dial) this.abortDials(peer, [dial]);
     }
@@ -367,11 +367,11 @@ export class PeerLinks {
     socket.setNoDelay(true);
     const dial: Dial = { link, socket, keyId: clientKeyId(this.settings), sinceMs: performance.now() };
     peer.dials.set(link, dial);
-    let timeout = setTimeout(() => socket.destroy(new Error("no answer")), this.connectTimeout(peer));
+    let timeout = setTimeout(() => socket.destroy(new Error("connect timeout")), this.connectTimeout(peer));
     socket.once("connect", () => {
       if (peer.route.length > 1) return;
       clearTimeout(timeout);
-      timeout = setTimeout(() => socket.destroy(new Error("the handshake was not finished")), HANDSHAKE_TIMEOUT_MS);
+      timeout = setTimeout(() => socket.destroy(new Error("TLS handshake timeout")), HANDSHAKE_TIMEOUT_MS);
     });
     socket.once("secureConnect", () => {
       clearTimeout(timeout);
@@ -379,7 +379,7 @@ export class PeerLinks {
       if (peer.route.length < 2) return;
       // A link that drops large packets completes the handshake but loses the hello.
       timeout = setTimeout(() => {
-        if (peer.connections.get(link) !== dial.connection) socket.destroy(new Error("the hello was not answered"));
+        if (peer.connections.get(link) !== dial.connection) socket.destroy(new Error("no reply to the hello"));
       }, this.connectTimeout(peer));
     });
     let reason = "closed";
@@ -434,7 +434,7 @@ export class PeerLinks {
   }
 
   private checkHello(hello: PeerHello, peer: Peer | undefined): string | undefined {
-    if (hello.cluster !== this.settings.cluster) return `this is a node of the cluster ${this.settings.cluster}`;
+    if (hello.cluster !== this.settings.cluster) return `cluster name mismatch: expected ${this.settings.cluster}`;
     if (!peer) return `${hello.node} is not in the node list of ${this.settings.self}`;
     return versionRefusal(hello);
   }
@@ -447,7 +447,7 @@ export class PeerLinks {
     const { streamKey: conversation } = peer.session;
     const resumeError = peer.session.resume(hello, info.announced ?? peer.session.outgoing.stream);
     // Frames of the previous streams may still be in flight and must not be mistaken for new ones.
-    if (peer.session.streamKey !== conversation) this.disconnect(peer, "the peer has started anew");
+    if (peer.session.streamKey !== conversation) this.disconnect(peer, "the peer has restarted");
     if (resumeError !== undefined) return resumeError;
     peer.connections.get(info.link)?.close("replaced by a newer connection");
     info.peer = peer;
@@ -455,14 +455,14 @@ export class PeerLinks {
     peer.failures = 0;
     peer.connections.set(info.link, connection);
     const fields = { peer: peer.name, link: info.link, address: connection.remoteAddress };
-    this.logger.info(fields, `connected with ${peer.name} over link ${info.link}`);
+    this.logger.info(fields, `connected to ${peer.name} over link ${info.link}`);
     if (this.isDialer(peer) && this.settings.mode === "passive") this.closeOthers(peer, info.link);
     return undefined;
   }
 
   private closeOthers(peer: Peer, link: number): void {
     for (const [other, connection] of peer.connections) {
-      if (other !== link) connection.close(`messages go over link ${link}`);
+      if (other !== link) connection.close(`switched to link ${link}`);
     }
     this.abortDials(
       peer,
@@ -489,7 +489,12 @@ export class PeerLinks {
     if (!peer) return;
     const message = peerMessageCodec.decode(bytes);
     if (message.ok) this.deliver(peer.name, peer.session.peerIncarnation, message.value);
-    else this.limitedLog.warn(`unreadable ${peer.name}`, { peer: peer.name }, `a message of no use: ${message.reason}`);
+    else
+      this.limitedLog.warn(
+        `unreadable ${peer.name}`,
+        { peer: peer.name },
+        `dropped an invalid message: ${message.reason}`,
+      );
   }
 
   private handleClosed(connection: PeerConnection, reason: string): void {
@@ -497,11 +502,15 @@ export class PeerLinks {
     this.connectionInfo.delete(connection);
     const peer = info?.peer;
     if (!info || !peer) {
-      this.limitedLog.warn(`lost ${connection.remoteAddress}`, { why: reason }, `a connection was not used: ${reason}`);
+      this.limitedLog.warn(
+        `lost ${connection.remoteAddress}`,
+        { why: reason },
+        `connection closed during setup: ${reason}`,
+      );
       return;
     }
     if (peer.connections.get(info.link) === connection) peer.connections.delete(info.link);
-    this.logger.info({ peer: peer.name, link: info.link, reason }, `connection with ${peer.name} lost: ${reason}`);
+    this.logger.info({ peer: peer.name, link: info.link, reason }, `connection to ${peer.name} lost: ${reason}`);
     const last = peer.connections.size === 0;
     if (connection.closedByPeer && last && !this.closed) this.onPeerExit(peer.name, info.incarnation ?? 0);
     // Continue sending on the remaining connections.

@@ -67,10 +67,10 @@ export class PeerSession {
    * that we sent on this connection; no other stream may use the connection.
    */
   resume(theirs: SessionPosition, announced: number): string | undefined {
-    if (theirs.incarnation < this.peerIncarnation) return "a newer daemon of this node has been heard";
+    if (theirs.incarnation < this.peerIncarnation) return "outdated incarnation: a newer one is known for this node";
     this.observeIncarnation(theirs.incarnation);
-    if (theirs.stream < this.peerStream) return "a newer stream of this daemon has been heard";
-    if (announced !== this.outgoing.stream) return "another stream was announced";
+    if (theirs.stream < this.peerStream) return "outdated message stream: a newer one is known for this daemon";
+    if (announced !== this.outgoing.stream) return "the message stream was restarted during the handshake";
     if (theirs.stream !== this.peerStream) {
       this.peerStream = theirs.stream;
       this.received = 0;

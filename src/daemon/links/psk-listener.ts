@@ -62,7 +62,7 @@ export class PskListener {
     const listener = new PskListener(host, logger);
     await once(listener.server.listen(port, address), "listening");
     listener.server.on("error", (error) =>
-      listener.limitedLog.warn("server", { error: error.message }, "accepting failed"),
+      listener.limitedLog.warn("server", { error: error.message }, "cannot accept a connection"),
     );
     return listener;
   }
@@ -125,7 +125,7 @@ export class PskListener {
     const address = socket.remoteAddress ?? "an unknown address";
     const fields = { address, error: error.message };
     // This is normal after a pause of this process: the peers have abandoned their earlier attempts.
-    if (error.code === "ECONNRESET") this.logger.debug(fields, `${address} hung up during the handshake`);
+    if (error.code === "ECONNRESET") this.logger.debug(fields, `${address} disconnected during the handshake`);
     else
       this.limitedLog.warn(
         `tls ${address}`,

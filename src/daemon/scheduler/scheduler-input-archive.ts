@@ -77,7 +77,7 @@ export class SchedulerInputArchive {
   /** Reports an error once, not on every scheduler run. */
   private reportError(error: unknown): void {
     const reason = error instanceof Error ? error.message : String(error);
-    if (reason !== this.lastError) this.onError(`what the cluster decides on is not kept: ${reason}`);
+    if (reason !== this.lastError) this.onError(`cannot save scheduler inputs: ${reason}`);
     this.lastError = reason;
   }
 }

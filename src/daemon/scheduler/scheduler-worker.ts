@@ -79,7 +79,7 @@ export class SchedulerWorker {
     const failed = (error: Error) => this.worker === worker && this.abort(error);
     worker.on("message", (reply: Reply) => this.worker === worker && this.finish(reply));
     worker.on("error", failed).on("messageerror", failed);
-    worker.on("exit", (code) => failed(new Error(`its thread exited with code ${code}`)));
+    worker.on("exit", (code) => failed(new Error(`the scheduler thread exited with code ${code}`)));
     worker.unref();
     return worker;
   }

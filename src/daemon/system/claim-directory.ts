@@ -13,6 +13,6 @@ export async function claimDirectory(path: string, mode: number): Promise<void> 
   const foreign = [link, directory].find(({ uid }) => uid !== 0 && uid !== process.getuid?.());
   if (foreign) throw new Error(`${path} belongs to uid ${foreign.uid}: check its contents, then chown it to this user`);
   if ((directory.mode & WRITABLE_BY_OTHERS) === 0) return;
-  if (directory.mode & STICKY) throw new Error(`${path} is shared with other users: configure a directory of its own`);
+  if (directory.mode & STICKY) throw new Error(`${path} is shared with other users: configure a dedicated directory`);
   await chmod(path, directory.mode & ~WRITABLE_BY_OTHERS);
 }

@@ -23,6 +23,6 @@ export function setRealtimePriority(): string | undefined {
     return undefined;
   } catch (error) {
     const { stderr, message } = error as Error & { readonly stderr?: Buffer };
-    return `may be late when this machine is busy: ${stderr?.toString().trim() || message}`;
+    return `cannot set real-time priority, so heartbeats may be delayed under load: ${stderr?.toString().trim() || message}`;
   }
 }

@@ -7,8 +7,8 @@ import { trySpawn } from "../../agents/try-spawn.js";
 import type { Logger } from "../log.js";
 
 export function rebootMachine(command: string, logger: Logger): void {
-  logger.error({ command }, "this machine is reset");
-  const failed = (reason: string) => logger.error({ command }, `this machine could not be reset: ${reason}`);
+  logger.error({ command }, "rebooting this machine");
+  const failed = (reason: string) => logger.error({ command }, `cannot reboot this machine: ${reason}`);
   const shell = trySpawn(() => spawn("/bin/sh", ["-c", command], { detached: true, stdio: "ignore", cwd: "/" }));
   if (shell instanceof Error) {
     failed(shell.message);
@@ -16,6 +16,6 @@ export function rebootMachine(command: string, logger: Logger): void {
   }
   shell.once("error", (error) => failed(error.message));
   shell.once("exit", (code, signal) => {
-    if (code !== 0) failed(`the command ended with ${signal ?? `exit code ${code}`}`);
+    if (code !== 0) failed(`the command failed with ${signal ?? `exit code ${code}`}`);
   });
 }

@@ -49,10 +49,12 @@ export class WatchdogDevice {
     const driver = driverTimeout(device);
     const timeoutMs = driver ?? configured;
     if (timeoutMs === undefined) {
-      throw new Error(`the timeout of the watchdog ${device} is not in ${SYSFS}: say in quorate.yaml what it is`);
+      throw new Error(
+        `cannot read the timeout of the watchdog ${device} from ${SYSFS}: set the watchdog's timeout in quorate.yaml`,
+      );
     }
     if (driver !== undefined && configured !== undefined && driver !== configured) {
-      const text = `the watchdog ${device} has a timeout of ${formatDuration(driver)}, whatever quorate.yaml says`;
+      const text = `the watchdog ${device} has a timeout of ${formatDuration(driver)}; ignoring the value in quorate.yaml`;
       logger.warn({ configured }, text);
     }
     const emptyAtStart = !existsSync(join(runDir, MARKER_FILE));
@@ -66,7 +68,7 @@ export class WatchdogDevice {
       this.perform(act, empty);
       return undefined;
     } catch (error) {
-      const text = `the watchdog ${this.device}: ${act}: ${(error as Error).message}`;
+      const text = `cannot ${act} the watchdog ${this.device}: ${(error as Error).message}`;
       this.logger.error(text);
       return text;
     }

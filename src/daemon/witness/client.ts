@@ -85,7 +85,7 @@ export class WitnessClient {
   }
 
   close(): void {
-    this.connection?.stream.end("this daemon ends");
+    this.connection?.stream.end("the daemon is shutting down");
   }
 
   /** Returns the connection, opening it if necessary. Undefined during the backoff. */
@@ -93,7 +93,7 @@ export class WitnessClient {
     const known = this.connection;
     if (known?.address === address && known.port === port) return known.stream;
     if (known) {
-      known.stream.end("another witness is asked from now on");
+      known.stream.end("the witness address has changed");
       this.retryAt = 0;
     }
     if (performance.now() < this.retryAt) return undefined;
@@ -125,9 +125,9 @@ export class WitnessClient {
       waiting.settle({ kind: "answered", answer: frame });
       return;
     }
-    const error = frame.kind === "hello" ? versionRefusal(frame) : `a witness says no ${frame.kind}`;
+    const error = frame.kind === "hello" ? versionRefusal(frame) : `unexpected ${frame.kind} frame from the witness`;
     if (error) stream.end(error);
-    else this.logger.info({ address: this.connection?.address }, "connected with the witness");
+    else this.logger.info({ address: this.connection?.address }, "connected to the witness");
   }
 
   private handleClosed(stream: WitnessStream, reason: string): void {
@@ -136,7 +136,7 @@ export class WitnessClient {
     this.connection = undefined;
     this.retryAt = performance.now() + this.backoffMs;
     this.backoffMs = Math.min(MAX_BACKOFF_MS, Math.max(MIN_BACKOFF_MS, 2 * this.backoffMs));
-    if (reason !== this.lastError) this.logger.info({ address, reason }, `connection with the witness lost: ${reason}`);
+    if (reason !== this.lastError) this.logger.info({ address, reason }, `connection to the witness lost: ${reason}`);
     this.lastError = reason;
     for (const { settle, timeout } of this.waiting.values()) {
       clearTimeout(timeout);

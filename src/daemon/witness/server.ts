@@ -71,7 +71,7 @@ export class WitnessServer {
 
   async close(): Promise<void> {
     this.listener?.close();
-    for (const stream of [...this.streams.values()]) stream.refuse("this witness ends");
+    for (const stream of [...this.streams.values()]) stream.refuse("the witness is shutting down");
   }
 
   private accept(socket: TLSSocket, identity: PskIdentity): void {
@@ -92,8 +92,8 @@ export class WitnessServer {
     this.streams.set(name, stream);
     this.identities.set(stream, identity);
     known?.refuse("replaced by a newer connection");
-    socket.setTimeout(IDLE_MS, () => stream.refuse("silent for a minute"));
-    if (!known) this.logger.info({ ...client, address: socket.remoteAddress }, `${name} is here`);
+    socket.setTimeout(IDLE_MS, () => stream.refuse("idle for 60 s"));
+    if (!known) this.logger.info({ ...client, address: socket.remoteAddress }, `${name} connected`);
     stream.send({ kind: "hello", ...PROTOCOL });
   }
 
@@ -123,7 +123,7 @@ export class WitnessServer {
       this.step({ kind: "asked", ...client, question: frame });
       return;
     }
-    const refusal = frame.kind === "hello" ? versionRefusal(frame) : `a node says no ${frame.kind}`;
+    const refusal = frame.kind === "hello" ? versionRefusal(frame) : `unexpected ${frame.kind} frame from a node`;
     if (refusal) stream.refuse(refusal);
   }
 
@@ -131,7 +131,7 @@ export class WitnessServer {
     const name = formatClient(client);
     if (this.streams.get(name) !== stream) return;
     this.streams.delete(name);
-    this.logger.info({ ...client, reason }, `${name} is gone: ${reason}`);
+    this.logger.info({ ...client, reason }, `${name} disconnected: ${reason}`);
     this.step({ kind: "disconnected", ...client });
   }
 
@@ -170,7 +170,7 @@ export class WitnessServer {
       await this.oldest.save();
       this.answer(effect);
     } catch (error) {
-      const text = `answers nobody: the state directory cannot be written: ${(error as Error).message}`;
+      const text = `cannot answer requests because the state directory is not writable: ${(error as Error).message}`;
       this.limitedLog.warn("state", {}, text);
       this.streams.get(formatClient(effect))?.refuse("the witness cannot write its state directory");
     }

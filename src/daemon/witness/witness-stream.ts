@@ -28,13 +28,13 @@ export class WitnessStream {
   ) {
     socket.on("data", (chunk: Buffer) => this.read(chunk));
     socket.on("error", (error) => this.end(error.message));
-    socket.on("close", () => this.end("the other side closed the connection"));
+    socket.on("close", () => this.end("closed by the peer"));
   }
 
   send(message: WitnessFrame): void {
     if (this.ended) return;
     this.socket.write(frame(witnessFrameCodec.encode(message)));
-    if (this.socket.writableLength > MAX_UNSENT_BYTES) this.end("the other side does not read");
+    if (this.socket.writableLength > MAX_UNSENT_BYTES) this.end("send buffer full");
   }
 
   /** Sends a goodbye with the reason, then closes the connection. */
@@ -66,8 +66,8 @@ export class WitnessStream {
 
   private handleFrame(bytes: Buffer): void {
     const decoded = witnessFrameCodec.decode(bytes);
-    if (!decoded.ok) this.end(`an unreadable frame: ${decoded.reason}`);
-    else if (decoded.value.kind === "goodbye") this.end(`the other side ended it: ${decoded.value.reason}`);
+    if (!decoded.ok) this.end(`invalid frame: ${decoded.reason}`);
+    else if (decoded.value.kind === "goodbye") this.end(`closed by the peer: ${decoded.value.reason}`);
     else this.events.onFrame(decoded.value);
   }
 }

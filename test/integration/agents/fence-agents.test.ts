@@ -43,7 +43,7 @@ describe("installed fence agents", { skip }, () => {
       return actions.some((action) => action.name === "metadata") ? [] : `${name}: no actions`;
     });
     // Ignore agents that exit with an error because a Python module is missing.
-    const unexpected = problems.filter((problem) => !/ended with exit status/.test(problem));
+    const unexpected = problems.filter((problem) => !/failed with exit status/.test(problem));
     assert.deepEqual(unexpected, []);
     assert.ok(problems.length < AGENTS.length / 4, problems.join("\n"));
   });

@@ -60,7 +60,7 @@ await inLab(import.meta.url, () => {
     assert.deepEqual(failCounts(after), []);
     assert.equal(startOf(after, "web"), startOf(before, "web"), "nothing that depends on an address is restarted");
     const told = await cluster.crm("history", "log");
-    const line = new RegExp(`vip1: ${FIRST} was taken off eth1, put back after`, "g");
+    const line = new RegExp(`vip1: ${FIRST} was removed from eth1, put back after`, "g");
     assert.equal(told.match(line)?.length, 5, told);
   });
 

@@ -125,19 +125,19 @@ describe("checkAgainstAgents", () => {
   it("reports unknown and missing parameters with their positions", async () => {
     assert.deepEqual(await check("primitive p ocf:test:good new=1 \\\n params netmsk=2\ngroup g p"), [
       'error: f:2:9: unknown parameter of ocf:test:good "netmsk" (did you mean "netmask"?)',
-      "error: f:1:11: p needs the parameter ip of ocf:test:good",
+      "error: f:1:11: p lacks the required parameter ip of ocf:test:good",
     ]);
     assert.deepEqual(await check("primitive f stonith:fence_lab swich=/x"), [
       'error: f:1:31: unknown parameter of stonith:fence_lab "swich" (did you mean "switch"?)',
-      "error: f:1:11: f needs the parameter switch of stonith:fence_lab",
+      "error: f:1:11: f lacks the required parameter switch of stonith:fence_lab",
     ]);
   });
 
   it("reports an address used by two resources, in any notation", async () => {
     const text = "primitive a ocf:quorate:vip ip=fd00::1\nprimitive b ocf:quorate:vip ip='198.18.0.1 fd00:0::1'";
     assert.deepEqual(await check(`${text}\nprimitive c ocf:quorate:vip ip=198.18.0.2`), [
-      "error: f:1:29: a and b claim one address: fd00::1",
-      "error: f:2:29: b and a claim one address: 198.18.0.1 fd00:0::1",
+      "error: f:1:29: a and b use the same address: fd00::1",
+      "error: f:2:29: b and a use the same address: 198.18.0.1 fd00:0::1",
     ]);
   });
 
@@ -152,7 +152,7 @@ describe("checkAgainstAgents", () => {
 
   it("warns once if an agent's metadata is unreadable", async () => {
     assert.deepEqual(await check("primitive a ocf:test:fails x=1\nprimitive b ocf:test:fails y=1"), [
-      "warning: f:1:13: parameters of ocf:test:fails cannot be checked: meta-data ended with exit status 3",
+      "warning: f:1:13: parameters of ocf:test:fails cannot be checked: meta-data failed with exit status 3",
     ]);
   });
 

@@ -108,15 +108,15 @@ test("the author of a request is who runs the command, and not whom it names", a
   const proof = randomUUID();
   mkdirSync(join(proofs, proof));
   assert.equal(await authorOf(proof), userInfo().username);
-  assert.equal(await authorOf(proof), "ada (not proven)", "a second time");
-  assert.equal(await authorOf(""), "ada (not proven)");
-  assert.equal(await authorOf("../clients"), "ada (not proven)");
+  assert.equal(await authorOf(proof), "ada (unverified)", "a second time");
+  assert.equal(await authorOf(""), "ada (unverified)");
+  assert.equal(await authorOf("../clients"), "ada (unverified)");
   const file = randomUUID();
   writeFileSync(join(proofs, file), "");
-  assert.equal(await authorOf(file), "ada (not proven)", "a file may be a link to one of ada's");
+  assert.equal(await authorOf(file), "ada (unverified)", "a file may be a link to one of ada's");
   const link = randomUUID();
   symlinkSync("/", join(proofs, link));
-  assert.equal(await authorOf(link), "ada (not proven)");
+  assert.equal(await authorOf(link), "ada (unverified)");
 });
 
 test("what may only be looked at, and was to be changed, is told to the node, and not for each try", async (context) => {
@@ -124,7 +124,7 @@ test("what may only be looked at, and was to be changed, is told to the node, an
   const looking = await client(context, readOnly);
   for (let times = 0; times < 15; times++) assert.equal((await looking.request(FENCE)).kind, "refused");
   assert.equal(refused.size, 10);
-  assert.match((await refused.take()).message, /be root or a member of the group haclient to fence/);
+  assert.match((await refused.take()).message, /only root and members of the group haclient may fence/);
 });
 
 test("a watcher sees the state at once and the newest one after changes", async (context) => {
@@ -171,7 +171,7 @@ test("a watch ends with close, and with NotConnected when the daemon goes away",
   await left.next();
   const answer = two.request({ kind: "restart", resource: "a" });
   server.close();
-  await assert.rejects(answer, /ended the conversation: the daemon ends/);
+  await assert.rejects(answer, /ended the conversation: the daemon is shutting down/);
   await assert.rejects(Promise.resolve(left.next()), NotConnected);
   await assert.rejects(two.request({ kind: "get-state" }), NotConnected);
 });
@@ -217,12 +217,12 @@ test("bad frames are answered with a reason and hung up on, and nobody else noti
     clientFrameCodec.encode({ kind: "hello", major: PROTOCOL.major + 1, minor: 0, user: "root", proof: "" }),
   );
   const cases: readonly [Buffer, RegExp][] = [
-    [frame(Buffer.from("garbage")), /not understood/],
-    [frame(Buffer.alloc(0)), /not understood: unknown kind/],
+    [frame(Buffer.from("garbage")), /invalid frame/],
+    [frame(Buffer.alloc(0)), /invalid frame: unknown kind/],
     [Buffer.from([0xff, 0xff, 0xff, 0xff]), /a frame of 4294967295 bytes is over the limit/],
-    [frame(clientFrameCodec.encode({ kind: "watch", id: 1 })), /begins with a hello/],
+    [frame(clientFrameCodec.encode({ kind: "watch", id: 1 })), /expected a hello as the first frame/],
     [old, /cannot talk with/],
-    [Buffer.concat([hello, frame(Buffer.from([0x12, 0x02, 0x12, 0x00]))]), /not understood: request.request/],
+    [Buffer.concat([hello, frame(Buffer.from([0x12, 0x02, 0x12, 0x00]))]), /invalid frame: request.request/],
   ];
   for (const [bytes, reason] of cases) {
     const bad = stranger(context, socket);
@@ -283,7 +283,7 @@ test("a path that is too long for a socket is an error that says so", async (con
     state: () => stateOf(""),
     invite: () => "",
   });
-  await assert.rejects(opening, /longer than a socket's path may be/);
+  await assert.rejects(opening, /limit for socket paths/);
 });
 
 test("no daemon: the error says what to do", async (context) => {

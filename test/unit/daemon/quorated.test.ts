@@ -87,10 +87,13 @@ test("configuration errors are reported with their position", async (context) =>
     [(yaml) => yaml.replace("token:", "tokn:"), /quorate.yaml:4:1: unknown key "tokn" .*did you mean "token"/],
     [(yaml) => yaml.replace("node: lb1", "node: lb7"), /quorate.yaml:2:7: /],
     [(yaml) => yaml.replace("nodes:", "nodes: ["), /quorate.yaml:\d+:\d+: /],
-    [(yaml) => yaml.replace(/key: .*/, "key: /nowhere/key"), /there is no key file \/nowhere\/key; make one/],
+    [
+      (yaml) => yaml.replace(/key: .*/, "key: /nowhere/key"),
+      /the key file \/nowhere\/key does not exist; copy it from another node/,
+    ],
     [
       (yaml) => yaml.replace("node: lb1\n", "").replace("127.0.0.1", "198.18.0.9"),
-      /no node of the list is this machine/,
+      /no configured node matches this machine/,
     ],
   ];
   for (const [change, expected] of cases) {
@@ -104,9 +107,9 @@ test("configuration errors are reported with their position", async (context) =>
 test("a malformed or world-readable key is refused", async (context) => {
   const key = randomBytes(32).toString("hex");
   const cases: readonly [string, number, RegExp][] = [
-    [key, 0o644, /is open to others \(mode 0644\): chmod 600/],
+    [key, 0o644, /is accessible to other users \(mode 0644\); run: chmod 600/],
     [key.slice(1), 0o600, /has 63 hexadecimal digits instead of 64/],
-    [`${key.slice(1)}x`, 0o600, /something else than hexadecimal digits/],
+    [`${key.slice(1)}x`, 0o600, /characters other than hexadecimal digits/],
     ["", 0o600, /has 0 hexadecimal digits/],
   ];
   for (const [text, mode, expected] of cases) {

@@ -100,17 +100,17 @@ test("starts, monitors and stops a unit given by short name, full name or instan
 test("class service uses a unit if no init script has that name", { skip }, async (context) => {
   const { run } = await setUp(context, { "web.service": {} });
   assert.equal(await run("start", "web", { name: "service" }), "exited 0");
-  assert.equal(await run("start", "other", { name: "service" }), "not-run 5: there is no unit other.service");
+  assert.equal(await run("start", "other", { name: "service" }), "not-run 5: unit other.service not found");
 });
 
 test("a missing unit is not installed, but stopping it succeeds", { skip }, async (context) => {
   const { run, systemd } = await setUp(context, {});
-  assert.equal(await run("monitor"), "not-run 5: there is no unit web.service");
-  assert.equal(await run("start"), "not-run 5: there is no unit web.service");
+  assert.equal(await run("monitor"), "not-run 5: unit web.service not found");
+  assert.equal(await run("start"), "not-run 5: unit web.service not found");
   assert.equal(await run("stop"), "exited 0");
   assert.equal(await run("start", "web@"), "exited 1: web@.service: web@.service has no instance name");
-  assert.equal(await run("start", "../web"), 'not-run 1: "../web" cannot be the name of a unit');
-  assert.equal(await run("promote"), "exited 3: a unit of systemd has no promote");
+  assert.equal(await run("start", "../web"), 'not-run 1: "../web" is not a valid unit name');
+  assert.equal(await run("promote"), "exited 3: systemd units do not support promote");
   assert.deepEqual(systemd.calls, []);
 });
 
@@ -119,13 +119,10 @@ test("a start that fails or leaves the unit inactive is an error with a reason",
     "web.service": { start: "fails" },
     "once.service": { start: "runs-nothing" },
   });
-  assert.equal(
-    await run("start"),
-    "exited 1: web.service is failed (exit-code) after its start, whose job ended with failed",
-  );
+  assert.equal(await run("start"), "exited 1: web.service is failed (exit-code) after start; job result: failed");
   assert.equal(await run("monitor"), "exited 7: web.service is failed (exit-code)");
   assert.equal(await run("stop"), "exited 0");
-  assert.equal(await run("start", "once"), "exited 1: once.service is inactive after its start");
+  assert.equal(await run("start", "once"), "exited 1: once.service is inactive after start");
 });
 
 test("a hanging start times out, monitors wait for it, and a stop replaces it", {
@@ -133,7 +130,7 @@ test("a hanging start times out, monitors wait for it, and a stop replaces it", 
 }, async (context) => {
   const { run, systemd } = await setUp(context, { "web.service": { start: "never-done" } });
   freezeClock(context);
-  const timedOut = "timed-out 1: web.service is still activating (start), its job goes on";
+  const timedOut = "timed-out 1: web.service is still activating (start); its job is still running";
   assert.equal(await run("start", "web", { timeoutMs: 900 }), timedOut);
   assert.equal(await run("monitor", "web", { timeoutMs: 900 }), timedOut);
   assert.equal(await run("stop"), "exited 0");
@@ -233,7 +230,7 @@ test("an operation times out if the bus hangs", { skip }, async (context) => {
   const { run, bus } = await setUp(context, { "web.service": {} });
   await run("start");
   bus.signal("SIGSTOP");
-  const timedOut = "timed-out 1: web.service: systemd, or the system bus, does not answer, for 300 ms";
+  const timedOut = "timed-out 1: web.service: no reply from systemd or the system bus within 300 ms";
   assert.equal(await run("monitor", "web", { timeoutMs: 300 }), timedOut);
   bus.signal("SIGCONT");
   assert.equal(await run("monitor"), "exited 0");
@@ -242,7 +239,10 @@ test("an operation times out if the bus hangs", { skip }, async (context) => {
 test("an operation times out if the bus hangs while connecting", { skip }, async (context) => {
   const { run, bus } = await setUp(context, { "web.service": {} });
   bus.signal("SIGSTOP");
-  assert.match(await run("monitor", "web", { timeoutMs: 300 }), /^timed-out 1: .* does not answer, for 300 ms$/);
+  assert.match(
+    await run("monitor", "web", { timeoutMs: 300 }),
+    /^timed-out 1: .* no reply from systemd or the system bus within 300 ms$/,
+  );
   bus.signal("SIGCONT");
   assert.equal(await run("monitor"), "exited 7");
 });
@@ -268,7 +268,7 @@ test("units are not installed if systemd is not running", async (context) => {
     params: {},
   };
   const monitored = await executor.runOperation({ ...spec, operation: "monitor" });
-  assert.deepEqual([monitored.rc, monitored.exitReason], [5, "systemd does not run on this machine"]);
+  assert.deepEqual([monitored.rc, monitored.exitReason], [5, "systemd is not running on this machine"]);
   assert.equal((await executor.runOperation({ ...spec, operation: "stop" })).rc, 0);
 });
 

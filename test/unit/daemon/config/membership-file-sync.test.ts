@@ -46,5 +46,8 @@ test("a file that differed from the cluster is left unchanged, with a warning", 
     membershipConfig("lb1 lb2"),
   );
   assert.deepEqual(layout, membershipConfig("lb1 lb9"));
-  assert.match((await lines.take()).msg, /other nodes or votes than .*, and goes by its own: node lb9 is gone$/);
+  assert.match(
+    (await lines.take()).msg,
+    /differs from the cluster's membership configuration, which takes precedence: node lb9 is gone$/,
+  );
 });

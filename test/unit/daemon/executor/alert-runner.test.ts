@@ -60,6 +60,6 @@ test("alerts are dropped and counted when the queue overflows", async () => {
   const { logger, lines } = logLines();
   const runner = new AlertRunner(logger);
   for (let number = 0; number < 211; number++) runner.run(RUN);
-  const { msg } = await lines.until((line) => line.msg.includes("left out"));
-  assert.equal(msg, "10 alerts were left out: more happened than their programs could take");
+  const { msg } = await lines.until((line) => line.msg.includes("dropped"));
+  assert.equal(msg, "10 alerts were dropped because the alert agents could not keep up");
 });

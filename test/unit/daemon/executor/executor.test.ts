@@ -85,12 +85,20 @@ test("operations are serialised per resource only", async (context) => {
 test("an operation that cannot run has an exit reason", async (context) => {
   const { operate } = executor(context);
   const cases: readonly [AgentName, Partial<OperationSpec>, RegExp][] = [
-    [{ ...DUMMY, type: "NoSuchAgent" }, {}, /^not-run 5: there is no agent .*NoSuchAgent$/],
-    [{ ...DUMMY, type: "../../../bin/true" }, {}, /^not-run 1: .* cannot be the name of an agent$/],
+    [{ ...DUMMY, type: "NoSuchAgent" }, {}, /^not-run 5: agent .*NoSuchAgent is not installed$/],
+    [{ ...DUMMY, type: "../../../bin/true" }, {}, /^not-run 1: .* is not a valid agent name$/],
     [{ ...DUMMY, type: "lib" }, {}, /^not-run 4: .*EACCES/],
-    [DUMMY, { resource: "../escape" }, /^not-run 1: "..\/escape" cannot be the id of a resource$/],
-    [DUMMY, { params: { "a b": "c" } }, /^not-run 1: parameter "a b" cannot be handed to an agent$/],
-    [DUMMY, { params: { name: "nul\0" } }, /^not-run 1: parameter "name" cannot be handed to an agent$/],
+    [DUMMY, { resource: "../escape" }, /^not-run 1: "..\/escape" is not a valid resource id$/],
+    [
+      DUMMY,
+      { params: { "a b": "c" } },
+      /^not-run 1: parameter "a b" has a name or value that is invalid in an environment variable$/,
+    ],
+    [
+      DUMMY,
+      { params: { name: "nul\0" } },
+      /^not-run 1: parameter "name" has a name or value that is invalid in an environment variable$/,
+    ],
   ];
   for (const [agent, change, expected] of cases)
     assert.match(summarize(await operate(agent, "monitor", change)), expected);

@@ -29,11 +29,11 @@ test("a fence agent that cannot run has an exit reason", async () => {
   const missing = await runFenceAgent(spec({ agent: "fence_no_such_thing" }));
   assert.deepEqual([missing.kind, missing.rc], ["not-run", 5]);
   const path = await runFenceAgent(spec({ agent: "../bin/true" }));
-  assert.match(path.exitReason, /cannot be the name of a fence agent/);
+  assert.match(path.exitReason, /is not a valid fence agent name/);
   const injection = await runFenceAgent(spec({ params: { port: "lb1\naction=on" } }));
   assert.deepEqual(
     [injection.kind, injection.exitReason],
-    ["not-run", "a parameter of fence_dummy contains a line end"],
+    ["not-run", "a parameter of fence_dummy contains a line break"],
   );
 });
 

@@ -59,9 +59,9 @@ test("status codes 1 to 3 mean not running, and other codes are errors", async (
 
 test("a missing script, an invalid name and an unsupported action have exit reasons", async (context) => {
   const { run } = scripts(context);
-  assert.match(await run("start", "other"), /^not-run 5: there is no init script .*\/other$/);
-  assert.match(await run("start", "../web"), /^not-run 1: "\.\.\/web" cannot be the name of an init script$/);
-  assert.equal(await run("promote"), "exited 3: an init script has no promote");
+  assert.match(await run("start", "other"), /^not-run 5: init script .*\/other does not exist$/);
+  assert.match(await run("start", "../web"), /^not-run 1: "\.\.\/web" is not a valid init script name$/);
+  assert.equal(await run("promote"), "exited 3: init scripts do not support promote");
 });
 
 test("an init script's metadata has no parameters", async (context) => {

@@ -40,5 +40,5 @@ test("failure to write a trace is logged and does not fail the operation", async
   const { run, complaints } = tracing(context);
   const result = await run(DUMMY, { operation: "monitor", trace: { directory: "/dev/null/x" } });
   assert.equal(result.rc, 7);
-  assert.match(await complaints.take(), /^vip: no trace of its monitor: ENOTDIR/);
+  assert.match(await complaints.take(), /^vip: cannot write the trace of monitor: ENOTDIR/);
 });

@@ -45,7 +45,7 @@ test("a request is allowed by the user's roles, or denied with the missing permi
   assert.equal(edit("g-web"), "replace-configuration");
   assert.equal(
     edit("vip"),
-    "joe may not change nvpair target-role: none of his roles has `write meta:vip:target-role`",
+    "joe may not change nvpair target-role: none of this user's roles grants `write meta:vip:target-role`",
   );
   assert.equal(authorize({ kind: "move", resource: "g-web", to: "lb2" }), "move");
   assert.equal(authorize({ kind: "restart", resource: "g-web" }), "restart");
@@ -117,12 +117,12 @@ test("reading needs access to the status, and every request needs an authenticat
   const eve = answer({ name: "eve", isProven: true });
   assert.match(
     eve.kind === "refused" ? eve.message : "",
-    /eve may not see the status: none of his roles has `read status`/,
+    /eve may not see the status: none of this user's roles grants `read status`/,
   );
   const ann = { name: "ann", isProven: true };
   assert.equal(answer(ann).kind, "refused");
   assert.match(authorize({ kind: "cleanup" }, ann), /ann may not change the status/);
-  const unverified = { name: "root (not proven)", isProven: false };
+  const unverified = { name: "root (unverified)", isProven: false };
   assert.equal(answer(unverified).kind, "refused");
   assert.match(authorize({ kind: "cleanup" }, unverified), /enable-acl/);
   assert.equal(authorize({ kind: "cleanup" }, { name: "root", isProven: true }), "cleanup");

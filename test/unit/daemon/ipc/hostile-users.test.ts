@@ -42,7 +42,7 @@ function withRole(...permissions: string[]) {
 test("a change that the CIB does not show is refused", () => {
   const { replace } = withRole("read cib", "write meta:db");
   const both: Primitive = { ...DB, paramSets: [{ id: "", score: 0, values: DB.params }], params: { state: "/x" } };
-  assert.match(replace({ resources: [both, JOB] }), /CIB does not show it/);
+  assert.match(replace({ resources: [both, JOB] }), /not part of the CIB/);
   assert.match(replace({ resources: [DB, { ...JOB, agent: { class: "lsb", type: "halt" } }] }), /job\.agent/);
   assert.match(replace({ resources: [DB, { ...JOB, addedLater: "x" } as Primitive] }), /job\.addedLater/);
   const metaSets = [{ id: "", score: 0, values: { "target-role": "Stopped" } }];
@@ -117,5 +117,5 @@ test("a redacted configuration cannot be loaded back", () => {
 });
 
 test("an object with a hidden part cannot be deleted", () => {
-  assert.match(withRole("write cib", "deny params:db:pin").replace({ resources: [JOB] }), /may not see all of it/);
+  assert.match(withRole("write cib", "deny params:db:pin").replace({ resources: [JOB] }), /partly hidden by ACLs/);
 });

@@ -62,7 +62,7 @@ test("garbage is counted and logged with its address, and the next heartbeat is 
   await new Promise<void>((resolve) => stranger.bind(0, "127.0.0.9", resolve));
   stranger.send("hello?", port, "127.0.1.2");
   const line = await lb2.lines.take();
-  assert.equal(line.msg, "dropped a datagram of 127.0.0.9: not a heartbeat");
+  assert.equal(line.msg, "dropped a datagram from 127.0.0.9: not a heartbeat");
   assert.equal(line.link, 1);
   assert.equal(lb2.links.dropped(1).get("not a heartbeat"), 1);
   lb1.links.send(["lb2"], heartbeat(4));
@@ -88,7 +88,7 @@ test("an unreachable address is logged and does not affect the other link", asyn
   const unreachable = { ...nodes, lb2: { id: 2, addresses: ["198.18.0.1", "127.0.1.2"] } };
   const lb1 = await node(context, { ...settings("lb1", port), nodes: unreachable });
   lb1.links.send(["lb2"], heartbeat(1));
-  assert.equal((await lb1.lines.take()).msg, "a heartbeat cannot be sent to lb2 over link 0");
+  assert.equal((await lb1.lines.take()).msg, "cannot send a heartbeat to lb2 over link 0");
   assert.equal(await lb2.heard.take(), "lb1 1 on 1");
   lb1.links.close();
   lb1.links.send(["lb2"], heartbeat(2));
@@ -99,11 +99,14 @@ test("a missing local address disables only its link, until it can be bound", as
   const lb2 = await node(context, settings("lb2", port));
   const early = { ...nodes, lb1: { id: 1, addresses: ["198.18.0.1", "127.0.1.1"] } };
   const lb1 = await node(context, { ...settings("lb1", port), nodes: early });
-  assert.match((await lb1.lines.take()).msg, /link 0: 198.18.0.1 is not on this machine yet: no heartbeats there/);
+  assert.match(
+    (await lb1.lines.take()).msg,
+    /link 0: cannot listen for heartbeats: 198.18.0.1 is not a local address; retrying/,
+  );
   lb1.links.send(["lb2"], heartbeat(1));
   assert.equal(await lb2.heard.take(), "lb1 1 on 1");
   lb1.links.setNodes(nodes);
-  await lb1.lines.until((line) => line.msg === "link 0: heartbeats on 127.0.0.1 from now on");
+  await lb1.lines.until((line) => line.msg === "link 0: listening for heartbeats on 127.0.0.1");
   lb1.links.send(["lb2"], heartbeat(2));
   assert.deepEqual((await lb2.heard.takeMany(2)).sort(), ["lb1 2 on 0", "lb1 2 on 1"]);
 });

@@ -38,14 +38,14 @@ test("invalid datagrams are rejected with a reason", () => {
     ["noise", randomBytes(80), "not a heartbeat"],
     ["nothing", Buffer.alloc(0), "not a heartbeat"],
     ["a header alone", genuine.subarray(0, 40), "not a heartbeat"],
-    ["a wrong key", seal({ clusterKey: randomBytes(32) }), "a wrong key"],
-    ["another cluster with the same key", seal({ cluster: "mail" }), "another cluster"],
-    ["a node that is not in the list", seal({ nodeIds: { lb9: 9 } }, "lb9"), "an unknown node"],
-    ["its own datagram, reflected", seal({}, "lb2"), "an unknown node"],
-    ["one node's datagram under another's id", asLb3, "a wrong key"],
-    ["a changed incarnation", later, "a wrong key"],
-    ["a datagram from another link", new HeartbeatSealer(settings("lb1"), 1).seal(payload), "a wrong key"],
-    ["a truncated datagram", genuine.subarray(0, -1), "a wrong key"],
+    ["wrong key", seal({ clusterKey: randomBytes(32) }), "wrong key"],
+    ["another cluster with the same key", seal({ cluster: "mail" }), "wrong cluster name"],
+    ["a node that is not in the list", seal({ nodeIds: { lb9: 9 } }, "lb9"), "unknown node"],
+    ["its own datagram, reflected", seal({}, "lb2"), "unknown node"],
+    ["one node's datagram under another's id", asLb3, "wrong key"],
+    ["a changed incarnation", later, "wrong key"],
+    ["a datagram from another link", new HeartbeatSealer(settings("lb1"), 1).seal(payload), "wrong key"],
+    ["a truncated datagram", genuine.subarray(0, -1), "wrong key"],
   ];
   for (const [name, datagram, reason] of cases) assert.equal(open(opener(), datagram), reason, name);
 });
@@ -54,7 +54,7 @@ test("another major version is rejected", () => {
   const genuine = new HeartbeatSealer(settings("lb1"), 0).seal(payload);
   const major = Buffer.from(genuine);
   major.writeUInt8(99, 2);
-  assert.equal(open(opener(), major), "another protocol version");
+  assert.equal(open(opener(), major), "incompatible protocol version");
 });
 
 test("any single changed byte is refused", () => {
@@ -92,7 +92,7 @@ test("a restarted sender is accepted, and its earlier incarnation is rejected", 
   assert.equal(open(receiver, recorded[0] as Buffer), "lb1 1000: alive");
   const after = new HeartbeatSealer(settings("lb1", { incarnation: 1001 }), 0);
   assert.equal(open(receiver, after.seal(payload)), "lb1 1001: alive");
-  assert.equal(open(receiver, recorded[1] as Buffer), "an old incarnation");
+  assert.equal(open(receiver, recorded[1] as Buffer), "outdated incarnation");
 });
 
 test("a refused datagram does not move the window", () => {
@@ -102,7 +102,7 @@ test("a refused datagram does not move the window", () => {
   const forged = Buffer.from(second);
   forged.writeUIntBE(1_000_000, 12, 6);
   assert.equal(open(receiver, first), "lb1 1000: alive");
-  assert.equal(open(receiver, forged), "a wrong key");
+  assert.equal(open(receiver, forged), "wrong key");
   assert.equal(open(receiver, second), "lb1 1000: alive");
 });
 
@@ -113,8 +113,8 @@ test("changing the node list accepts new nodes, rejects removed ones and keeps r
   receiver.setNodeIds({ lb1: 1, lb2: 2, lb4: 4 });
   const lb4 = new HeartbeatSealer(settings("lb4", { nodeIds: { lb4: 4 } }), 0);
   assert.equal(open(receiver, lb4.seal(payload)), "lb4 1000: alive");
-  assert.equal(open(receiver, new HeartbeatSealer(settings("lb3"), 0).seal(payload)), "an unknown node");
-  assert.equal(open(receiver, datagram), "a replay");
+  assert.equal(open(receiver, new HeartbeatSealer(settings("lb3"), 0).seal(payload)), "unknown node");
+  assert.equal(open(receiver, datagram), "replayed datagram");
 });
 
 test("two starts with the same incarnation share no key stream, and cannot reset each other's replay window", () => {
@@ -123,8 +123,8 @@ test("two starts with the same incarnation share no key stream, and cannot reset
   assert.notDeepEqual(first.subarray(40, -16), other.seal(payload).subarray(40, -16));
   const receiver = opener();
   assert.equal(open(receiver, first), "lb1 1000: alive");
-  assert.equal(open(receiver, other.seal(payload)), "an old incarnation");
-  assert.equal(open(receiver, first), "a replay");
+  assert.equal(open(receiver, other.seal(payload)), "outdated incarnation");
+  assert.equal(open(receiver, first), "replayed datagram");
 });
 
 test("a very old recording is refused like any other replay", () => {
@@ -132,7 +132,7 @@ test("a very old recording is refused like any other replay", () => {
   const recorded = sealer.seal(payload);
   Object.assign(sealer, { counter: 2 ** 31 });
   assert.equal(open(receiver, sealer.seal(payload)), "lb1 1000: alive");
-  assert.equal(open(receiver, recorded), "a replay");
+  assert.equal(open(receiver, recorded), "replayed datagram");
 });
 
 test("both keys are accepted during a rotation, and only the new one afterwards", () => {
@@ -142,8 +142,8 @@ test("both keys are accepted during a rotation, and only the new one afterwards"
   assert.equal(open(receiver, accepted), "lb1 1000: alive");
   receiver.setKeys({ clusterKey, alternateKey: next });
   sealer.setKeys({ clusterKey: next });
-  assert.equal(open(receiver, accepted), "a replay");
+  assert.equal(open(receiver, accepted), "replayed datagram");
   for (const datagram of [sealer.seal(payload), delayed]) assert.equal(open(receiver, datagram), "lb1 1000: alive");
   receiver.setKeys({ clusterKey: next });
-  assert.equal(open(receiver, tooLate), "a wrong key");
+  assert.equal(open(receiver, tooLate), "wrong key");
 });

@@ -178,8 +178,8 @@ test("a daemon with an outdated incarnation is refused", async () => {
   const lb1 = await node(settings("lb1", port));
   lb1.links.onHeartbeat("lb2", 9);
   const old = await node(settings("lb2", port, { incarnation: 8 }));
-  const line = await old.lines.until((one) => /not used|lost/.test(one.msg));
-  assert.match(line.msg, /a newer daemon of this node has been heard/);
+  const line = await old.lines.until((one) => /during setup|lost/.test(one.msg));
+  assert.match(line.msg, /outdated incarnation: a newer one is known for this node/);
   await Promise.all([lb1.links.close(), old.links.close()]);
 });
 
@@ -236,7 +236,7 @@ test("invalid hellos are refused with a reason", async () => {
   const cases: readonly [Partial<PeerHello>, RegExp][] = [
     [{ minor: PROTOCOL.minor + 2 }, /upgrade one minor version at a time/],
     [{ major: PROTOCOL.major + 1 }, /cannot talk/],
-    [{ cluster: "mail" }, /this is a node of the cluster web/],
+    [{ cluster: "mail" }, /cluster name mismatch: expected web/],
     [{ node: "lb7" }, /lb7 is not in the node list/],
   ];
   for (const [change, reason] of cases) {
@@ -272,7 +272,7 @@ test("the stream restarts when a peer that stops acknowledging fills its buffer"
   // It never acknowledges, so everything stays in the buffer until that overflows.
   for (let sent = 0; sent < 500; sent++) lb2.links.send(["lb1"], numbered(sent));
   const line = await lb2.lines.until((one) => one.level === "warn");
-  assert.match(line.msg, /lb1 takes no messages: dropped what waited/);
+  assert.match(line.msg, /lb1 is not acknowledging messages: dropped its full send buffer/);
   dialer.end();
   const lb1 = await node(settings("lb1", port, { incarnation: 2 }));
   lb2.links.onHeartbeat("lb1", 2);
@@ -287,7 +287,7 @@ test("a silent peer is disconnected", async () => {
   const dialer = await dial(port);
   dialer.send(hello({}));
   const line = await lb2.lines.until((one) => /lost/.test(one.msg));
-  assert.match(line.msg, /the peer is silent/);
+  assert.match(line.msg, /keepalive timeout/);
   assert.equal(lb2.ended.size, 0, "its machine may be dead as well");
   dialer.end();
   await lb2.links.close();
@@ -301,7 +301,7 @@ test("a clean shutdown is noticed immediately, and the last message arrives", as
   lb1.links.send(["lb2"], { kind: "leave" });
   await lb1.links.close();
   assert.equal(await lb2.inbox.take(), "lb1#1 leave");
-  assert.match((await lb2.lines.until((line) => /lost/.test(line.msg))).msg, /this daemon ends/);
+  assert.match((await lb2.lines.until((line) => /lost/.test(line.msg))).msg, /the daemon is shutting down/);
   assert.equal(lb2.ended.size, 0, "a goodbye is not a crash");
   await lb2.links.close();
 });
@@ -368,7 +368,7 @@ async function twoLinkPair(mode: "passive" | "active") {
 
 test("passive: messages lost on a dead link are resent over the next one, once and in order", async () => {
   const { relay, lb1, lb2, close } = await twoLinkPair("passive");
-  await lb1.lines.until((line) => line.msg === "connected with lb2 over link 0");
+  await lb1.lines.until((line) => line.msg === "connected to lb2 over link 0");
   lb1.links.send(["lb2"], numbered(1));
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
   relay.dropsAll = true;
@@ -380,7 +380,7 @@ test("passive: messages lost on a dead link are resent over the next one, once a
   assert.equal(await lb1.inbox.take(), "lb2#1 9");
   relay.dropsAll = false;
   lb1.links.route("lb2", [0, 1]);
-  await lb1.lines.until((line) => line.msg === "connected with lb2 over link 0");
+  await lb1.lines.until((line) => line.msg === "connected to lb2 over link 0");
   lb2.links.send(["lb1"], numbered(10));
   assert.equal(await lb1.inbox.take(), "lb2#1 10");
   await close();
@@ -430,7 +430,7 @@ test("a restarted daemon gets no messages meant for its predecessor, on any link
   lb1.links.onHeartbeat("lb2", 2);
   lb1.links.send(["lb2"], numbered(2));
   lb2.links.send(["lb1"], numbered(3));
-  await lb2.lines.until((line) => /a newer daemon of this node has been heard/.test(line.msg));
+  await lb2.lines.until((line) => /outdated incarnation: a newer one is known for this node/.test(line.msg));
   assert.equal(lb1.inbox.size, 0);
   assert.equal(lb2.inbox.size, 0);
   relay.close();
@@ -475,7 +475,7 @@ test("a path that drops large packets shows no progress at either end until it i
   const lb1 = await node(settings("lb1", port, { tokenMs: 100, nodes: nodesAt(relayed) }));
   t.after(() => Promise.all([lb1.links.close(), lb2.links.close()]));
   const received = () => [lb1.links.sample("lb2")?.receivedBytes, lb2.links.sample("lb1")?.receivedBytes];
-  const hasFailedOnce = () => JSON.stringify(lb1.lines).includes("a connection was not used");
+  const hasFailedOnce = () => JSON.stringify(lb1.lines).includes("connection closed during setup");
   while (!hasFailedOnce() && !received().some(Boolean)) await sleep(10);
   assert.deepEqual(received(), [0, 0]);
 

@@ -30,18 +30,14 @@ test("a connection is refused if a peer restart invalidates the announced stream
   assert.deepEqual(deliver(dialer, first), ["new"]);
 
   const second = new PeerSession(300);
-  assert.deepEqual(connect(dialer, second), [undefined, "another stream was announced"]);
+  assert.deepEqual(connect(dialer, second), [undefined, "the message stream was restarted during the handshake"]);
   assert.deepEqual(connect(dialer, second), [undefined, undefined]);
   dialer.outgoing.push(HELLO);
   assert.deepEqual(deliver(dialer, second), ["new"]);
 
   assert.deepEqual(connect(dialer, second), [undefined, undefined]);
   dialer.outgoing.push(HELLO);
-  assert.deepEqual(
-    deliver(dialer, second),
-    ["a new connection resumes where the last one stopped"],
-    "a further connection goes on where the last one ended",
-  );
+  assert.deepEqual(deliver(dialer, second), ["new"], "a new connection resumes where the last one stopped");
 });
 
 test("a delayed hello does not revive an old stream", () => {
@@ -51,5 +47,8 @@ test("a delayed hello does not revive an old stream", () => {
   const late = one.position();
   one.outgoing.restart();
   connect(one, other);
-  assert.equal(other.resume(late, other.outgoing.stream), "a newer stream of this daemon has been heard");
+  assert.equal(
+    other.resume(late, other.outgoing.stream),
+    "outdated message stream: a newer one is known for this daemon",
+  );
 });

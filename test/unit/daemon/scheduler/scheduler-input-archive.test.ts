@@ -57,5 +57,5 @@ test("a write error is reported once", async (context) => {
     await archive.write();
   }
   assert.equal(errors.length, 1);
-  assert.match(errors[0] ?? "", /^what the cluster decides on is not kept: EEXIST/);
+  assert.match(errors[0] ?? "", /^cannot save scheduler inputs: EEXIST/);
 });

@@ -45,6 +45,9 @@ test("a missing device is reported as an error, and an unknown timeout prevents 
   const { logger } = logLines();
   const device = join(runDir, "missing");
   const watchdog = WatchdogDevice.prepare({ device, timeoutMs: 10_000 }, runDir, logger);
-  assert.match(watchdog.act("open", false) ?? "", /missing: open: ENOENT/);
-  assert.throws(() => WatchdogDevice.prepare({ device }, runDir, logger), /say in quorate\.yaml what it is/);
+  assert.match(watchdog.act("open", false) ?? "", /cannot open the watchdog .*missing: ENOENT/);
+  assert.throws(
+    () => WatchdogDevice.prepare({ device }, runDir, logger),
+    /set the watchdog's timeout in quorate\.yaml/,
+  );
 });

@@ -141,16 +141,16 @@ test("a node's second connection replaces its first", async (context) => {
   assert.equal(formatOutcome(await one.ask(options, question("a"))), "noted", "it connects again");
   const logged = [await lines.take()];
   while (lines.size > 0) logged.push(await lines.take());
-  assert.ok(!logged.some(({ msg }) => msg.includes("is gone")), "no disconnect is logged");
+  assert.ok(!logged.some(({ msg }) => msg.includes("disconnected:")), "no disconnect is logged");
 });
 
 const garbage: readonly [string, Buffer, RegExp][] = [
-  ["an invalid frame", frame(Buffer.from([1, 2, 3])), /unreadable frame/],
+  ["an invalid frame", frame(Buffer.from([1, 2, 3])), /invalid frame/],
   ["a frame that is too large", Buffer.from([0x7f, 0xff, 0xff, 0xff]), /over the limit/],
   [
     "an answer",
     frame(witnessFrameCodec.encode({ kind: "answer", number: 1, verdict: "granted", leaseMs: 1, retryMs: 0, why: "" })),
-    /a node says no answer/,
+    /unexpected answer frame from a node/,
   ],
   [
     "another version",
@@ -218,7 +218,7 @@ test("replaying a recorded connection fails", async (context) => {
   const a = client(context, "a");
   await askUntil(a, { ...options, port }, 2, /^granted/, "a");
   a.close();
-  await lines.until(({ msg }) => msg.startsWith("web/a is gone"));
+  await lines.until(({ msg }) => msg.startsWith("web/a disconnected"));
 
   const replay = connectPlain(options.port, options.address);
   replay.on("error", () => undefined);
