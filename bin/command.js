@@ -1,9 +1,8 @@
 /**
- * Runs a command: from its bundle, one file made of all its modules (scripts/bundle.js), or from the modules themselves
- * (dist/src) when there is no bundle or one of them is newer. What runs is always what was built last.
+ * Runs a program from its bundle (see scripts/bundle.js), or from dist/src if the bundle is missing or out of date.
  *
- * Node.js takes longer to load two hundred modules than most commands take to run. For the same reason
- * bin/package.json makes the launchers CommonJS, which avoids setting up the ES module loader.
+ * Node.js takes longer to load two hundred modules than most commands take to run. For the same reason bin/package.json
+ * makes the launchers CommonJS, which avoids setting up the ES module loader.
  */
 const { existsSync, readFileSync, statSync } = require("node:fs");
 const { join } = require("node:path");
@@ -11,7 +10,7 @@ const { join } = require("node:path");
 const ROOT = join(__dirname, "..");
 const BUNDLES = join(ROOT, "dist", "bundles");
 
-/** The first module of each command, and the function in it that takes the arguments and answers with an exit code. */
+/** The entry point of each program: a function that takes the arguments and returns the exit code. */
 const COMMANDS = {
   quorated: { module: "dist/src/daemon/main.js", name: "quorated" },
   "quorate-witness": { module: "dist/src/daemon/witness/main.js", name: "quorateWitness" },
@@ -46,7 +45,7 @@ const COMMANDS = {
   "store-worker": { module: "dist/src/daemon/store/store-worker.js", name: "runStoreWorker" },
 };
 
-/** Node's own exit code for a program that ends while it still waits for something. */
+/** The exit code of Node.js for a program that exits while a promise is still pending. */
 const NEVER_SETTLED = 13;
 
 async function runCommand(command, args = process.argv.slice(2)) {

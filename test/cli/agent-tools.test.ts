@@ -1,4 +1,4 @@
-/** The tools that agents call while they work: what they print, what they ask of the cluster, and their exit codes. */
+/** The tools that agents call: their output, their requests and their exit codes. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { clusterState, member } from "../unit/tui/cluster-states.js";
@@ -28,7 +28,7 @@ async function seen(line: string, environment: Readonly<Record<string, string>> 
 const PROMOTED = '> {"kind":"set-status-attributes","node":"lb1","set":{"master-db":"10"},"remove":[]}\nexit 0';
 const AT_WORK = { OCF_RESOURCE_INSTANCE: "db", OCF_RESKEY_CRM_meta_on_node: "lb1" };
 
-test("an agent says what its copy is worth", async () => {
+test("an agent sets its promotion score", async () => {
   for (const line of ["crm_attribute --promotion -v 10", "crm_attribute -p db -v 10", "crm_master -l reboot -v 10"])
     assert.equal(await seen(line, AT_WORK), PROMOTED, line);
   assert.equal(
@@ -39,7 +39,7 @@ test("an agent says what its copy is worth", async () => {
   assert.match(await seen("crm_attribute -p -v 10"), /^crm_attribute: whose promotion score\?.*\nexit 64$/);
 });
 
-test("an agent keeps values of its own beside the cluster options", async () => {
+test("an agent stores values in its own property set", async () => {
   const edit = (change: string) =>
     `> {"kind":"edit","edit":{"kind":"property",${change}},"comment":"crm_attribute db_REPL"}\nexit 0`;
   const common = "crm_attribute --type crm_config --name db_REPL -s redis_replication";
@@ -51,7 +51,7 @@ test("an agent keeps values of its own beside the cluster options", async () => 
   assert.equal(await seen(`${common} --query -q`), "crm_attribute: there is no attribute db_REPL\nexit 105");
 });
 
-test("scores and attributes are asked for", async () => {
+test("queries print scores, attributes and node information", async () => {
   const cases: readonly (readonly [line: string, answer: string])[] = [
     ["crm_attribute -p db -G -N lb2", "scope=status  name=master-db value=10\nexit 0"],
     ["crm_attribute -p db -G -N lb2 -q", "10\nexit 0"],
@@ -73,7 +73,7 @@ test("scores and attributes are asked for", async () => {
   for (const [line, answer] of cases) assert.equal(await seen(line), answer, line);
 });
 
-test("attributes and options are changed", async () => {
+test("updates change attributes and properties", async () => {
   for (const letter of ["U", "B", "v"])
     assert.equal(
       await seen(`attrd_updater -n pingd -${letter} 100 -d 5s`, AT_WORK),
@@ -90,7 +90,7 @@ test("attributes and options are changed", async () => {
   );
 });
 
-test("a stopped node is taken out", async () => {
+test("crm_node removes a stopped node", async () => {
   const edit = '{"kind":"remove-node","node":"lb3"}';
   assert.equal(
     await seen("crm_node -R lb3 -f"),
@@ -98,7 +98,7 @@ test("a stopped node is taken out", async () => {
   );
 });
 
-test("an agent tells a cluster that is not there from a value that is not", async () => {
+test("an agent can tell an unreachable cluster from a missing value", async () => {
   const { stderr, exitCode } = await runTool(
     "crm_resource",
     ["-Q", "-r", "vm", "-z", "-g", "cpu"],
@@ -108,7 +108,7 @@ test("an agent tells a cluster that is not there from a value that is not", asyn
   assert.equal(exitCode, 102);
 });
 
-test("what is typed wrongly asks nothing of the cluster", async () => {
+test("an invalid command line sends no request", async () => {
   assert.match(
     await seen("crm_attribute -G -D -n a"),
     /^crm_attribute: --query and --delete cannot be combined\nexit 64$/,

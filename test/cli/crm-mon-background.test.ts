@@ -24,7 +24,7 @@ after(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test("crm_mon in the background keeps a page, and tells an agent of what ends", async () => {
+test("a daemonized crm_mon writes an HTML page and notifies an external agent", async () => {
   writeFileSync(
     agent,
     `#!/bin/sh\necho "$CRM_notify_recipient: $CRM_notify_task of $CRM_notify_rsc: $CRM_notify_desc" >>'${told}'\n`,
@@ -35,10 +35,10 @@ test("crm_mon in the background keeps a page, and tells an agent of what ends", 
   assert.deepEqual(started, { stdout: "", stderr: "", exitCode: 0 });
   const pid = Number(readFileSync(pidFile, "utf8"));
   try {
-    await eventually("the page is there", () => existsSync(page));
+    await eventually("the page exists", () => existsSync(page));
     assert.match(readFileSync(page, "utf8"), /<html/);
     await runTool("crm", ["resource", "stop", "db"], cluster.socket);
-    await eventually("bob is told of the stop", () => existsSync(told));
+    await eventually("the agent is notified of the stop", () => existsSync(told));
     assert.match(readFileSync(told, "utf8"), /^bob: stop of db: ok$/m);
   } finally {
     process.kill(pid);

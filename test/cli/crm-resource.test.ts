@@ -1,4 +1,4 @@
-/** `crm_resource`, as scripts, agents and hands call it. */
+/** `crm_resource` against a canned daemon. */
 import { after, before, test } from "node:test";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { agreeable, WEB_CLUSTER } from "./support/loaded-cluster.js";
@@ -12,7 +12,7 @@ before(async () => {
 
 after(() => daemon.close());
 
-test("what runs, and where", async () => {
+test("queries show resources, locations and operations", async () => {
   await playOn(
     { daemon },
     `
@@ -61,7 +61,7 @@ Resource XML:
   );
 });
 
-test("answers for programs", async () => {
+test("XML output includes results and errors", async () => {
   await playOn(
     { daemon },
     `
@@ -101,7 +101,7 @@ exit 105
   );
 });
 
-test("what a resource is told", async () => {
+test("parameters and meta-attributes are read and changed", async () => {
   await playOn(
     { daemon },
     `
@@ -165,7 +165,7 @@ $ crm_resource -R
   );
 });
 
-test("what is typed wrongly asks nothing of the cluster", async () => {
+test("an invalid command line sends no request", async () => {
   await playOn(
     { daemon },
     `
@@ -200,7 +200,7 @@ exit 64
   );
 });
 
-test("an agent says what its virtual machine needs", async () => {
+test("utilization attributes are read and changed", async () => {
   await playOn(
     { daemon },
     `
@@ -215,7 +215,7 @@ Deleted 'vip' option: id=vip-utilization-cpu name=cpu
 `,
   );
 });
-test("deletions are named with their type", async () => {
+test("--delete requires the correct resource type", async () => {
   await playOn(
     { daemon },
     `
@@ -235,7 +235,7 @@ exit 107
   );
 });
 
-test("somebody knows better than a monitor", async () => {
+test("--fail marks a resource as failed on a node", async () => {
   await playOn(
     { daemon },
     `
@@ -249,7 +249,7 @@ $ crm_resource -F -r haproxy -N lb1
   );
 });
 
-test("operations past the cluster", async () => {
+test("forced operations run on the local node", async () => {
   await playOn(
     { daemon },
     `
@@ -289,7 +289,7 @@ exit 64
   );
 });
 
-test("whether an agent could run so", async () => {
+test("--validate runs the agent's validation", async () => {
   await playOn(
     { daemon },
     `
@@ -304,7 +304,7 @@ exit 64
   );
 });
 
-test("what means nothing is refused", async () => {
+test("an option that does not apply to the command is refused", async () => {
   await playOn(
     { daemon },
     `

@@ -1,7 +1,6 @@
 /**
- * What operators ask `crm_simulate`, and what it answers: the transcripts in transcripts/crm_simulate.txt, in order, run in a
- * copy of the hand-written CIBs of test/fixtures/cib. Standard error stands after `!`, an exit code that is not 0 in brackets.
- * REWRITE=1 writes down what is answered now; reading the difference is the test.
+ * Runs the transcripts in transcripts/crm_simulate.txt, in order, in a copy of test/fixtures/cib. Lines of standard
+ * error begin with `!`, and a non-zero exit code is in brackets. REWRITE=1 updates the transcripts; review the diff.
  */
 import assert from "node:assert/strict";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -20,7 +19,7 @@ after(() => {
   if (process.env.REWRITE) writeFileSync(transcripts, blocks.map(({ text }) => text).join(""));
 });
 
-/** A comment above a command is the name of its test. */
+/** One command with its expected output. The comment above the command is the test's title. */
 interface Block {
   text: string;
   readonly name: string;
@@ -51,7 +50,7 @@ async function answer({ name, command }: Block): Promise<string> {
   return `# ${name}\n${command}\n${timeless(stdout)}${complaints}${code}\n`;
 }
 
-/** `$ crm_simulate -p -S < web.xml`: words without quotes. */
+/** Parses a line such as `$ crm_simulate -p -S < web.xml`. Quoting is not supported. */
 function readCommand(command: string): { tool: "crm_simulate"; argv: readonly string[]; from: string | undefined } {
   const [, tool, words = "", from] = /^\$ (crm_simulate) ?(.*?)(?: < (\S+))?$/.exec(command) ?? [];
   assert.equal(tool, "crm_simulate", command);

@@ -1,4 +1,4 @@
-/** `quorate-metrics` as a process: what Prometheus reads, with and without a daemon. */
+/** Scrapes a `quorate-metrics` process, with and without a daemon. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -17,7 +17,7 @@ function start(context: TestContext, socket: string, ...argv: readonly string[])
   return child;
 }
 
-test("every object has its series, zero or not; a daemon that is gone is said", async (context) => {
+test("every object has a series, and quorate_up is 0 once the daemon is gone", async (context) => {
   const down = { ...member([]), state: "left" as const };
   const servers = { "servers-up.haproxy.app": "2", "servers-down.haproxy.app": "1" };
   const daemon = await cannedDaemon(
@@ -58,7 +58,7 @@ test("every object has its series, zero or not; a daemon that is gone is said", 
   assert.deepEqual(await once(child, "close"), [0, null]);
 });
 
-test("what is no place to listen", async (context) => {
+test("an invalid listen address is a usage error", async (context) => {
   const child = start(context, "/nonexistent.sock", "--listen", "lb1:http");
   const [said] = await once(child.stderr, "data");
   assert.equal(String(said), "quorate-metrics: 'lb1:http' is no place to listen: use 127.0.0.1:9665\n");

@@ -1,4 +1,4 @@
-/** The small tools of the field: `crm_failcount`, `crm_standby`, `cibadmin`, `corosync-quorumtool`... */
+/** The smaller Pacemaker and corosync tools, such as `crm_failcount`, `cibadmin` and `corosync-quorumtool`. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { readCib } from "../../src/formats/cib-xml/reader.js";
@@ -258,7 +258,7 @@ exit 3
   );
 });
 
-test("what has nothing to do here says who does its work", async () => {
+test("unsupported tools name their alternative", async () => {
   await playOn(
     { daemon },
     `
@@ -273,7 +273,7 @@ crm_rule 0.1.0
 `,
   );
 });
-test("the whole CIB can be read by who reads CIBs, and be taken away", async () => {
+test("cibadmin prints a parsable CIB and erases the configuration", async () => {
   const { stdout } = await runTool("cibadmin", ["-Q"], daemon.socket);
   const { configuration, problems } = readCib(stdout, "shown");
   assert.deepEqual(problems, []);
@@ -287,7 +287,7 @@ test("the whole CIB can be read by who reads CIBs, and be taken away", async () 
   assert.deepEqual([exitCode, request?.kind === "replace-configuration" && request.configuration.resources], [0, []]);
 });
 
-test("without quorum the exit code of corosync-quorumtool says so", async () => {
+test("corosync-quorumtool exits with 2 without quorum", async () => {
   const alone = await cannedDaemon({ ...WEB_CLUSTER, quorate: false });
   const { stdout, exitCode } = await runTool("corosync-quorumtool", ["-s"], alone.socket);
   await alone.close();

@@ -1,4 +1,4 @@
-/** What an agent's call comes to, answered by the helper that has the tools loaded: the same as by a process of its own. */
+/** A call through the tool server must behave like the same tool in its own process. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -20,7 +20,7 @@ async function agent(context: TestContext) {
   const helper = new ToolProcess(join(temporaryDirectory(context), "tools"), daemon.socket, pino({ level: "silent" }));
   context.after(() => Promise.all([helper.close(), daemon.close()]));
   helper.ensureListening();
-  await eventually("it listens", () => existsSync(helper.path));
+  await eventually("the tool server listens", () => existsSync(helper.path));
   const call = async (environment: Readonly<Record<string, string>>, name: string, ...args: readonly string[]) => {
     const env = { ...process.env, QUORATE_SOCKET: daemon.socket, OCF_RESOURCE_INSTANCE: "db", ...environment };
     const before = daemon.requests.length;
@@ -41,21 +41,21 @@ const CALLS = [
   ["crm_node", "--nam"],
 ] as const;
 
-test("the helper answers as the tool does by itself", async (context) => {
+test("the tool server gives the same results as a separate process", async (context) => {
   const { helper, call } = await agent(context);
   for (const [name, ...args] of CALLS) {
-    // With a socket that nobody hears there is no other way to an answer than the helper.
+    // The daemon's socket is unreachable, so only the tool server can answer.
     const answered = await call({ QUORATE_TOOLS: helper.path, QUORATE_SOCKET: "/nowhere" }, name, ...args);
     assert.deepEqual(answered, await call({}, name, ...args), [name, ...args].join(" "));
   }
 });
 
-test("where no helper answers the tool runs by itself", async (context) => {
+test("without a tool server, the tool runs in its own process", async (context) => {
   const { call } = await agent(context);
   assert.equal((await call({ QUORATE_TOOLS: "/nowhere" }, "crm_node", "-n")).stdout, "lb1\n");
 });
 
-test("a helper that cannot be begun keeps no agent from running, and is complained of once", () => {
+test("a tool server that cannot start is logged once and does not throw", () => {
   const said: string[] = [];
   const logger = pino({ level: "warn" }, { write: (line) => said.push(line) });
   const helper = new ToolProcess("/dev/null/tools", "/nowhere", logger);
@@ -65,7 +65,7 @@ test("a helper that cannot be begun keeps no agent from running, and is complain
   assert.match(said[0] ?? "", /unavailable.*ENOTDIR/);
 });
 
-test("garbage and callers that were killed leave the helper at work", async (context) => {
+test("the tool server survives malformed requests and killed callers", async (context) => {
   const { helper, call } = await agent(context);
   const question = Buffer.alloc(2 ** 22, "x");
   const odd = ["", "\0", "crm_node", "crm_node\0-3\0-n", "cibadmin\x001\0-Q", "crm_node\x001\0-n\0=\0\0", question];

@@ -1,4 +1,4 @@
-/** A command that could not be done: what is said on standard error, and what the process exits with. */
+/** The failure of a command: a message for standard error and an exit code. */
 
 import type { RefusalCode } from "../../core/model/refusal.js";
 import { UnsupportedConfigurationError } from "../../core/scheduler/resolve/unsupported.js";
@@ -22,12 +22,12 @@ export class RequestError extends CommandError {
   }
 }
 
-/** The command was typed wrongly. Nothing was asked of the cluster. */
+/** An invalid command line. No request has been sent to the cluster. */
 export function usageError(message: string): CommandError {
   return new CommandError(ExitCode.usage, message);
 }
 
-/** In the contract, but not in this release: known, refused, never half done. `advice`: what to do meanwhile. */
+/** A feature of Pacemaker's, corosync's or crmsh's tools that Quorate lacks. `advice` names the alternative. */
 export function notSupported(what: string, advice?: string): CommandError {
   return new CommandError(ExitCode.unimplemented, `${what} is not supported yet${advice ? `: ${advice}` : ""}`);
 }
@@ -38,7 +38,7 @@ export function noSuchObject(message: string): CommandError {
 
 const LONGEST = 2000;
 
-/** What is said of it, line by line: of a word of a megabyte not all again, and control characters as something that can be read. */
+/** The lines of the message, safe to print: very long lines are shortened and control characters are escaped. */
 export function errorLines({ message }: CommandError): readonly string[] {
   return message.split("\n").map((line) => {
     const left = line.length - LONGEST;
@@ -47,7 +47,7 @@ export function errorLines({ message }: CommandError): readonly string[] {
   });
 }
 
-/** Anything else that was thrown is a fault of ours, but for what the system has against a file: where it happened is worth more than a short line. */
+/** Converts any exception. One that is not a file or configuration error is a bug, and is reported with its stack. */
 export function asCommandError(error: unknown): CommandError {
   if (error instanceof CommandError) return error;
   if (error instanceof UnsupportedConfigurationError)
@@ -61,5 +61,6 @@ function isAboutFile(error: unknown): error is NodeJS.ErrnoException {
   return error instanceof Error && "syscall" in error && "path" in error;
 }
 
+/** The advice given for multi-site features, such as tickets. */
 export const SITES =
   "one cluster can span the sites, with a witness at a third; a rule on a node attribute keeps a resource at a site";

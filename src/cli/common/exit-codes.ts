@@ -1,4 +1,4 @@
-/** The exit codes of the field's tools in words, and by name (`crm_error -X -l`): ours use the same. */
+/** The names and descriptions of Pacemaker's exit codes, as `crm_error -X -l` lists them. */
 const NAMES: Readonly<Record<number, readonly [name: string, text: string]>> = {
   0: ["CRM_EX_OK", "OK"],
   1: ["CRM_EX_ERROR", "Error occurred"],
@@ -55,9 +55,7 @@ export function exitCodeName(code: number): string {
   return NAMES[code]?.[0] ?? "CRM_EX_UNKNOWN";
 }
 
-/**
- * What the commands exit with: the field's codes (`crm_error -X -l`), and the one for each refusal of a daemon.
- */
+/** The exit codes that Quorate's commands use, a subset of Pacemaker's. */
 import type { RefusalCode } from "../../core/model/refusal.js";
 
 export const ExitCode = {

@@ -1,4 +1,4 @@
-/** A terminal whose standard output is a file (`--output-to FILE`): it is emptied first, as a shell's redirection does. */
+/** A terminal whose standard output goes to a file (`--output-to FILE`). The file is truncated first. */
 import { appendFileSync, writeFileSync } from "node:fs";
 import { CommandError } from "./command-error.js";
 import { ExitCode } from "./exit-codes.js";

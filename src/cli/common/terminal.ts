@@ -1,18 +1,18 @@
-/** The three standard streams, as a command uses them: it prints, it complains, it asks. */
+/** The standard streams of a command. */
 import { isatty } from "node:tty";
 
 export interface Terminal {
   readonly isTty: boolean;
   print(line: string): void;
-  /** Shows a whole answer at once, where that is more than printing it. */
+  /** Prints a complete output, through a pager if it is long. */
   page?(lines: readonly string[]): void;
   complain(line: string): void;
-  /** The line that was typed; undefined at the end of input. Only on a terminal. */
+  /** Prompts for a line; requires `isTty`. Returns undefined at the end of input. */
   ask(question: string): Promise<string | undefined>;
 }
 
 export function processTerminal(): Terminal {
-  // A reader that closed its end early (`crm status | head -1`) is no error of ours.
+  // A reader may close the pipe early, as in `crm status | head -1`. That is not an error.
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
     if (error.code === "EPIPE") process.exit(0);
     throw error;
@@ -33,7 +33,7 @@ async function askOnTerminal(question: string): Promise<string | undefined> {
     reader.once("close", () => resolve(undefined));
     reader.question(question, resolve);
   });
-  // At the end of input the cursor still stands behind the question.
+  // At the end of input the cursor is still on the prompt's line.
   if (answer === undefined) process.stderr.write("\n");
   reader.close();
   return answer;

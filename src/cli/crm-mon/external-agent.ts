@@ -1,6 +1,6 @@
 /**
- * `crm_mon --external-agent`: a program that is told of each operation that ends, and with --watch-fencing of each shot, for as long as
- * this crm_mon runs (crm_mon(8)). An alert of the configuration does that on every node, whoever watches.
+ * `crm_mon --external-agent`: runs a program for each completed operation and, with `--watch-fencing`, for each fencing
+ * result, while this crm_mon runs. See crm_mon(8).
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -12,7 +12,7 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 export interface AgentOptions {
   readonly path: string;
   readonly recipient?: string;
-  /** Shots, too. */
+  /** Whether to report fencing results too. */
   readonly fencing: boolean;
 }
 
@@ -27,7 +27,7 @@ export class ExternalAgent {
     this.alert = { id: "crm_mon", path, recipients, attributes: {}, meta: {}, select };
   }
 
-  /** Of what has happened since the last state, one after the other. */
+  /** Runs the program, sequentially, for each event since the previous state. */
   async tell(state: ClusterState): Promise<void> {
     const events = this.before ? newsBetween(this.before, state) : [];
     this.before = state;
@@ -58,7 +58,7 @@ function newsBetween(before: ClusterState, after: ClusterState): readonly AlertE
   return [...operations, ...shots.map((record) => ({ kind: "fencing" as const, record }))];
 }
 
-/** A first look that finds what was expected is none. */
+/** Whether the record is a new result to report. Notifications and monitors with the expected result are not. */
 function isNews(known: OperationRecord | undefined, record: OperationRecord): boolean {
   const { operation, outcome, rc, expectedRc, callId } = record;
   if (outcome === "pending" || operation === "notify") return false;

@@ -1,4 +1,4 @@
-/** `crm_mon`: the status once, again after every change, or as a live screen. */
+/** `crm_mon`: shows the status once, after every change, or as a live screen. */
 
 import { spawn } from "node:child_process";
 import { renameSync, rmSync, writeFileSync } from "node:fs";
@@ -13,7 +13,7 @@ import { processTerminal, type Terminal } from "../common/terminal.js";
 import { Session } from "../operations/session.js";
 import { CRM_MON_PROGRAM, type MonOptions, readMonOptions } from "./options.js";
 
-/** The process's exit code. */
+/** Returns the exit code. */
 export async function crmMon(argv: readonly string[]): Promise<number> {
   const terminal = processTerminal();
   let options: MonOptions | undefined;
@@ -29,7 +29,7 @@ export async function crmMon(argv: readonly string[]): Promise<number> {
   }
 }
 
-/** Tells the process in the background that it is there. */
+/** The environment variable that marks the daemonized process. */
 const IN_BACKGROUND = "CRM_MON_IN_BACKGROUND";
 
 function goIntoBackground(argv: readonly string[], { pidFile }: MonOptions): number {
@@ -40,7 +40,7 @@ function goIntoBackground(argv: readonly string[], { pidFile }: MonOptions): num
   return ExitCode.ok;
 }
 
-/** A screen needs both ends of a terminal that can place text. */
+/** The live screen needs input and output on a terminal with cursor addressing. */
 function canShowScreen(): boolean {
   const term = process.env.TERM ?? "";
   return process.stdin.isTTY === true && process.stdout.isTTY === true && term !== "" && term !== "dumb";
@@ -97,7 +97,7 @@ async function printStates(options: MonOptions, terminal: Terminal): Promise<num
   }
 }
 
-/** In the background nobody would start it again: it waits for a daemon that is away. */
+/** Yields each cluster state. A daemonized crm_mon has no supervisor, so it reconnects when quorated is down. */
 async function* statesOf(session: Session, { intervalMs }: MonOptions): AsyncIterable<ClusterState> {
   for (;;) {
     try {
@@ -110,7 +110,7 @@ async function* statesOf(session: Session, { intervalMs }: MonOptions): AsyncIte
   }
 }
 
-/** In one step: who reads it at any moment finds a whole status. */
+/** Replaces the file atomically, so that readers never see partial content. */
 function replaceFile(path: string, text: string): void {
   const next = `${path}.${process.pid}`;
   try {
@@ -130,7 +130,7 @@ function complain(error: CommandError, terminal: Terminal): number {
   return error.exitCode;
 }
 
-/** A monitoring system reads standard output; 2 is critical, 3 is unknown. */
+/** Reports an error as a Nagios plugin does: on standard output, with exit code 2 (critical) or 3 (unknown). */
 function verdictWithoutCluster(error: CommandError, terminal: Terminal): number {
   const critical = error.exitCode === ExitCode.disconnected;
   terminal.print(`CLUSTER ${critical ? "CRIT" : "UNKNOWN"}: ${error.message}`);

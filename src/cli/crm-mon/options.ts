@@ -1,7 +1,4 @@
-/**
- * The options of `crm_mon`. Those that this release cannot serve are known, and refused by their name: a monitor that quietly
- * left something out would be worse than none.
- */
+/** The options of `crm_mon`. Unsupported options are refused, never ignored, so that no output is silently missing. */
 
 import { parseDuration } from "../../core/model/duration.js";
 import {
@@ -32,13 +29,12 @@ export interface MonOptions {
   readonly action: "once" | "live" | "follow" | "version" | "help";
   readonly form: StatusForm;
   readonly display: DisplayOptions;
-  /** The live screen is drawn again after this long, even if nothing has changed; a page asks for itself again. */
+  /** The refresh interval of the live screen and of the HTML page. */
   readonly intervalMs: number;
   readonly page: PageOptions;
-  /** Absent: standard output. */
+  /** Absent for standard output. */
   readonly outputTo?: string;
   readonly agent?: AgentOptions;
-  /** It shall go on in the background. */
   readonly daemonize: boolean;
   readonly pidFile?: string;
 }

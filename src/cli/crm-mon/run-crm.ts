@@ -1,6 +1,6 @@
 /**
- * A line of `crm`, carried out for a screen that has no room for a terminal: what it says, on whichever stream. In a process of its own, so
- * that `crm_mon` need not carry all of `crm` with it.
+ * Runs a `crm` command for the live screen and returns its standard output and error as lines. A child process keeps
+ * the code of `crm` out of `crm_mon`.
  */
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";

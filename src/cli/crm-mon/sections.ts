@@ -1,6 +1,4 @@
-/**
- * `--include` and `--exclude` of `crm_mon`: sections by name, several with commas, in the order in which they were typed.
- */
+/** Applies the comma-separated section lists of `crm_mon --include` and `--exclude`. */
 
 import { nearestName } from "../../core/model/nearest-name.js";
 import {

@@ -1,4 +1,4 @@
-/** Which agents are on this node, and what they say of themselves. */
+/** Lists the agents installed on the local node, and prints their metadata. */
 import { installedAgents, ocfProviders } from "../../agents/agent-files.js";
 import { readMetadataText } from "../../agents/metadata-run.js";
 import { parseAgent, type Values } from "../../core/cib/configuration.js";
@@ -27,7 +27,7 @@ function providersOf(type: string): string[] {
   return found;
 }
 
-/** `ocf`, `ocf:heartbeat`, `stonith`. */
+/** `spec` is a standard with an optional provider, such as `stonith` or `ocf:heartbeat`. */
 export function agentsAnswer(spec: string): Answer {
   const [standard = "", provider] = spec.split(":");
   if (!STANDARDS.includes(standard)) throw usageError(`'${standard}' is no standard: ${STANDARDS.join(", ")}`);

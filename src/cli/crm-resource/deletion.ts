@@ -1,11 +1,11 @@
-/** `crm_resource -D -t TYPE`: what is to be deleted is named with its kind, so that a slip of the finger deletes nothing. */
+/** `crm_resource --delete`. The resource's type must be given too, as a guard against a mistyped ID. */
 import { allResources, type Resource } from "../../core/cib/configuration.js";
 import { usageError } from "../common/command-error.js";
 import { runCrmCommand } from "../crm/main.js";
 import { knownResource } from "../operations/object-names.js";
 import type { Asked } from "./tasks.js";
 
-/** As the element of a CIB; `master` is an older word for a clone that can be promoted. */
+/** The CIB element names. `master` is the older name of a promotable clone. */
 const KINDS: Readonly<Record<string, Resource["kind"]>> = {
   primitive: "primitive",
   group: "group",

@@ -1,7 +1,4 @@
-/**
- * `crm_resource`: resources asked about and changed, as scripts and agents do it (crm_resource(8)). What it does is what `crm resource` does,
- * in the words of the field's tool: one option says what, others with what.
- */
+/** `crm_resource`: queries and changes resources with Pacemaker's options. See crm_resource(8). */
 
 import { usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
@@ -10,7 +7,7 @@ import type { Session } from "../operations/session.js";
 import { runTool } from "../operations/tool.js";
 import { CRM_RESOURCE, ONLY_WITH, TASK_NAMES } from "./options.js";
 
-/** The process's exit code. */
+/** Returns the exit code. */
 export function crmResource(argv: readonly string[]): Promise<number> {
   const line = ["crm_resource", ...argv].join(" ");
   return runTool({ ...CRM_RESOURCE, run: (options, session) => run(options, session, line) }, argv);

@@ -1,7 +1,7 @@
-/** The options of `crm_resource`, each with its letters, and what is said of them by `--help`. */
+/** The options of `crm_resource`. */
 import type { ProgramSpec } from "../common/command-line.js";
 
-/** What it can be asked to do, one at a time. */
+/** The options that select a command. Only one can be given. */
 export const TASK_NAMES = [
   "list",
   "list-raw",
@@ -120,7 +120,7 @@ export const CRM_RESOURCE: ProgramSpec = {
 const VALUES: readonly TaskName[] = ["get-parameter", "set-parameter", "delete-parameter"];
 const BY_HAND: readonly TaskName[] = ["force-check", "force-start", "force-stop", "force-promote", "force-demote"];
 
-/** What means something to some tasks only: with others it is refused, not ignored. */
+/** Options that apply only to certain commands. With any other command they are refused, not ignored. */
 export const ONLY_WITH: Readonly<Record<string, readonly TaskName[]>> = {
   node: ["list-operations", "list-all-operations", "why", "cleanup", "refresh", "move", "ban", "clear", "fail"],
   "parameter-value": ["set-parameter"],

@@ -1,4 +1,4 @@
-/** What `crm_resource` can be asked of resources: each answer is that of the same question to `crm resource`. */
+/** The resource queries of `crm_resource`. */
 import { allResources } from "../../core/cib/configuration.js";
 import { obscureSecrets } from "../../core/cib/secrets.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -22,7 +22,7 @@ export function listAnswer(state: ClusterState): Answer {
   return { lines, xml: [resourcesXml(picture.view.resources, picture)] };
 }
 
-/** Primitives alone, each copy with its number. */
+/** Lists only primitives, with one entry per clone instance. */
 export function rawListAnswer(state: ClusterState): Answer {
   return namesAnswer(
     "resource names",
@@ -44,7 +44,7 @@ function instancesOf(state: ClusterState): readonly InstanceView[] {
   return takePicture(state, Date.now()).view.resources.flatMap(instanceViews);
 }
 
-/** `quiet`: the nodes alone. */
+/** With `quiet`, prints only the node names. */
 export function placesAnswer(state: ClusterState, id: string, quiet: boolean): Answer {
   const known = knownResource(state, id);
   const resource = findResource(takePicture(state, Date.now()).view.resources, known);
@@ -59,7 +59,7 @@ export function placesAnswer(state: ClusterState, id: string, quiet: boolean): A
   };
 }
 
-/** As a CIB has it; with `raw` what has a template is shown without that. */
+/** Prints the resource as CIB XML. A resource that uses a template requires `raw`, since templates are not expanded. */
 export function configurationAnswer(state: ClusterState, id: string, raw: boolean): Answer {
   const known = knownResource(state, id);
   const config = allResources(obscureSecrets(state.revision.configuration)).find((each) => each.id === known);

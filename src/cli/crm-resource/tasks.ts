@@ -1,4 +1,4 @@
-/** What `crm_resource` does for each thing that it can be asked. */
+/** The commands of `crm_resource`. */
 
 import { usageError } from "../common/command-error.js";
 import type { ParsedOptions } from "../common/command-line.js";
@@ -11,12 +11,12 @@ import type { Session } from "../operations/session.js";
 import type { TaskName } from "./options.js";
 import * as queries from "./queries.js";
 
-/** What was typed, and the cluster that it is about. */
+/** One invocation of `crm_resource`. */
 export class Asked {
   constructor(
     readonly options: ParsedOptions,
     readonly session: Session,
-    /** For the history of the configuration. */
+    /** The command line, recorded in the configuration history. */
     readonly line: string,
   ) {}
 
@@ -30,7 +30,7 @@ export class Asked {
     throw usageError("which resource? add --resource ID");
   }
 
-  /** `crm resource NAME` with these words and options. */
+  /** Runs `crm resource NAME` with these arguments and options. */
   async command(
     name: "move" | "ban" | "clear" | "restart",
     words: readonly (string | undefined)[],
@@ -79,7 +79,7 @@ export const TASKS: Readonly<Record<TaskName, Task>> = {
     return change(asked, asked.text("set-parameter") ?? "", value);
   },
   "delete-parameter": (asked) => change(asked, asked.text("delete-parameter") ?? ""),
-  // As scripts know it: it stays there until --clear. `crm resource move` leaves nothing behind.
+  // As in Pacemaker, the constraint stays until --clear. Plain `crm resource move` creates none.
   move: (asked) => asked.command("move", placement(asked, true), { ...limits(asked), pin: true }),
   ban: (asked) => asked.command("ban", placement(asked, false), limits(asked)),
   clear: (asked) =>
@@ -145,7 +145,7 @@ function kindOf({ options }: Asked): ValueKind {
   return options.has("meta") ? "meta" : options.has("utilization") ? "utilization" : "param";
 }
 
-/** Without a node a move leaves the one where it is: the tool needs no word to do that. */
+/** The arguments for `crm resource move` or `ban`. A move without a target node needs `force` there, but not here. */
 function placement({ resource, options }: Asked, isMove: boolean): readonly (string | undefined)[] {
   const node = options.get("node");
   return [resource, node, isMove && node === undefined ? "force" : undefined];

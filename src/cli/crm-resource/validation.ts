@@ -1,4 +1,4 @@
-/** `crm_resource --validate`: whether an agent could run on this node as a resource is configured, or with parameters that are typed. */
+/** `crm_resource --validate`: runs an agent's validation on the local node, with configured or given parameters. */
 import { type AgentName, formatAgent } from "../../core/cib/configuration.js";
 import { plainOptions } from "../../core/cib/plain-values.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";

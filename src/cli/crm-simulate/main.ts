@@ -9,7 +9,7 @@ import { formatHelp } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { CRM_SIMULATE, readSimulateOptions, type SimulateOptions } from "../operations/simulation/options.js";
 
-/** The process's exit code. */
+/** Returns the exit code. */
 export async function crmSimulate(argv: readonly string[]): Promise<number> {
   try {
     return await run(readSimulateOptions(argv));
@@ -41,7 +41,7 @@ async function run(options: SimulateOptions): Promise<number> {
   return exitCode;
 }
 
-/** All of it, even to a pipe that is full; a reader that has gone is no error of ours. */
+/** Writes synchronously, retrying while a pipe is full. A closed pipe is not an error. */
 function write(stream: 1 | 2, text: string): void {
   let left = Buffer.from(text);
   while (left.length > 0) {

@@ -1,4 +1,4 @@
-/** How long the scheduler takes for each XML file of a folder (`-P DIR -N TIMES`). */
+/** `crm_simulate --profile`: times the scheduler on each XML file in a directory. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { runScheduler } from "../../core/scheduler/pipeline.js";
@@ -6,7 +6,7 @@ import { asCommandError, CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { readSource } from "../operations/simulation/source.js";
 
-/** What cannot be read is named, and the others are processed all the same. */
+/** Prints one line per file and continues after a file that fails. Returns the exit code of the first failure. */
 export async function profile(folder: string, repeat: number, print: (line: string) => void): Promise<number> {
   let exitCode: number = ExitCode.ok;
   print("Timings:");

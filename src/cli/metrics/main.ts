@@ -1,8 +1,8 @@
 /**
- * `quorate-metrics [--listen [ADDRESS:]PORT]`: serves /metrics for Prometheus, from the daemon of this node.
+ * `quorate-metrics`: serves the local daemon's status to Prometheus.
  *
- * A program of its own, as any user, for all may look: whoever scrapes it cannot reach the daemon itself. It asks when it is asked, so an answer
- * is never older than its question.
+ * The exporter is a separate, unprivileged process, so that scrapers never reach the daemon. It queries the daemon on
+ * every scrape and caches nothing.
  */
 
 import { createServer, type Server, type ServerResponse } from "node:http";
@@ -33,7 +33,7 @@ interface Place {
   readonly port: number;
 }
 
-/** The process's exit code, once it is told to stop. */
+/** Serves until SIGTERM or SIGINT. Returns the exit code. */
 export async function quorateMetrics(argv: readonly string[]): Promise<number> {
   const terminal = processTerminal();
   try {
@@ -91,10 +91,10 @@ async function answer(url: string, response: ServerResponse, look: Look): Promis
   response.writeHead(200, { "content-type": "text/plain; version=0.0.4; charset=utf-8" }).end(text);
 }
 
-/** The cluster as it is now; undefined: no daemon answers. */
+/** Returns the current status, or undefined if the daemon is unreachable. */
 type Look = () => Promise<StatusModel | undefined>;
 
-/** Why no daemon answers is said once, and not at every question. */
+/** Logs a connection error when it first occurs, not on every scrape. */
 function lookout(complain: (why: string) => void): Look {
   let said = "";
   return async () => {
@@ -106,7 +106,7 @@ function lookout(complain: (why: string) => void): Look {
   };
 }
 
-/** Rejects with NotConnected, or with why this user may not look. */
+/** Rejects if the daemon is unreachable or denies access. */
 async function pictureNow(): Promise<StatusModel | undefined> {
   const [{ ClusterClient }, { takePicture }] = await Promise.all([
     import("../../client/cluster-client.js"),

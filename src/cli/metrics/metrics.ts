@@ -1,8 +1,8 @@
 /**
- * The status of a cluster as metrics for Prometheus, as one node sees it.
+ * The cluster status, as seen by the local node, in Prometheus format.
  *
- * Every object is always there, with 0 where it is not so: a resource that runs nowhere has a series for each node, so an alert can be written
- * for what is missing and a graph has no holes. What is no longer configured goes with the next answer.
+ * Every configured object always has its series, with the value 0 if necessary. That keeps graphs free of gaps and lets
+ * alerts match a resource that runs nowhere.
  */
 import { Gauge, Registry } from "prom-client";
 import { lastProof } from "../../core/fencing/facts.js";
@@ -155,7 +155,7 @@ const METRICS: readonly Metric[] = [
   },
 ];
 
-/** Without a picture there is no daemon to ask: `quorate_up` says so, and nothing else is claimed. */
+/** Renders the metrics. `picture` is undefined if the daemon is unreachable; only `quorate_up 0` is reported then. */
 export async function metricsText(picture: StatusModel | undefined): Promise<string> {
   const registry = new Registry();
   const up = gauge(registry, "up", "Whether the cluster daemon of this node answers", []);
@@ -167,7 +167,7 @@ export async function metricsText(picture: StatusModel | undefined): Promise<str
 function addMetric(registry: Registry, { name, help, samples }: Metric, picture: StatusModel): void {
   const all = samples(picture);
   const [first] = all;
-  // A gauge without a sample would say 0 of nothing.
+  // prom-client would report 0 for a gauge without samples.
   if (!first) return;
   const one = gauge(registry, name, help, Object.keys(first[0]));
   for (const [labels, value] of all) one.set(labels, Number(value));
@@ -193,7 +193,7 @@ function eachPlace(picture: StatusModel): [resource: string, node: string][] {
   );
 }
 
-/** Copies of a clone share their name. */
+/** Groups instances by resource name. The instances of an anonymous clone share one name. */
 function byResource({ view }: StatusModel): [resource: string, instances: readonly InstanceView[]][] {
   const found = new Map<string, InstanceView[]>();
   for (const instance of view.resources.flatMap(instanceViews)) {

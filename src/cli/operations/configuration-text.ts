@@ -1,7 +1,4 @@
-/**
- * A configuration as somebody wrote it: the YAML document, the crm shell's lines or a Pacemaker CIB, told apart by how they begin. Passwords are shown
- * as `******` and taken from the configuration in force when they come back so.
- */
+/** Reads a configuration file and detects its format: YAML, crm syntax or CIB XML. */
 import { readFile, stat } from "node:fs/promises";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -10,14 +7,14 @@ const LARGEST_BYTES = 128 * 1024 * 1024;
 
 export type TextForm = "yaml" | "crm" | "xml";
 
-/** By the first line that says something: only XML begins with `<`, only YAML has a colon right behind its first word. */
+/** Detects the format from the first line that is not a comment: XML begins with `<`, YAML with a key and a colon. */
 export function textForm(text: string): TextForm {
   const first = text.split(/\r?\n/).find((candidate) => /^\s*[^\s#]/.test(candidate)) ?? "";
   if (/^\ufeff?\s*</.test(first)) return "xml";
   return /^\s*(---|%YAML|[{"']|[\w-]+:(\s|$))/.test(first) ? "yaml" : "crm";
 }
 
-/** `-` is standard input. */
+/** Reads a file, or standard input for `-`. Throws CommandError (exit code 66) if it is unreadable or too large. */
 export async function readText(file: string): Promise<string> {
   try {
     if (file === "-") return await readStandardInput();

@@ -8,7 +8,7 @@ import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import { usageError } from "../common/command-error.js";
 import { knownHistory, knownNode } from "./object-names.js";
 
-/** As nodes count: what is cloned by its own name. A group as such never fails. */
+/** Resolves `id` to the primitive whose failures are counted. Throws a usage error if it contains several. */
 export function countedResource(state: ClusterState, id: string): string {
   const known = knownHistory(state, id);
   const resource = allResources(state.revision.configuration).find((each) => each.id === known);
@@ -19,12 +19,14 @@ export function countedResource(state: ClusterState, id: string): string {
   throw usageError(`${known} has no fail count of its own: ask for one of ${names.join(", ")}`);
 }
 
-/** `operation`: `monitor_10000`; absent: all. */
+/**
+ * The fail count as a score. `operation` is a key such as `monitor_10000`; the default is the sum over all operations.
+ */
 export function failCount(state: ClusterState, resource: string, node: string, operation?: string): string {
   return formatScore(totalFailCount(state.status.nodes[node]?.attributes ?? {}, resource, operation));
 }
 
-/** `monitor_10000`; by default the operation is none that recurs. Undefined: all of them. */
+/** Builds an operation key such as `monitor_10000`. Returns undefined, meaning all operations, if none is named. */
 export function failedOperation(operation: string | undefined, interval = "0"): string | undefined {
   if (operation === undefined) return undefined;
   const ms = parseDuration(interval);
@@ -32,10 +34,11 @@ export function failedOperation(operation: string | undefined, interval = "0"): 
   return `${operation}_${ms}`;
 }
 
+/** Selects the history to clear. An absent field matches everything. */
 export interface Forgotten {
   readonly resource?: string | undefined;
   readonly node?: string | undefined;
-  /** As in `monitor_10000`. */
+  /** A key such as `monitor_10000`. */
   readonly operation?: string | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** A shot that is asked for and followed to its end, with what the cluster says of it meanwhile. */
+/** Requests a fencing action and waits for its result, printing its progress. */
 import type { FencingAction, FencingRecord } from "../../core/cib/status.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
@@ -10,14 +10,14 @@ import { within } from "./wait-idle.js";
 
 export interface Shot {
   readonly node: NodeName;
-  /** By default what `stonith-action` says. */
+  /** Defaults to the `stonith-action` property. */
   readonly action?: FencingAction;
   readonly limitMs: Millis;
-  /** Who asks, for the journal. */
+  /** The requester to record in the journal. */
   readonly tag?: string;
 }
 
-/** The record of how it ended. Throws CommandError with code 124 when the limit passed first. */
+/** Returns the record of the finished action. Throws CommandError (exit code 124) after `limitMs`. */
 export async function shoot(session: Session, { node, action, limitMs, tag }: Shot): Promise<FencingRecord> {
   const before = (await session.state()).status.fencing.filter(({ state }) => state !== "pending").map(({ id }) => id);
   const states = session.states();
@@ -32,13 +32,13 @@ export async function shoot(session: Session, { node, action, limitMs, tag }: Sh
   return record;
 }
 
-/** Under way; or its DC is gone, perhaps because it was the target, and the next one begins anew. */
+/** Also true if the action failed under a former DC, which may have been the target: the new DC retries it. */
 function goesOn({ state, origin }: FencingRecord, dc: NodeName | undefined): boolean {
   const ofFormerDc = origin.startsWith("quorated@") && origin !== `quorated@${dc}`;
   return state === "pending" || (state === "failed" && ofFormerDc);
 }
 
-/** What `find` makes of the first state of which it makes anything. */
+/** Returns the first result of `find` that is not undefined. After `limitMs`, throws an error that ends with `what`. */
 export async function firstOf<T>(
   states: AsyncIterable<ClusterState>,
   limitMs: Millis,

@@ -1,6 +1,7 @@
 /**
- * Operations of an agent that somebody wants of this node, past the cluster: `crm maintenance action`, `crm_resource --force-start`... The daemon runs them, as it runs those of the
- * cluster. What would be active twice is refused: --force is for who knows better.
+ * Runs an agent operation on the local node, bypassing the scheduler: `crm maintenance action` and `crm_resource
+ * --force-start` and its relatives. The daemon executes the agent. Starting or promoting a resource that is already
+ * active requires --force.
  */
 import { allResources, formatAgent, type Primitive } from "../../core/cib/configuration.js";
 import { parseDuration } from "../../core/model/duration.js";
@@ -18,10 +19,10 @@ const ACTIVATING = ["start", "promote"];
 
 export interface RunWanted {
   readonly resource: string;
-  /** As agents know it: `start`, `monitor`... */
+  /** The agent action, such as `start` or `monitor`. */
   readonly operation: string;
   readonly level?: string | undefined;
-  /** As it is typed. */
+  /** A duration such as `30s`. */
   readonly timeout?: string | undefined;
 }
 
@@ -54,7 +55,7 @@ export function primitiveOf(state: ClusterState, name: string): Primitive {
   throw usageError(`${id} is a ${found?.kind}: name one of its primitives`);
 }
 
-/** Of what is cloned a copy on this node, of anything else one anywhere. */
+/** Throws if the resource is active: on the local node for a clone, on any node otherwise. */
 function refuseSecond(state: ClusterState, id: string): void {
   const places = placesOf(id, state, Date.now());
   const isCloned = state.revision.configuration.resources.some(

@@ -1,4 +1,4 @@
-/** Names of what a cluster has, as they were typed: found, or refused with the nearest one. */
+/** Validates the names that a user typed. An unknown name throws CommandError (exit code 105) with a suggestion. */
 import { allResources, type Configuration } from "../../core/cib/configuration.js";
 import { type FenceDevice, fenceDevices } from "../../core/fencing/device.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../core/model/names.js";
@@ -28,13 +28,13 @@ export function knownDevice({ revision }: ClusterState, id: string): FenceDevice
   );
 }
 
-/** What is no longer configured may still have left a history. */
+/** Also accepts a deleted resource that still has an operation history. */
 export function knownHistory(state: ClusterState, id: string): ResourceId {
   const records = Object.values(state.status.nodes).flatMap((node) => Object.values(node.operations));
   return records.some((record) => record.resource === id) ? id : knownResource(state, id);
 }
 
-/** Everything that an administrator has named; users with access control lists, too, whose names are their own. */
+/** The IDs of all named objects in the configuration, including ACL users. */
 export function objectIds(configuration: Configuration): readonly string[] {
   const { templates = [], tags = [], alerts = [], aclRoles = [], aclTargets = [], constraints } = configuration;
   const others = [...templates, ...tags, ...constraints, ...alerts, ...aclRoles, ...aclTargets];

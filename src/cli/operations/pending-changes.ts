@@ -1,9 +1,9 @@
 /**
- * The configuration while somebody changes it: what `crm configure` reads and alters, and what nobody else sees before `commit`.
+ * Uncommitted changes to the configuration, visible only to this session.
  *
- * One shot (`crm configure delete x`) the commit follows by itself; in the shell it is typed, and many changes are one revision. If somebody
- * else was faster, the changes are made again on top of theirs; it is refused where both have changed the same thing, and where the
- * change was a configuration as a whole.
+ * A single command (`crm configure delete x`) commits when it ends. In the shell, `commit` writes all changes as one
+ * revision. If another client committed first, the changes are rebased onto its revision. The commit fails if both
+ * changed the same object, or if the changes replace the whole configuration.
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../core/cib/configuration.js";
@@ -14,43 +14,43 @@ import { type ClusterState, confirmation, type Request } from "../../core/protoc
 import { CommandError, RequestError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 
-/** Others are never faster for ever. */
+/** Limits how often a commit is rebased and retried. */
 const MOST_TRIES = 10;
 
-/** The part of a session that a draft needs. */
+/** The part of a session that pending changes need. */
 interface Cluster {
   state(): Promise<ClusterState>;
   request(request: Request): Promise<string>;
 }
 
 export class Draft {
-  /** What was in force when the first change was made. */
+  /** The committed state on which the changes are based. */
   private base: ClusterState | undefined;
   private configuration: Configuration | undefined;
   private readonly comments: string[] = [];
   private whole = false;
   /** The state in which a command found nothing to change. */
   private unchanged: ClusterState | undefined;
-  /** An earlier commit of this draft had an unknown outcome. */
+  /** Whether an earlier commit of these changes had an unknown outcome. */
   private inDoubt = false;
 
   constructor(private readonly cluster: Cluster) {}
 
-  /** The cluster, with the configuration as it is after the changes so far. */
+  /** The cluster state with the pending changes applied. */
   async state(): Promise<ClusterState> {
     const state = this.base ?? (await this.cluster.state());
     const { configuration = state.revision.configuration } = this;
     return { ...state, revision: { ...state.revision, configuration } };
   }
 
-  /** As it was before the first change. */
+  /** The configuration without the pending changes. */
   async before(): Promise<Configuration> {
     return (this.base ?? (await this.cluster.state())).revision.configuration;
   }
 
   /**
-   * `from`: the state that the change was worked out from. `comment` is the line that was typed: the history shows it. `whole`: nothing
-   * shall be in force beside this.
+   * Stages `configuration`, which was derived from `from`. `comment` is recorded in the configuration history. With
+   * `whole`, it replaces the configuration and is never merged with concurrent changes.
    */
   change(from: ClusterState, configuration: Configuration, comment: string, whole = false): void {
     this.base ??= from;
@@ -70,7 +70,7 @@ export class Draft {
     );
   }
 
-  /** Everything at once, or nothing. Throws a CommandError when it is refused; the changes are kept then. */
+  /** Commits atomically. Throws CommandError if the cluster refuses; the changes then stay pending. */
   async commit(): Promise<void> {
     try {
       await this.write();
@@ -111,7 +111,7 @@ export class Draft {
     if (read) await this.cluster.request(confirmation(read));
   }
 
-  /** Moves the draft onto the newest revision, or throws if that could overwrite another change. */
+  /** Rebases the changes onto the newest revision, or throws if that could overwrite another change. */
   private async rebase(ours: Configuration, base: ClusterState, refusal: CommandError): Promise<void> {
     const now = await this.cluster.state();
     if (compareVersions(now.revision.version, base.revision.version) === 0) throw refusal;

@@ -6,7 +6,7 @@ import { instanceViews, type ResourceView } from "../../core/scheduler/current.j
 import { takePicture } from "../../status/model.js";
 import { findResource } from "../../status/text/resource-lines.js";
 
-/** One line for each place where it is active; a role is named where it is not the plain one. */
+/** One line per node on which the resource is active. Only the Promoted role is named. */
 export function locationLines(id: string, resource: ResourceView): string[] {
   const places = new Map<string, string>();
   for (const { on } of instanceViews(resource)) {
@@ -16,7 +16,7 @@ export function locationLines(id: string, resource: ResourceView): string[] {
   return [...places].map(([node, role]) => `resource ${id} is running on: ${node} ${role}`);
 }
 
-/** Where it is, or may be, active. */
+/** The nodes on which the resource is, or may be, active. */
 export function placesOf(resource: string, state: ClusterState, now: number): NodeName[] {
   const found = findResource(takePicture(state, now).view.resources, resource);
   const places = found ? instanceViews(found).flatMap((instance) => instance.on.map((on) => on.node)) : [];

@@ -1,6 +1,6 @@
 /**
- * What nodes did with resources: `crm resource operations`, and `crm_resource -O` and `-o`. Active operations are those since a resource was
- * started where it runs: its start, and the monitors that go on.
+ * Lists the operation history: `crm resource operations`, `crm_resource -O` and `crm_resource -o`. By default only
+ * active resources are listed, from their last start onwards.
  */
 
 import { schedulerInput } from "../../client/scheduler-input.js";
@@ -17,7 +17,7 @@ import { knownNode, knownResource } from "./object-names.js";
 export interface OperationQuery {
   readonly resource?: string | undefined;
   readonly node?: string | undefined;
-  /** Those that are over, too. */
+  /** Whether to list the whole history. */
   readonly all: boolean;
 }
 

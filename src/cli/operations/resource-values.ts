@@ -14,14 +14,14 @@ import type { Session } from "./session.js";
 
 export type ValueKind = "param" | "meta" | "utilization";
 
-/** Of each kind the edit that changes it, where a configuration has it, and what a CIB calls its set. */
+/** For each kind: the edit that changes it, its fields in a resource, and its element name in a CIB. */
 export const KINDS = {
   param: { edit: "resource-params", values: "params", sets: "paramSets", set: "instance_attributes" },
   meta: { edit: "resource-meta", values: "meta", sets: "metaSets", set: "meta_attributes" },
   utilization: { edit: "resource-utilization", values: "utilization", sets: "utilizationSets", set: "utilization" },
 } as const;
 
-/** Throws CommandError where there is none. */
+/** Returns the effective value. Throws CommandError (exit code 105) if it is not set. */
 export function valueAnswer(state: ClusterState, kind: ValueKind, id: string, name: string): Answer {
   const resource = knownResource(state, id);
   const values = valuesInForce(state, kind, resource);
@@ -45,11 +45,11 @@ export interface ValueChange {
   readonly kind: ValueKind;
   readonly id: string;
   readonly name: string;
-  /** Undefined: to be removed. */
+  /** Undefined deletes the value. */
   readonly value?: string;
 }
 
-/** What the field's tools say of it; nothing where there is nothing to remove. */
+/** Applies the change. Returns the lines that Pacemaker's crm_resource prints: none if there was nothing to delete. */
 export async function changeValue(session: Session, change: ValueChange, comment: string): Promise<readonly string[]> {
   const { kind, name, value } = change;
   const state = await session.state();
@@ -67,7 +67,7 @@ export async function changeValue(session: Session, change: ValueChange, comment
   return [`Set ${option} set=${set} name=${name} value=${isSecretName(name) ? OBSCURED : value}`];
 }
 
-/** Everybody can read the history. */
+/** Masks a secret value, because the configuration history is readable by unprivileged users. */
 function withoutSecret(comment: string, { name, value }: ValueChange): string {
   return value && isSecretName(name) ? comment.replaceAll(value, OBSCURED) : comment;
 }

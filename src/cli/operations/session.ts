@@ -1,8 +1,8 @@
 /**
- * What a command works with: the cluster behind the local daemon, the terminal, and the options that every command has.
+ * The context of a command: the connection to the local daemon, the terminal and the common options.
  *
- * A session turns each refusal of the daemon into a CommandError, and asks before what destroys: `--yes` and `--force` answer yes,
- * `--no` answers no, and where nobody can be asked the answer is a refusal, never a guess.
+ * A session converts the daemon's errors to CommandError and confirms destructive actions. `--yes` and `--force`
+ * confirm, `--no` declines, and without a terminal the command fails instead of guessing.
  */
 
 import type { ClusterClient } from "../../client/cluster-client.js";
@@ -23,16 +23,16 @@ export interface CommonOptions {
   readonly force: boolean;
   readonly yes: boolean;
   readonly no: boolean;
-  /** Return only when the cluster has settled. */
+  /** Wait until the cluster is idle before returning. */
   readonly wait: boolean;
   readonly colour: boolean;
-  /** Instead of the line that was typed, for the history of the configuration. */
+  /** Replaces the command line as the comment in the configuration history. */
   readonly comment?: string;
-  /** The shadow configuration to work on, instead of the running cluster's. */
+  /** The shadow CIB to work on instead of the live configuration. */
   readonly cib?: string;
-  /** The report whose journal is looked at, instead of the daemon's. */
+  /** The report whose journal is read instead of the daemon's. */
   readonly history?: string;
-  /** Say what is asked of the daemon, and how long it takes. */
+  /** Print each request to the daemon with its duration. */
   readonly debug?: boolean;
 }
 
@@ -43,37 +43,37 @@ export class Session {
   private changed = false;
   /** The version of the configuration that this session read last. */
   private seen: RevisionVersion | undefined;
-  /** The name of the shadow configuration that commands are about; undefined: the running cluster's. */
+  /** The name of the active shadow CIB; undefined for the live configuration. */
   shadow: string | undefined;
-  /** The report, or kept session, whose journal is looked at; undefined: the daemon's. */
+  /** The report whose journal is read; undefined for the daemon's journal. */
   report: string | undefined;
-  /** What `crm history` looks at, until it is told otherwise. */
+  /** The filter that `crm history` applies. */
   looking: Looking = {};
-  /** What shall have happened before a simulation begins, as options of crm_simulate (crm/cibstatus.ts). */
+  /** Synthetic events to apply before a simulation, as crm_simulate options. See crm/cibstatus.ts. */
   whatIf: readonly string[] = [];
-  /** A CIB whose status is taken for the cluster's then; undefined: as it is. */
+  /** A CIB file whose status replaces the live status in simulations. */
   statusFile: string | undefined;
   /** Applied to every response of the daemon. `crm report` uses it to redact what commands print. */
   filter = (response: Response): Response => response;
-  /** Of the configuration; without changes it is what is in force. */
+  /** The uncommitted configuration changes. */
   readonly draft = new Draft(this);
 
   constructor(
     readonly terminal: Terminal,
     private given: CommonOptions,
-    /** Of whoever gave the command. */
+    /** The caller's environment. In the tool server it differs from `process.env`. */
     readonly environment: Environment = process.env,
   ) {
     this.shadow = given.cib ?? (environment.CIB_shadow || undefined);
     this.report = given.history;
   }
 
-  /** Those of the command that is being run. */
+  /** The options of the current command. */
   get options(): CommonOptions {
     return this.given;
   }
 
-  /** In the shell one command follows the other, over the same connection. */
+  /** Starts the next command of a shell, which reuses the connection. */
   begin(options: CommonOptions): void {
     this.given = options;
     this.changed = false;
@@ -92,7 +92,7 @@ export class Session {
     this.terminal.complain(`WARNING: ${text}`);
   }
 
-  /** The cluster with the configuration that commands are about: in force, or that of a shadow. */
+  /** The cluster state, with the configuration of the active shadow CIB if there is one. */
   async state(): Promise<ClusterState> {
     const live = await this.liveState();
     return this.shadow === undefined ? live : (await shadowOf(this.shadow)).inPlaceOf(live);
@@ -104,14 +104,14 @@ export class Session {
     throw new CommandError(ExitCode.error, "the daemon answered with something else than the state of the cluster");
   }
 
-  /** The revisions of the configuration that this node has, oldest first. */
+  /** The configuration revisions stored on this node, oldest first. */
   async revisions(): Promise<readonly Revision[]> {
     const response = await this.exchange({ kind: "get-history" });
     if (response.kind === "history") return response.revisions;
     throw new CommandError(ExitCode.error, "the daemon answered with something else than its history");
   }
 
-  /** All entries of the journal that this node, or the report, has, in order. */
+  /** All journal entries of this node or of the selected report, in order. */
   async journal(): Promise<readonly JournalEntry[]> {
     if (this.report !== undefined) return (await import("./saved-journal.js")).readReportJournal(this.report);
     const response = await this.exchange({ kind: "get-journal" });
@@ -119,24 +119,24 @@ export class Session {
     throw new CommandError(ExitCode.error, "the daemon answered with something else than its journal");
   }
 
-  /** Something was asked for that the cluster may still be busy with. */
+  /** Whether the current command has changed the cluster. */
   get hasChanged(): boolean {
     return this.changed;
   }
 
-  /** For a change that this command made through another node, not through the local daemon. */
+  /** Records a change that this command made through another node instead of the local daemon. */
   noteCommitted(): void {
     this.changed = true;
   }
 
-  /** Whatever changes the configuration changes the shadow where one is used, and never the cluster. */
+  /** Sends a request and returns the daemon's message. With an active shadow CIB, applies it to the shadow instead. */
   async request(request: Request): Promise<string> {
     if (this.shadow === undefined) return this.requestLive(request);
     await (await shadowOf(this.shadow)).carryOut(request, await this.liveState());
     return "";
   }
 
-  /** What the daemon says of it when it is done. */
+  /** Sends a request to the cluster, even with an active shadow CIB, and returns the daemon's message. */
   async requestLive(request: Request): Promise<string> {
     const response = await this.exchange(request);
     this.changed ||= REQUEST_CLASSES[request.kind] !== "read";
@@ -159,7 +159,7 @@ export class Session {
     }
   }
 
-  /** How an operation of this node's agent ended that was wanted past the cluster. */
+  /** Runs an agent operation on the local node, bypassing the scheduler, and returns its result. */
   async runByHand(request: Extract<Request, { kind: "run-by-hand" }>): Promise<Extract<Response, { kind: "ran" }>> {
     const response = await this.exchange(request);
     if (response.kind === "ran") return response;
@@ -178,7 +178,7 @@ export class Session {
     return response.kind === "done" ? response.message : "";
   }
 
-  /** Each state of the cluster from now on, the present one first. */
+  /** Yields the current cluster state, then each new one. */
   async *states(): AsyncIterable<ClusterState> {
     try {
       yield* (await this.connect()).watch();
@@ -187,7 +187,7 @@ export class Session {
     }
   }
 
-  /** `notice` is said before a person is asked, and only then. */
+  /** Asks a yes/no question. `notice` is printed only before a prompt. Throws (exit code 107) if it cannot prompt. */
   async confirm(question: string, notice: readonly string[] = []): Promise<boolean> {
     if (this.options.no) return false;
     if (this.options.yes || this.options.force) return true;
@@ -203,7 +203,7 @@ export class Session {
     }
   }
 
-  /** For what can be left as it is: where nobody can be asked the answer is no. */
+  /** Like `confirm`, for an optional step: returns false if it cannot prompt. */
   async offer(question: string): Promise<boolean> {
     const { no, yes, force } = this.options;
     return no || yes || force || this.terminal.isTty ? this.confirm(question) : false;
@@ -241,7 +241,7 @@ export class Session {
   private async connect(): Promise<ClusterClient> {
     refuseUnsupportedEnvironment(this.environment);
     const { ClusterClient } = await import("../../client/cluster-client.js");
-    // A shell outlives the daemon that it spoke to.
+    // An interactive shell can outlive the daemon, so reconnect if necessary.
     if (this.client?.hasEnded) this.client = undefined;
     this.client ??= await ClusterClient.open();
     return this.client;
@@ -258,11 +258,12 @@ export function connectionError(error: unknown): CommandError {
   return new CommandError(ExitCode.disconnected, `Connection to cluster failed: ${why}`);
 }
 
+/** The settings of `crm history limit`, `detail` and `exclude`. */
 export interface Looking {
-  /** As they are typed. */
+  /** The time range, as the user typed it. */
   readonly from?: string;
   readonly to?: string;
   readonly detail?: boolean;
-  /** Lines that match it are left out. */
+  /** Lines that match are hidden. */
   readonly exclude?: Pattern;
 }

@@ -1,10 +1,9 @@
 /**
- * A shadow configuration: a copy in a file, for trying things out. `crm -c NAME` reads and changes it instead of what is in force; the status
- * is that of the running cluster, so `simulate` tells what would happen if it were committed; or that of the moment when it was made, where
- * that is wanted (`status.NAME`).
+ * Shadow CIBs: copies of the configuration in files, which `crm -c NAME` reads and changes instead of the live one. The
+ * status is the live cluster's, unless a snapshot was saved in `status.NAME`.
  *
- * As the field's tools keep them (crm_shadow(8)): a CIB in `shadow.NAME`, in the directory CIB_shadow_dir or `.cib` at home. Its version is
- * that of the configuration which it was made from: whoever commits it overwrites nobody. Passwords are in it, so only its owner reads it.
+ * As in crm_shadow(8), the file is `shadow.NAME` in $CIB_shadow_dir or ~/.cib. The CIB keeps the version from which it
+ * was copied, so a commit cannot overwrite later changes. It contains passwords, so only its owner can read it.
  */
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
@@ -38,7 +37,7 @@ export class Shadow {
     return join(directory(), `${STATUS_PREFIX}${this.name}`);
   }
 
-  /** The running cluster as if this were its configuration, and the status that was kept with it its own. */
+  /** Returns `live` with this shadow's configuration and, if one was saved, its status. */
   async inPlaceOf(live: ClusterState): Promise<ClusterState> {
     const { readCib } = await import("../../formats/cib-xml/reader.js");
     const { configuration: read, attributes, problems } = readCib(await this.text(), this.path, { notes: false });
@@ -62,7 +61,7 @@ export class Shadow {
     }
   }
 
-  /** Anew, whatever there was. `status`: that of the cluster as it is now is kept with it. */
+  /** Creates or overwrites the shadow CIB. With `status`, also saves the current status. */
   async create(configuration: Configuration, live: ClusterState, status = false): Promise<void> {
     await this.write(configuration, live.revision.version, live);
     const { status: table, quorate, quorumNote, view, dc } = live;
@@ -71,7 +70,7 @@ export class Shadow {
     else await rm(this.statusPath, { force: true });
   }
 
-  /** As it is in its file. */
+  /** The content of the file. Throws CommandError (exit code 105) if the shadow CIB does not exist. */
   async text(): Promise<string> {
     return readFile(this.path, "utf8").catch(async (error: NodeJS.ErrnoException) => {
       if (error.code !== "ENOENT")
@@ -82,7 +81,7 @@ export class Shadow {
     });
   }
 
-  /** `from`: the version of the configuration that it was made from. */
+  /** `from` is the version of the live configuration from which the shadow was copied. */
   async write(configuration: Configuration, from: RevisionVersion, { layout }: ClusterState): Promise<void> {
     const { printCib } = await import("../../formats/cib-xml/printer.js");
     const text = printCib(configuration, { nodeIds: nodeIdsByName(layout), version: from });
@@ -100,7 +99,7 @@ export class Shadow {
     await rm(this.statusPath, { force: true });
   }
 
-  /** What changes a configuration changes this one; the cluster itself is left alone. */
+  /** Applies a configuration request to the shadow CIB. Throws a usage error for any other request. */
   async carryOut(request: Request, live: ClusterState): Promise<void> {
     if (request.kind === "confirm-configuration") return;
     const here = await this.inPlaceOf(live);
@@ -116,7 +115,7 @@ export class Shadow {
   }
 }
 
-/** A CIB names every node; a configuration those of which it has something to say. */
+/** Removes nodes without settings. A CIB lists every node, but a Configuration does not. */
 function withoutPlainNodes(configuration: Configuration): Configuration {
   const nodes = Object.entries(configuration.nodes).filter(([, node]) => !isDeepStrictEqual(node, { attributes: {} }));
   return { ...configuration, nodes: Object.fromEntries(nodes) };

@@ -1,9 +1,8 @@
 /**
- * Waiting until a cluster has settled: nothing under way, for a while.
+ * Waits until the cluster is idle.
  *
- * What a node knows of what others are about to do is late by a message, and only the DC says that it is about to do
- * something. So one quiet state proves little: quiet must last. What never ends by itself (a node that cannot be fenced, a
- * resource that cannot run) is not waited for beyond the limit, and is named when the limit has passed.
+ * A node's view lags behind the DC's, so a single idle state proves little: the cluster must stay idle for QUIET_MS.
+ * Some work never finishes, such as fencing an unreachable node, so the wait times out and names that work.
  */
 
 import { describeSchedulerError } from "../../core/cib/status.js";
@@ -17,7 +16,7 @@ import type { Session } from "./session.js";
 const QUIET_MS = 1000;
 const LIMIT_MS = 300_000;
 
-/** What is still under way as far as this node knows; undefined when nothing is. */
+/** Describes the work in flight as far as this node knows. Returns undefined if the cluster is idle. */
 export function underWay(state: ClusterState): string | undefined {
   if (state.dc === undefined) return "the cluster has no DC";
   if (state.status.schedulerError !== undefined) return describeSchedulerError(state.status.schedulerError);
@@ -43,8 +42,8 @@ export async function waitUntilSettled(session: Session): Promise<void> {
 }
 
 /**
- * Follows the cluster until `busy` has named nothing for a while. Throws CommandError with code 124 when the limit passed
- * first. `busy` is called once for each state that is seen, in their order.
+ * Watches the cluster until `busy` has returned undefined for QUIET_MS, and returns the last state. `busy` is called
+ * once per state, in order. Throws CommandError (exit code 124) after five minutes.
  */
 export async function followStates(
   session: Session,

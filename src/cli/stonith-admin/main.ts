@@ -1,11 +1,11 @@
-/** `stonith_admin`: fencing by hand, and what is known of it. */
+/** `stonith_admin`: fences nodes, and queries and configures fence devices. */
 import { asCommandError, errorLines } from "../common/command-error.js";
 import { processTerminal } from "../common/terminal.js";
 import { Session } from "../operations/session.js";
 import { readAdminOptions } from "./options.js";
 import { doTask } from "./tasks.js";
 
-/** The process's exit code. */
+/** Returns the exit code. */
 export async function stonithAdmin(argv: readonly string[]): Promise<number> {
   const terminal = processTerminal();
   const session = new Session(terminal, { force: false, yes: true, no: false, wait: false, colour: false });

@@ -1,7 +1,4 @@
-/**
- * `stonith_admin OPTIONS`: which one thing is asked, and with what. Options have the names of the field's tool; what is not
- * supported is refused by its name, with what to use instead.
- */
+/** Parses the command line of `stonith_admin`. The options are those of stonith_admin(8). */
 
 import type { FencingAction } from "../../core/cib/status.js";
 import type { Millis } from "../../core/model/duration.js";
@@ -26,12 +23,12 @@ export type AdminTask =
   | { readonly kind: "targets-of"; readonly device: string }
   | { readonly kind: "metadata"; readonly agent: string }
   | { readonly kind: "query"; readonly device: string }
-  /** `node`: `*` for all. */
+  /** `node` is `*` for all nodes. */
   | { readonly kind: "history"; readonly node: string; readonly all: boolean }
   | { readonly kind: "last"; readonly node: string }
   | { readonly kind: "validate"; readonly agent: string; readonly params: Readonly<Record<string, string>> }
   | { readonly kind: "shoot"; readonly node: string; readonly action: FencingAction; readonly how: ShotOptions }
-  /** `node`: `*` for all. */
+  /** `node` is `*` for all nodes. */
   | { readonly kind: "tidy"; readonly node: string }
   | {
       readonly kind: "register";
@@ -40,12 +37,12 @@ export type AdminTask =
       readonly params: Readonly<Record<string, string>>;
     }
   | { readonly kind: "deregister"; readonly device: string }
-  /** Without devices the level is taken out. */
+  /** An empty `devices` removes the level. */
   | { readonly kind: "level"; readonly target: string; readonly index: number; readonly devices: readonly string[] }
   | { readonly kind: "confirm"; readonly node: string };
 
 export interface ShotOptions {
-  /** Nothing is done if the node was fenced so recently. */
+  /** Skip fencing if the node was fenced within this time. */
   readonly toleranceMs: Millis;
   readonly delayMs: Millis;
   readonly tag?: string;
@@ -114,7 +111,7 @@ const STONITH_ADMIN: ProgramSpec = {
   ],
 };
 
-/** Throws CommandError. */
+/** Throws CommandError for an invalid command line or an unsupported option. */
 export function readAdminOptions(argv: readonly string[]): AdminOptions {
   const options = parseOptions(STONITH_ADMIN, argv);
   refuseUnsupportedOptions(STONITH_ADMIN, options);

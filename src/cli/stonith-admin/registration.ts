@@ -1,4 +1,4 @@
-/** Fence devices and levels, registered by hand: they are a part of the configuration here, so that every node knows them, and keeps them. */
+/** Registers fence devices and levels. Unlike in Pacemaker, they are stored in the configuration and so persist. */
 import type { Configuration, FencingLevel } from "../../core/cib/configuration.js";
 import { formatLevelTarget } from "../../core/cib/configuration.js";
 import { noSuchObject } from "../common/command-error.js";
@@ -8,7 +8,7 @@ import { knownDevice, knownNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 import type { AdminTask } from "./options.js";
 
-/** As `crm configure primitive` does it, with all that it checks. */
+/** Adds the device through `crm configure primitive`, which validates it. */
 export async function register(
   session: Session,
   device: string,
@@ -33,7 +33,7 @@ async function configure(session: Session, words: readonly string[]): Promise<nu
   return runCrmLine(["configure", ...words], session);
 }
 
-/** Without devices the level is taken out. */
+/** Adds or replaces a fencing level, or removes it if `task.devices` is empty. */
 export async function changeLevel(session: Session, task: Extract<AdminTask, { kind: "level" }>): Promise<number> {
   const { target, index, devices } = task;
   const state = await session.state();
@@ -59,7 +59,7 @@ export async function changeLevel(session: Session, task: Extract<AdminTask, { k
   return ExitCode.ok;
 }
 
-/** As the field's tool knows them: NODE, @PATTERN, NAME=VALUE. */
+/** Parses a level's target: NODE, @PATTERN or NAME=VALUE. */
 function targetOf(text: string): Pick<FencingLevel, "target" | "targetPattern" | "targetAttribute"> {
   if (text.startsWith("@")) return { target: "", targetPattern: text.slice(1) };
   const at = text.indexOf("=");

@@ -1,4 +1,4 @@
-/** What `stonith_admin` does for each thing that can be asked of it. */
+/** The commands of `stonith_admin`. */
 import { setTimeout } from "node:timers/promises";
 import { checkAgainstAgents, lookUpAgents } from "../../agents/agent-checks.js";
 import { installedAgents } from "../../agents/agent-files.js";
@@ -109,7 +109,7 @@ async function targetsOf(session: Session, device: string): Promise<string[]> {
   return targets;
 }
 
-/** By its parameters, or by its own answer to this node; one that does not answer reaches nobody. */
+/** Whether the device can fence the node, according to its parameters or its agent. False if the agent fails. */
 async function reaches(session: Session, state: ClusterState, id: string, node: string): Promise<boolean> {
   const device = knownDevice(state, id);
   const known = reachOf(device, node);
@@ -134,7 +134,7 @@ async function metadata(session: Session, agent: string): Promise<number> {
   return ExitCode.ok;
 }
 
-/** Against what the agent says of its parameters. */
+/** Validates the parameters against the agent's metadata. */
 async function validate(
   session: Session,
   type: string,
@@ -181,11 +181,11 @@ async function last(session: Session, name: string, quiet: boolean): Promise<num
   return ExitCode.ok;
 }
 
-// ---- shots ----
+// ---- fencing ----
 
 type ShotTask = Extract<AdminTask, { kind: "shoot" }>;
 
-/** The tool asks nobody: whoever calls it means it. */
+/** Fences without asking for confirmation, as Pacemaker's stonith_admin does. */
 async function fence(session: Session, task: ShotTask, limitMs: number): Promise<number> {
   const state = await session.state();
   const node = knownNode(state, task.node);

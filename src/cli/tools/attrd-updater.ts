@@ -1,4 +1,4 @@
-/** `attrd_updater`: attributes of nodes that last until the node restarts, as agents set them (attrd_updater(8)). */
+/** `attrd_updater`: queries and changes transient node attributes. See attrd_updater(8). */
 import { parseDuration } from "../../core/model/duration.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { element } from "../../formats/xml/element.js";

@@ -1,7 +1,7 @@
 /**
- * `cibadmin`: the configuration and the status as the XML that agents and scripts of the field read (cibadmin(8)), passwords included.
+ * `cibadmin`: prints the configuration and status as CIB XML, including passwords. See cibadmin(8).
  *
- * Changes are not made through XML here: each is refused with the command that makes it.
+ * Changes through XML are refused with the `crm` command to use instead.
  */
 
 import { schedulerInput } from "../../client/scheduler-input.js";
@@ -104,7 +104,7 @@ async function run(options: ParsedOptions, session: Session): Promise<Answer | n
 
 function query(options: ParsedOptions, state: ClusterState): Answer {
   const { version, time, author, configuration } = state.revision;
-  // The scheduler is options secrets with their values.
+  // The scheduler input has secrets resolved, so print the stored configuration instead.
   const cib = questionElement(
     { ...schedulerInput(state, Date.now()), configuration },
     {

@@ -1,4 +1,4 @@
-/** `corosync-cfgtool`: which nodes each link of this one reaches (corosync-cfgtool(8)). */
+/** `corosync-cfgtool`: shows the status of the local node's links. See corosync-cfgtool(8). */
 import { nodeStatusLines, ringStatusLines } from "../../status/text/link-lines.js";
 import { usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";

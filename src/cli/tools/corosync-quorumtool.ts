@@ -1,4 +1,4 @@
-/** `corosync-quorumtool`: how the votes are counted, and by whom (corosync-quorumtool(8)). Exit code 2: not quorate, as there. */
+/** `corosync-quorumtool`: shows the votes and members. See corosync-quorumtool(8). */
 import { nodesById } from "../../core/cib/membership-config.js";
 import { memberNames } from "../../core/membership/view.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -49,7 +49,7 @@ async function run(options: ParsedOptions, session: Session): Promise<number> {
   return command === "list" || state.quorate ? ExitCode.ok : NOT_QUORATE;
 }
 
-/** Until somebody ends it. */
+/** Prints the quorum status whenever it changes, until the connection is lost. */
 async function monitor(session: Session): Promise<number> {
   let shown = "";
   for await (const state of session.states()) {
@@ -60,7 +60,7 @@ async function monitor(session: Session): Promise<number> {
   return ExitCode.disconnected;
 }
 
-/** All that can change, but for the date. */
+/** A key that changes whenever the output would, apart from its date. */
 function factsOf({ view, quorate, quorumNote, layout }: ClusterState): string {
   return JSON.stringify([memberNames(view), quorate, quorumNote, nodesById(layout), layout]);
 }

@@ -1,8 +1,7 @@
 /**
- * `crm_attribute`: attributes of nodes, and cluster options; and `crm_master`, its older form for promotion scores.
+ * `crm_attribute`: queries and changes node attributes and cluster properties. See crm_attribute(8).
  *
- * What an agent says its copy is worth when it is promoted is the attribute `master-RESOURCE` of its node, until that restarts
- * (crm_attribute(8), --promotion).
+ * `crm_master` is the older form of `--promotion`. A promotion score is the transient node attribute `master-RESOURCE`.
  */
 import { effectiveProperty } from "../../core/cib/option-tables.js";
 import { plainProperties, plainValues } from "../../core/cib/plain-values.js";
@@ -75,10 +74,10 @@ export function crmMaster(argv: readonly string[], caller?: Caller): Promise<num
   return runTool(CRM_MASTER, argv, caller);
 }
 
-/** What is asked for or changed. */
+/** The value to query or change. */
 type Subject =
   | { readonly kind: "node"; readonly name: string; readonly lifetime: Lifetime }
-  /** All attributes of a node whose names match. */
+  /** All node attributes whose names match. */
   | { readonly kind: "pattern"; readonly name: string; readonly pattern: Pattern; readonly lifetime: Lifetime }
   | { readonly kind: "capacity"; readonly name: string }
   | { readonly kind: "option"; readonly name: string; readonly set?: string }
@@ -174,7 +173,7 @@ function currentValue(state: ClusterState, node: string, subject: Subject, name:
   }
 }
 
-/** Of the cluster, or what an agent keeps under that name. */
+/** The value of a cluster property, or of a value that an agent stores among the properties. */
 function propertyValue({ revision }: ClusterState, name: string): string | undefined {
   const values = plainProperties(revision.configuration);
   return effectiveProperty(values, name) ?? own(values, name);
@@ -193,7 +192,7 @@ function namesMatching(
 
 // ---- changes ----
 
-/** `value` undefined: to be removed. */
+/** An undefined `value` deletes the attribute. */
 async function change(
   options: ParsedOptions,
   subject: Subject,

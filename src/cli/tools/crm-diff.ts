@@ -1,4 +1,4 @@
-/** `crm_diff`: what two configurations say differently, in lines for people (crm_diff(8) makes an XML patch of it, which nothing here takes). */
+/** `crm_diff`: lists the differences between two CIBs as text. Unlike crm_diff(8), it produces no XML patch. */
 import type { Configuration } from "../../core/cib/configuration.js";
 import { diffConfigurations } from "../../core/cib/difference.js";
 import { readCib } from "../../formats/cib-xml/reader.js";

@@ -1,6 +1,6 @@
 /**
- * What the functions of Pacemaker's library return, in words and by name (`crm_error -r -l`). Ours return none of them; they stand in the logs and
- * scripts of clusters that people come from.
+ * The return codes of Pacemaker's library, as `crm_error -r -l` lists them. Quorate never returns them, but they appear
+ * in the logs and scripts of clusters that migrate from Pacemaker.
  */
 export const RETURN_CODES: Readonly<Record<number, readonly [name: string, text: string]>> = {
   [-1033]: ["pcmk_rc_duplicate_id", "Two or more XML elements have the same ID"],

@@ -1,4 +1,4 @@
-/** `crm_error`: what an exit code of these tools means, a return code of Pacemaker's, or an error number of the system (crm_error(8)). */
+/** `crm_error`: describes exit codes, Pacemaker return codes and system error numbers. See crm_error(8). */
 import { getSystemErrorMap } from "node:util";
 import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
@@ -66,19 +66,19 @@ function exitCode(code: number): Meaning {
   return { code, name: exitCodeName(code), text: exitCodeText(code) };
 }
 
-/** Above 0 they are the system's. */
+/** Positive return codes are system error numbers. */
 function returnCode(code: number): Meaning {
   const [name, text] = RETURN_CODES[code] ?? ["Unknown", "Error"];
   return code > 0 ? systemError(code) : { code, name, text };
 }
 
-/** Either sign is usual. */
+/** Accepts both signs. */
 function systemError(code: number): Meaning {
   const [name, text] = getSystemErrorMap().get(-Math.abs(code)) ?? ["Unknown", "unknown error"];
   return { code, name, text: text.charAt(0).toUpperCase() + text.slice(1) };
 }
 
-/** Node has some of its own, far above those of the system. */
+/** Omits libuv's own error numbers, which are above 1000. */
 function systemErrors(): readonly number[] {
   return [...getSystemErrorMap().keys()]
     .map((code) => -code)

@@ -1,4 +1,4 @@
-/** `crm_failcount`: how often a resource failed on a node; and that it is forgotten (crm_failcount(8)). */
+/** `crm_failcount`: queries or clears the fail count of a resource on a node. See crm_failcount(8). */
 import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";

@@ -1,4 +1,4 @@
-/** `crm_node`: this node's name and number, and who else is there (crm_node(8)). */
+/** `crm_node`: shows node and membership information, and removes nodes. See crm_node(8). */
 import { memberNames } from "../../core/membership/view.js";
 import { sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -38,7 +38,7 @@ export function crmNode(argv: readonly string[], caller?: Caller): Promise<numbe
 }
 
 async function run(options: ParsedOptions, session: Session): Promise<number> {
-  // Debian's rabbitmq-server-ha asks for --list and --partition at once, and means the latter.
+  // Debian's rabbitmq-server-ha agent passes both --list and --partition, and expects the last to win.
   const command = options.entries
     .map(([name]) => name)
     .findLast((name): name is Command => (COMMANDS as readonly string[]).includes(name));

@@ -1,8 +1,8 @@
 /**
- * `crm_shadow`: shadow configurations by the field's older tool (crm_shadow(8)); `crm cib` does the same.
+ * `crm_shadow`: manages shadow CIBs through `crm cib`. See crm_shadow(8).
  *
- * The active one is that of the environment variable CIB_shadow, which all tools here go by. So a new one is begun in a shell that has it, or,
- * with --batch, it is said how to set it.
+ * The environment variable CIB_shadow selects the active shadow CIB for all tools. Creating or switching therefore
+ * starts a shell with that variable, or with --batch prints how to set it.
  */
 import { spawnSync } from "node:child_process";
 import { CommandError, usageError } from "../common/command-error.js";

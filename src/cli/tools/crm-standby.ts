@@ -1,4 +1,4 @@
-/** `crm_standby`: whether a node may run resources (crm_standby(8)); `crm node standby` and `online` in other words. */
+/** `crm_standby`: queries and changes the standby mode of a node. See crm_standby(8). */
 import { parseBoolean } from "../../core/model/boolean.js";
 import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
@@ -57,7 +57,7 @@ async function run(options: ParsedOptions, session: Session): Promise<Answer | n
   return ExitCode.ok;
 }
 
-/** Where it is not said, a value that lasts until the restart is asked for first, for it counts. */
+/** The lifetimes to query. A transient value overrides a permanent one, so it comes first. */
 function lifetimesOf(options: ParsedOptions): readonly Lifetime[] {
   const lifetime = options.get("lifetime");
   return lifetime === undefined ? ["reboot", "forever"] : [readLifetime(lifetime)];

@@ -1,7 +1,4 @@
-/**
- * `crm_verify`: whether a configuration makes sense, the one in force or a CIB in a file (crm_verify(8)). Errors are always said, for whoever
- * asks wants to know them; warnings with --verbose.
- */
+/** `crm_verify`: validates the live configuration or a CIB. Errors are always printed. See crm_verify(8). */
 import { writeFileSync } from "node:fs";
 import type { ConfigurationResult } from "../../formats/common/configuration-result.js";
 import { formatProblem, sortedProblems } from "../../formats/common/problem.js";
@@ -41,9 +38,9 @@ export function crmVerify(argv: readonly string[]): Promise<number> {
 interface Checked {
   readonly errors: readonly string[];
   readonly warnings: readonly string[];
-  /** There is no CIB in it. */
+  /** Whether the input is not a CIB at all. */
   readonly isForeign?: boolean;
-  /** As a CIB. */
+  /** Returns the configuration as CIB XML. */
   readonly text: () => Promise<string>;
 }
 
@@ -89,7 +86,7 @@ async function checkLive(session: Session): Promise<Checked> {
   return { errors: ofKind("error"), warnings: ofKind("warning"), text };
 }
 
-/** Its nodes are those that it names. */
+/** Validates a CIB against its own node list. */
 async function checkText(text: string, file: string): Promise<Checked> {
   const [{ readCib }, { parseCibXml }] = await Promise.all([
     import("../../formats/cib-xml/reader.js"),

@@ -1,4 +1,4 @@
-/** `crmadmin`: which node decides, which nodes there are, and whether one of them is busy (crmadmin(8)). */
+/** `crmadmin`: shows the DC, the nodes and the controller state. See crmadmin(8). */
 import { nodesById } from "../../core/cib/membership-config.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";

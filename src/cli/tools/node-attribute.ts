@@ -1,4 +1,4 @@
-/** An attribute of a node, asked for or changed: until the node restarts (`reboot`), or for good (`forever`). */
+/** Reads and changes node attributes: transient (lifetime `reboot`) or permanent (`forever`). */
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import { usageError } from "../common/command-error.js";
 import { knownNode } from "../operations/object-names.js";
@@ -11,7 +11,7 @@ export function readLifetime(text: string): Lifetime {
   throw usageError(`'${text}' is no lifetime: reboot or forever is`);
 }
 
-/** Undefined where nobody has said anything. */
+/** Returns undefined if the attribute is not set. Throws CommandError if the node is unknown. */
 export function attributeOf(state: ClusterState, node: string, name: string, lifetime: Lifetime): string | undefined {
   const { revision, status } = state;
   knownNode(state, node);
@@ -20,7 +20,7 @@ export function attributeOf(state: ClusterState, node: string, name: string, lif
   return own(attributes, name) ?? attributeSets.flatMap(({ values }) => own(values, name) ?? [])[0];
 }
 
-/** `value` undefined: to be removed. `delayMs`: how long it is held back, of those that last until the node restarts. */
+/** An undefined `value` deletes the attribute. `delayMs` dampens the change of a transient attribute. */
 export async function changeAttribute(
   session: Session,
   node: string,

@@ -1,8 +1,8 @@
-/** Tools of the field that have nothing to do here: each says what does their work instead. Scripts that ask for `--version` get an answer. */
+/** Pacemaker tools that Quorate does not implement. Each names its alternative, and still answers `--version`. */
 import { notSupported } from "../common/command-error.js";
 import { runTool, type Tool } from "../operations/tool.js";
 
-/** Whatever is typed behind them is theirs. */
+/** Drops all other arguments, so that the user sees the advice instead of a usage error. */
 function refused(name: string, advice: string): (argv: readonly string[]) => Promise<number> {
   const tool: Tool = {
     name,

@@ -1,11 +1,11 @@
-/** Tools of the field whose work a command of `crm` does: `crm_report` and `cibsecret` take what they always took. */
+/** Pacemaker tools that are aliases of `crm` commands. */
 import { ExitCode } from "../common/exit-codes.js";
 
 export async function crmReport(argv: readonly string[]): Promise<number> {
   return typed("report", ...argv);
 }
 
-/** `cibsecret ACTION RSC NAME [VALUE]`. There is nothing to `sync`: secrets reach every node with the configuration. */
+/** `cibsecret ACTION RSC NAME [VALUE]`. `sync` does nothing, because secrets are replicated with the configuration. */
 export async function cibsecret(argv: readonly string[]): Promise<number> {
   const [action = "", resource = "", ...rest] = argv.filter((word) => word !== "-C");
   if (action === "sync") return ExitCode.ok;

@@ -1,10 +1,12 @@
 /**
- * The tools that agents call back with again and again, answered by a process that has them loaded: for most calls Node.js takes ten times as
- * long to start as the tool takes. quorated runs the process (daemon/executor/tool-process.ts), bin/agent-call asks it.
+ * A long-lived process that runs the tools that agents call most, because starting Node.js takes ten times as long as a
+ * typical call. quorated starts it (daemon/executor/tool-process.ts), and bin/agent-call is its client.
  *
- * A connection for each call. In: the tool's name, how many arguments, those, and the caller's OCF_ variables, with a zero byte between any
- * two; then the caller closes its half. Out: frames, each with the length of its text in 32 bits, a letter and the text: `1` for standard
- * output, `2` for standard error, `x` with the exit code at the end.
+ * Each call uses one connection. The request consists of NUL-separated strings: the tool's name, the argument count,
+ * the arguments and the caller's OCF_ variables. The client then half-closes the connection.
+ *
+ * The response is a sequence of frames, each with a 32-bit text length, a type and the text. The types are `1`
+ * (standard output), `2` (standard error) and, last, `x` (the exit code).
  */
 import type { Socket } from "node:net";
 import { ExitCode } from "../common/exit-codes.js";
@@ -25,7 +27,7 @@ const TOOLS: ReadonlyMap<string, Run> = new Map([
   ["crm_node", crmNode],
 ]);
 
-/** As much as the kernel lets a program be given. */
+/** The kernel's usual limit for a program's arguments and environment. */
 const LONGEST_QUESTION = 2 ** 21;
 
 /** Serves the connections that the parent process passes on, until the parent is gone. */
@@ -38,7 +40,7 @@ function serve(connection: Socket): void {
   connection.allowHalfOpen = true;
   const pieces: Buffer[] = [];
   let length = 0;
-  // Whoever was killed while it asked wants no answer any more.
+  // The caller may have been killed.
   connection.on("error", () => connection.destroy());
   connection.on("data", (piece) => {
     pieces.push(piece);

@@ -1,6 +1,5 @@
 /**
- * The other end of a command: a socket that speaks the daemons' protocol, shows one picture of a cluster, and writes down what
- * was asked of it. It decides nothing; what real daemons answer is tested in the lab.
+ * A fake daemon for command tests. It serves one fixed cluster state, records requests and returns canned responses.
  */
 import { mkdtemp, rm } from "node:fs/promises";
 import { createServer, type Socket } from "node:net";

@@ -1,11 +1,11 @@
-/** The process of a typist (command-runner.ts): runs one command after the other, without Node's start in between. */
+/** The child process of command-runner.ts. It runs commands one after another, without restarting Node.js. */
 import { join } from "node:path";
 import { COMMANDS, ROOT } from "./commands.js";
 
-/** Says on a stream that a command has nothing more to say there. */
+/** Marks the end of a command's output on a stream. */
 export const END = "\u001e";
 
-/** As a shell has it. */
+/** The shell's exit code for an unknown command. */
 const NOT_FOUND = 127;
 
 export interface Typed {
@@ -13,7 +13,7 @@ export interface Typed {
   readonly argv: readonly string[];
 }
 
-// Each command listens for the end of its reader.
+// Each command adds a listener for EPIPE.
 process.stdout.setMaxListeners(0);
 
 process.on("message", async ({ tool, argv }: Typed) => {
@@ -29,7 +29,7 @@ async function run(tool: string, argv: readonly string[]): Promise<number> {
   return found ? (await import(join(ROOT, found.module)))[found.name](argv) : NOT_FOUND;
 }
 
-/** As in a shell, what is set in front of a command counts for that one. */
+/** Runs a command with a variable set, as `NAME=VALUE command` does in a shell. */
 async function runWith(
   name: string,
   value: string | undefined,

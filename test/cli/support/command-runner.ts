@@ -1,7 +1,4 @@
-/**
- * Types hundreds of commands in the time of a few: all run in one process, in a folder and a home of their own, without a terminal and
- * without input.
- */
+/** Runs many commands quickly in one child process, with its own working and home directory and without a terminal. */
 import { type ChildProcess, fork } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -26,7 +23,7 @@ export class Typist {
     child.once("exit", () => this.ended(null));
   }
 
-  /** `folder`: where somebody sat before who did not come to an end. */
+  /** Pass `folder` to continue in the directory of a runner that was killed. */
   static async sitDown(socket: string, folder?: string): Promise<Typist> {
     folder ??= await mkdtemp(join(tmpdir(), "quorate-typist-"));
     const programs = { PATH: `${join(folder, "bin")}:${process.env.PATH}`, VISUAL: "true" };
@@ -36,8 +33,8 @@ export class Typist {
   }
 
   /**
-   * Exit code null: the command was killed or crashed, and this typist is unusable. `stopWhen` is for commands that never
-   * exit: they are killed some time after it accepts their output.
+   * A null exit code means that the command was killed or crashed, and that this runner is unusable. `stopWhen` is for
+   * commands that never exit: they are killed some time after it accepts their output.
    */
   async type(tool: string, argv: readonly string[], stopWhen?: (output: string) => boolean): Promise<ToolResult> {
     const { stdout, stderr } = this.child as { stdout: Readable; stderr: Readable };

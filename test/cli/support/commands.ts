@@ -1,4 +1,4 @@
-/** Of every command the module, and the function that it exports, as its launcher knows them. */
+/** The entry point of every program, from bin/command.js. */
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";

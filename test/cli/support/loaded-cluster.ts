@@ -1,4 +1,4 @@
-/** Three load balancers with something of everything that tools are asked about: parameters, capacities, constraints, failures. */
+/** The state of three load balancers with parameters, capacities, constraints and a failure. */
 import type { Configuration, Constraint } from "../../../src/core/cib/configuration.js";
 import { INFINITY } from "../../../src/core/model/score.js";
 import type { Request, Response } from "../../../src/core/protocol/client-api.js";
@@ -38,7 +38,7 @@ const VIEW = {
   members: ["lb1", "lb2"].map((node) => ({ node, incarnation: 1 })),
 };
 
-/** lb1 runs the group; haproxy failed there once, and was started again. lb3 is not heard now. */
+/** lb1 runs the group; haproxy failed there once and was restarted. The link to lb3 is down. */
 export const WEB_CLUSTER = clusterState({
   configuration: LOADED,
   state: {
@@ -60,7 +60,7 @@ export const WEB_CLUSTER = clusterState({
   },
 });
 
-/** A daemon that does everything, and says so. */
+/** Responds to every request with success. */
 export function agreeable(request: Request): Response {
   switch (request.kind) {
     case "cleanup":

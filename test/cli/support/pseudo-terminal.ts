@@ -1,4 +1,4 @@
-/** A command on a pseudo-terminal of its own (`script` of Debian's bsdutils makes it), and somebody who types and reads. */
+/** Runs a command on a pseudo-terminal, created by script(1), so that a test can type keys and read the screen. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -14,7 +14,7 @@ export class TypedTerminal {
 
   constructor(command: string, environment: Readonly<Record<string, string>>) {
     const env = { ...process.env, TERM: "xterm", ...environment };
-    // `exec`: a shell that stayed in between would hear Ctrl-C, too, and end with its code (dash does, bash goes out of the way).
+    // Without `exec`, dash would stay as the parent, receive Ctrl-C too, and exit with its own code.
     this.child = spawn("script", ["-qfec", `exec ${command}`, "/dev/null"], {
       env,
       stdio: ["pipe", "pipe", "inherit"],
@@ -30,7 +30,7 @@ export class TypedTerminal {
     this.child.stdin.write(keys);
   }
 
-  /** What was shown up to the text, which must come. */
+  /** Waits for `text` and returns the output up to and including it. Fails if the text does not appear. */
   async see(text: string): Promise<string> {
     const timer = setTimeout(() => this.child.kill(), LIMIT_MS);
     const shown = await new Promise<string | undefined>((resolve) => {

@@ -1,4 +1,4 @@
-/** Runs a tool as an operator's shell would, without a terminal. */
+/** Runs a program in a child process without a terminal. */
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { COMMANDS, ROOT } from "./commands.js";
@@ -9,7 +9,7 @@ export interface ToolResult {
   readonly exitCode: number | null;
 }
 
-/** As the launchers do it. */
+/** The same code as in the launchers in bin/. */
 const LAUNCH = `require(${JSON.stringify(join(ROOT, "bin/command.js"))}).runCommand(process.argv[1])`;
 
 export async function runTool(

@@ -1,7 +1,7 @@
 /**
- * A cluster of three behind a socket: commands talk to the production core, which runs in virtual time. Nothing here answers for it.
+ * A simulated three-node cluster behind a real IPC socket, so that commands talk to the production core.
  *
- * What one command asked for has happened when the next is typed (`settle`). Whoever watches sees time run forty times as fast as it does.
+ * Virtual time runs 40 times as fast as real time. Call `settle` to complete the effects of a command.
  */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -22,7 +22,7 @@ const NODES = ["lb1", "lb2", "lb3"];
 const HERE = "lb1";
 const TICK_MS = 10;
 const TICK_LASTS_MS = 400;
-/** Of virtual time: nothing that a command asks for takes longer. */
+/** The limit, in virtual time, for a request or for becoming idle. */
 const PATIENCE_MS = 600_000;
 
 interface Asker {
@@ -62,7 +62,7 @@ export class SimulatedCluster {
     this.clock = setInterval(() => this.runFor(TICK_LASTS_MS), TICK_MS).unref();
   }
 
-  /** `configuration`: crm lines that are in force from the beginning. */
+  /** `configuration` is the initial configuration in crm syntax. */
   static async open(configuration: string): Promise<SimulatedCluster> {
     const directory = await mkdtemp(join(tmpdir(), "quorate-sim-"));
     const cluster = new SimulatedCluster(directory, configuration);
@@ -86,12 +86,12 @@ export class SimulatedCluster {
     return state;
   }
 
-  /** Until the cluster has done all that is to be done. */
+  /** Runs until the cluster is idle. */
   settle(): void {
-    if (!this.story.world.runUntilIdle(PATIENCE_MS)) throw new Error("the cluster does not come to rest");
+    if (!this.story.world.runUntilIdle(PATIENCE_MS)) throw new Error("the cluster did not become idle");
   }
 
-  /** What it was decided on is where commands look for it. */
+  /** Writes the saved scheduler inputs to the directory in which commands look for them. */
   async hasKeptDecisions(): Promise<void> {
     await this.decisions.write();
   }
@@ -99,13 +99,13 @@ export class SimulatedCluster {
   async close(): Promise<void> {
     clearInterval(this.clock);
     this.ipc?.close();
-    // A file that is still being written would be in the way.
+    // A pending write would race with removing the directory.
     await this.hasKeptDecisions();
     await rm(this.directory, { recursive: true, force: true });
   }
 
   private ask(request: Request, asker: Asker): void {
-    // What somebody starts past the cluster the world takes for a broken promise: it is not carried out.
+    // A forced start would violate the simulator's invariants, so report success without running it.
     if (request.kind === "run-by-hand" && request.operation !== "monitor") {
       asker.answer({ kind: "ran", timedOut: false, rc: 0, reason: "" });
       return;
@@ -121,13 +121,13 @@ export class SimulatedCluster {
     this.ipc?.changed();
   }
 
-  /** Commands look at the clock of the machine that they run on. */
+  /** Aligns the simulated wall clocks with the real one, which commands read. */
   private setClocks(): void {
     const { world } = this.story;
     for (const machine of world.machines) machine.wallOffsetMs = Date.now() - WORLD_BEGAN - world.now;
   }
 
-  /** The world only writes down what a client is answered. */
+  /** Wraps the core to deliver its replies to IPC clients. The simulator itself only records them. */
   private answeringCore(): NodeCore<NodeState> {
     const asked = new Map<number, Request>();
     return {

@@ -1,6 +1,7 @@
 /**
- * Plays transcripts against a canned daemon. A line that begins with `$` is run, and below it stands what is expected: standard output, standard
- * error after `!`, what was asked of the cluster after `>`, and the exit code if it is not 0. In a command words with blanks stand in `'...'`.
+ * Checks transcripts against a canned daemon. A line that begins with `$` is a command; single quotes group its
+ * arguments. The lines below it are the expected standard output, standard error (after `!`), requests (after `>`) and
+ * non-zero exit code.
  */
 import assert from "node:assert/strict";
 import type { Request } from "../../../src/core/protocol/client-api.js";
@@ -9,7 +10,7 @@ import { runTool } from "./run-tool.js";
 
 export interface Stage {
   readonly daemon: CannedDaemon;
-  /** How a request is written down, in one or several lines; by default whole. */
+  /** Formats a request as one or more lines. The default is its JSON. */
   readonly shown?: (request: Request) => string;
   readonly environment?: Readonly<Record<string, string>>;
 }
@@ -37,7 +38,7 @@ async function seen(
   ].join("\n");
 }
 
-/** What is different at every look. */
+/** Masks text that depends on the current time. */
 function withoutNow(row: string): string {
   return row.replace(/(Last updated:) .*/, "$1 NOW").replace(/(tested) .* ago/, "$1 AGE ago");
 }

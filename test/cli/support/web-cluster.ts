@@ -1,4 +1,4 @@
-/** A cluster with something of everything, for commands that change its configuration. */
+/** A configuration with most kinds of object, for the tests of `crm configure`. */
 import { CONFIGURATION, clusterState, primitive } from "../../unit/tui/cluster-states.js";
 
 export const BEFORE = {

@@ -1,4 +1,4 @@
-/** The running cluster, as the daemon of this node knows it. */
+/** Reads the scheduler input from the local daemon. */
 
 import { schedulerInput } from "../../../client/scheduler-input.js";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";

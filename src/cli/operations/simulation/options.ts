@@ -45,7 +45,7 @@ export interface Modifications {
   readonly inject: readonly Outcome[];
 }
 
-/** `vip_monitor_10000@lb1=7`. */
+/** An operation result, parsed from text such as `vip_monitor_10000@lb1=7`. */
 export interface Outcome {
   readonly text: string;
   readonly resource: string;
@@ -107,7 +107,7 @@ export const CRM_SIMULATE: ProgramSpec = {
   },
 };
 
-/** Throws CommandError. */
+/** Throws a usage error for an invalid command line. */
 export function readSimulateOptions(argv: readonly string[]): SimulateOptions {
   const options = parseOptions(CRM_SIMULATE, argv);
   const outputAs = options.get("output-as");
@@ -140,7 +140,7 @@ export function readSimulateOptions(argv: readonly string[]): SimulateOptions {
   };
 }
 
-/** What cannot be shown or kept without a decision. */
+/** Whether an option needs the scheduler's output. */
 function needsDecision(options: ParsedOptions): boolean {
   const names = ["run", "why", "show-scores", "show-utilization", "save-graph", "save-dotfile"];
   return names.some((name) => options.has(name));
@@ -168,7 +168,7 @@ function readModifications(options: ParsedOptions): Modifications {
   };
 }
 
-/** A resource's id may hold underscores, an operation's name does not, but for the two halves of a migration. */
+/** A resource ID may contain underscores. An operation name does not, except for migrate_to and migrate_from. */
 const OUTCOME = /^(.+?)_(migrate_to|migrate_from|[a-z-]+)_(\d+)(?:ms)?@([^@=]+)=(\d+)$/;
 
 function readOutcome(text: string): Outcome {

@@ -1,4 +1,4 @@
-/** What is kept of a simulation: its input, its result, its graph. */
+/** Saves the input, the result and the transition graph of a simulation. */
 import { writeFileSync } from "node:fs";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";
@@ -8,7 +8,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import type { SimulateOptions, Source } from "./options.js";
 import type { SimulatedSource } from "./source.js";
 
-/** Before anything is computed: can what is asked for be done at all? */
+/** Checks, before the scheduler runs, that `--in-place` is possible. */
 export function checkSaving({ inPlace, source }: SimulateOptions, { document }: SimulatedSource): void {
   if (!inPlace) return;
   if (source.kind !== "file") throw usageError("--in-place writes to the file that was read: name it with -x");
@@ -55,7 +55,7 @@ async function cibText({ document }: SimulatedSource, input: ScheduleInput): Pro
   return printQuestion({ ...input, configuration }, document?.attributes ?? {});
 }
 
-/** A CIB says it as a cluster option. */
+/** Stores `haveWatchdog` as the cluster property `have-watchdog`, which is how a CIB records it. */
 function withWatchdog(configuration: Configuration, haveWatchdog: boolean): Configuration {
   const option = { "have-watchdog": String(haveWatchdog) };
   const [first, ...more] = configuration.propertySets ?? [];
@@ -65,7 +65,7 @@ function withWatchdog(configuration: Configuration, haveWatchdog: boolean): Conf
   return { ...configuration, propertySets: [{ ...first, values: { ...first.values, ...option } }, ...more] };
 }
 
-/** `-`: standard output. Of a running cluster there are passwords in it. */
+/** Writes to standard output for `-`. Files are private, because a CIB can contain passwords. */
 function writeWhole(path: string, text: string): void {
   try {
     writeFileSync(path === "-" ? 1 : path, text, { mode: 0o600 });

@@ -1,4 +1,4 @@
-/** Where the simulated cluster comes from: a CIB as XML, our own YAML, or the running cluster. Only what is needed is loaded. */
+/** Reads the cluster to simulate from CIB XML, from YAML or from the live cluster. Each reader is loaded on demand. */
 import { isAscii } from "node:buffer";
 import { readFileSync } from "node:fs";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";
@@ -9,13 +9,13 @@ import { ExitCode } from "../../common/exit-codes.js";
 import type { Source } from "./options.js";
 
 export interface SimulatedSource {
-  /** With `now` as the source says it, else the clock. */
+  /** `now` is the CIB's execution date if it has one, otherwise the current time. */
   readonly input: ScheduleInput;
-  /** The CIB that was read, where it was one. */
+  /** The parsed CIB, if the source was XML. */
   readonly document: CibDocument | undefined;
 }
 
-/** `keep`: it will be written again, as it was written. */
+/** Reads the source. With `keep`, retains the XML details needed to write the CIB back unchanged. */
 export async function readSource(source: Source, keep: boolean): Promise<SimulatedSource> {
   if (source.kind === "live") return readLiveSource();
   const name = source.kind === "stdin" ? "standard input" : source.path;

@@ -1,10 +1,10 @@
-/** Which time it is for the simulated cluster: what was asked for, else what the CIB says, else the clock. */
+/** Chooses the simulated time: `--set-datetime`, else the CIB's execution date, else the current time. */
 
 import { parseTime } from "../../../core/model/iso8601.js";
 import { usageError } from "../../common/command-error.js";
 
 export interface SimulatedTime {
-  /** Milliseconds; undefined: now. */
+  /** Milliseconds since the Unix epoch; undefined for the current time. */
   readonly now: number | undefined;
   readonly notice: readonly string[];
 }
@@ -19,7 +19,7 @@ export function timeOf(asked: string | undefined, execution: number | undefined)
   return { now: execution, notice: [`Using the original execution date of: ${dateText(execution)}`] };
 }
 
-/** `2022-04-01 17:57:38Z`. */
+/** Formats a time as `2022-04-01 17:57:38Z`. */
 function dateText(time: number): string {
   return new Date(time)
     .toISOString()

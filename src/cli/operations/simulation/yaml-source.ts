@@ -1,6 +1,6 @@
 /**
- * A cluster from our own YAML: a configuration, and the nodes that `quorate.yaml` beside it names. Without that file the nodes
- * are those that the configuration itself names. All of them are up, nothing runs yet, and the cluster has quorum.
+ * Builds a scheduler input from a YAML configuration. The nodes come from `quorate.yaml` in the same directory, or else
+ * from the configuration itself. All nodes are online, no resource is running, and the cluster has quorum.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";

@@ -1,4 +1,4 @@
-/** A draft that somebody else has overtaken. */
+/** Committing pending changes after a concurrent commit. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { CommandError } from "../../../../src/cli/common/command-error.js";
@@ -9,7 +9,7 @@ import { compareVersions } from "../../../../src/core/cib/revision.js";
 import type { ClusterState, Request } from "../../../../src/core/protocol/client-api.js";
 import { CONFIGURATION, clusterState } from "../../tui/cluster-states.js";
 
-/** A cluster that takes what was made from its newest revision, and nothing else. */
+/** A fake cluster that accepts only changes based on its newest revision. */
 class Cluster {
   now = clusterState();
 
@@ -25,7 +25,7 @@ class Cluster {
     return "";
   }
 
-  set(properties: Values, comment = "by another hand"): void {
+  set(properties: Values, comment = "concurrent change"): void {
     const { epoch, number } = this.now.revision.version;
     const configuration = { ...CONFIGURATION, properties };
     const revision = { ...this.now.revision, configuration, comment, version: { epoch, number: number + 1 } };
@@ -43,14 +43,14 @@ async function overtaken(whole: boolean, theirs: Values): Promise<Cluster> {
   return cluster;
 }
 
-test("its changes are made on top of the others'", async () => {
+test("changes are rebased onto a concurrent commit", async () => {
   const { revision } = (await overtaken(false, { "stonith-enabled": "true", "migration-limit": "2" })).now;
   assert.deepEqual(revision.configuration.properties, { "batch-limit": "5", "migration-limit": "2" });
   assert.equal(revision.comment, "mine");
 });
 
-test("it is refused where both changed the same, or where it was a whole configuration", async () => {
+test("a commit fails if it conflicts, or if it replaces the whole configuration", async () => {
   const same = overtaken(false, { "batch-limit": "7" });
-  await assert.rejects(same, /properties.batch-limit was changed by somebody else .* root \(1.5: by another hand\)/);
+  await assert.rejects(same, /properties.batch-limit was changed by somebody else .* root \(1.5: concurrent change\)/);
   await assert.rejects(overtaken(true, {}), /the configuration has changed since/);
 });

@@ -1,10 +1,10 @@
-/** Asking: who answers, and what counts as an answer. */
+/** Confirmation prompts. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Terminal } from "../../../../src/cli/common/terminal.js";
 import { type CommonOptions, Session } from "../../../../src/cli/operations/session.js";
 
-/** A person at a terminal who types these lines and then leaves. */
+/** A terminal that supplies these answers and then reaches the end of input. */
 function person(...answers: readonly string[]): Terminal & { readonly heard: string[] } {
   const left = [...answers];
   const heard: string[] = [];
@@ -24,7 +24,7 @@ function session(terminal: Terminal, options: Partial<CommonOptions> = {}): Sess
   return new Session(terminal, { force: false, yes: false, no: false, wait: false, colour: false, ...options });
 }
 
-test("a person is asked until the answer is one", async () => {
+test("the prompt is repeated until the answer is yes or no", async () => {
   const terminal = person("", "perhaps", " Yes ");
   assert.equal(await session(terminal).confirm("Do you want to fence lb1", ["It stops at once."]), true);
   const question = "Do you want to fence lb1 (y/n)? ";
@@ -33,7 +33,7 @@ test("a person is asked until the answer is one", async () => {
   assert.equal(await session(person()).confirm("Sure"), false);
 });
 
-test("options answer without asking", async () => {
+test("--yes, --force and --no skip the prompt", async () => {
   for (const options of [{ yes: true }, { force: true }]) {
     const terminal = person();
     assert.equal(await session(terminal, options).confirm("Sure", ["notice"]), true);
@@ -42,7 +42,7 @@ test("options answer without asking", async () => {
   assert.equal(await session(person("y"), { no: true, force: true }).confirm("Sure"), false);
 });
 
-test("where nobody can be asked, what destroys is refused and what is offered is left", async () => {
+test("without a terminal, confirm fails and offer declines", async () => {
   const nobody = { ...person("y"), isTty: false };
   await assert.rejects(() => session(nobody).confirm("Sure"), { exitCode: 107 });
   assert.equal(await session(nobody).offer("Shall I"), false);

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { underWay } from "../../../../src/cli/operations/wait-idle.js";
 import { clusterState, member, NOW, record, running, VIP } from "../../tui/cluster-states.js";
 
-test("what a cluster is still doing", () => {
+test("work in flight is described", () => {
   assert.equal(underWay(clusterState()), undefined);
   assert.equal(underWay(clusterState({ state: { dc: undefined } })), "the cluster has no DC");
   assert.equal(underWay(clusterState({ state: { activity: "transition 7" } })), "transition 7");
@@ -26,7 +26,7 @@ test("what a cluster is still doing", () => {
   assert.equal(underWay(clusterState({ status: { fencing: [fencing] } })), "reboot of lb3");
 });
 
-test("what a lost node was doing is not waited for", () => {
+test("pending operations on a lost node are ignored", () => {
   const lost = { ...member([...running(VIP), record(VIP, "stop", { outcome: "pending" })]), state: "lost" as const };
   assert.equal(underWay(clusterState({ nodes: { lb1: lost } })), undefined);
 });

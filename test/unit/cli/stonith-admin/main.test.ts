@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readAdminOptions } from "../../../../src/cli/stonith-admin/options.js";
 
-test("one thing is done, with the field's options", () => {
+test("Pacemaker's options select one command", () => {
   assert.deepEqual(readAdminOptions(["-F", "lb1", "-t", "30", "--tolerance", "5"]), {
     task: { kind: "shoot", node: "lb1", action: "off", how: { toleranceMs: 5000, delayMs: 0 } },
     timeoutMs: 30_000,
@@ -22,7 +22,7 @@ test("one thing is done, with the field's options", () => {
   });
 });
 
-test("what is asked for wrongly, or is not supported, is refused by its name", () => {
+test("an invalid command line is refused with the reason", () => {
   for (const [argv, expected] of [
     [[], /name one thing/],
     [["-L", "-I"], /cannot be combined/],

@@ -1,4 +1,4 @@
-/** An agent's tool and a cluster whose members change: it asks again, until there is somebody who does it. */
+/** Attribute updates are retried while the membership changes. */
 import assert from "node:assert/strict";
 import { Socket } from "node:net";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ import { IpcServer } from "../../../../src/daemon/ipc/ipc-server.js";
 import { stateOf } from "../../client/cluster-state.js";
 import { temporaryDirectory } from "../../daemon/temporary-directory.js";
 
-/** Sets an attribute where the daemon refuses with these codes in turn, and then does it. Resolves with how often it was asked. */
+/** Sets an attribute on a daemon that first refuses with these codes. Returns the number of attempts. */
 async function asked(context: TestContext, ...refusals: readonly RefusalCode[]): Promise<number> {
   const run = temporaryDirectory(context);
   let count = 0;
@@ -38,16 +38,16 @@ async function asked(context: TestContext, ...refusals: readonly RefusalCode[]):
   return count;
 }
 
-test("while the members of the cluster change an attribute is asked for again", async (context) => {
+test("an update is retried while the membership changes", async (context) => {
   assert.equal(await asked(context), 1);
   assert.equal(await asked(context, "not-connected", "try-again"), 3);
 });
 
-test("any other refusal is told at once", async (context) => {
+test("any other error is reported immediately", async (context) => {
   await assert.rejects(asked(context, "no-such-object"), { exitCode: 105 });
 });
 
-test("where no daemon answers the connection is not retried", async (context) => {
+test("the connection is not retried if no daemon is running", async (context) => {
   process.env.QUORATE_SOCKET = "/nonexistent/quorated.sock";
   const session = new Session(processTerminal(), { force: false, yes: false, no: false, wait: false, colour: false });
   const connect = context.mock.method(Socket.prototype, "connect");
