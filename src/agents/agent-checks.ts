@@ -12,10 +12,10 @@ import {
   formatAgent,
   type Primitive,
 } from "../core/cib/configuration.js";
-import { type Issue, Issues, reportUnknownName } from "../core/cib/issue.js";
-import { FENCE_DEVICE_PARAMS } from "../core/cib/option-tables.js";
+import { FENCE_DEVICE_PARAMS } from "../core/cib/options/registry.js";
 import type { Path } from "../core/cib/path.js";
-import { resourcesWithPaths } from "../core/cib/placed-resource.js";
+import { type Issue, Issues, reportUnknownName } from "../core/cib/validation/issue.js";
+import { resourcesWithPaths } from "../core/cib/validation/resource-paths.js";
 import { parseIpAddress } from "../core/model/ip-address.js";
 import { installedAgents } from "./agent-files.js";
 import type { AgentMetadata } from "./metadata.js";

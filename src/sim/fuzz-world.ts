@@ -4,7 +4,7 @@
  */
 import type { Configuration } from "../core/cib/configuration.js";
 import type { QuorumOptions } from "../core/cib/membership-config.js";
-import { readQuorumOptions } from "../core/cib/quorum-options.js";
+import { readQuorumOptions } from "../core/cib/options/quorum-options.js";
 import { neededTimeout } from "../core/fencing/watchdog.js";
 import type { Millis } from "../core/model/duration.js";
 import type { NodeName } from "../core/model/names.js";

@@ -20,7 +20,7 @@
  */
 import { type Configuration, primitivesOf } from "../core/cib/configuration.js";
 import type { OperationSpec } from "../core/cib/operation-spec.js";
-import { clusterProperty } from "../core/cib/option-tables.js";
+import { clusterProperty } from "../core/cib/options/registry.js";
 import { compareVersions, formatVersion, type Revision, type RevisionVersion } from "../core/cib/revision.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../core/cib/status.js";
 import { memberNames, type View } from "../core/membership/view.js";

@@ -43,7 +43,7 @@
 import type { Configuration } from "../core/cib/configuration.js";
 import { buildHistory, findOrphans } from "../core/cib/history.js";
 import { nodeIdsByName, type QuorumOptions } from "../core/cib/membership-config.js";
-import { QUORUM_OPTIONS, readQuorumOptions } from "../core/cib/quorum-options.js";
+import { QUORUM_OPTIONS, readQuorumOptions } from "../core/cib/options/quorum-options.js";
 import { formatVersion } from "../core/cib/revision.js";
 import { admitNode, quorumForSize } from "../core/joining/admission.js";
 import { memberNames } from "../core/membership/view.js";

@@ -6,7 +6,7 @@
  * of everything else somebody has said that it does no harm twice.
  */
 
-import { usesWatchdogFencing } from "../core/cib/option-tables.js";
+import { usesWatchdogFencing } from "../core/cib/options/registry.js";
 import { fencingPlan, lastProof } from "../core/fencing/facts.js";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";

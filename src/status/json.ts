@@ -5,7 +5,7 @@
 
 import { clusterName } from "../cli/crm/cluster/rename.js";
 import { formatAgent } from "../core/cib/configuration.js";
-import { quorumValues } from "../core/cib/quorum-options.js";
+import { quorumValues } from "../core/cib/options/quorum-options.js";
 import { formatVersion } from "../core/cib/revision.js";
 import type { OperationRecord } from "../core/cib/status.js";
 import { shownFencing } from "../core/fencing/facts.js";

@@ -4,7 +4,7 @@
  */
 
 import { EMPTY_CONFIGURATION } from "../core/cib/configuration.js";
-import { plainProperties } from "../core/cib/plain-values.js";
+import { plainProperties } from "../core/cib/options/plain-values.js";
 import { factsOf } from "../core/client/table-facts.js";
 import { errorSummary } from "../core/model/invariant.js";
 import type { ClusterState } from "../core/protocol/client-api.js";

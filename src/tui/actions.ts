@@ -1,5 +1,5 @@
 /** What can be done about a selected node or resource: lines of `crm`, so the screen teaches what it does and has no rule of its own. */
-import { isCliConstraint } from "../core/cib/pins.js";
+import { isCliConstraint } from "../core/cib/cli-constraints.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import type { StatusModel } from "../status/model.js";
 import type { Subject } from "../status/text/lines.js";

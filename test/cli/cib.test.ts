@@ -3,7 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { diffConfigurations } from "../../src/core/cib/difference.js";
+import { diffConfigurations } from "../../src/core/cib/editing/diff.js";
 import type { Request } from "../../src/core/protocol/client-api.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { playOn } from "./support/transcript.js";

@@ -1,6 +1,6 @@
 /** `crm configure`, one line each: what is typed, what is answered, and how the configuration changes. */
 import { after, before, test } from "node:test";
-import { diffConfigurations } from "../../src/core/cib/difference.js";
+import { diffConfigurations } from "../../src/core/cib/editing/diff.js";
 import type { Request } from "../../src/core/protocol/client-api.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { playOn } from "./support/transcript.js";

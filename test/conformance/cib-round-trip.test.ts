@@ -5,7 +5,7 @@ import path from "node:path";
 import { test } from "node:test";
 import fc from "fast-check";
 import type { Configuration } from "../../src/core/cib/configuration.js";
-import { restoreIds } from "../../src/core/cib/restored-ids.js";
+import { restoreIds } from "../../src/core/cib/editing/restore-ids.js";
 import { compareNames } from "../../src/core/model/names.js";
 import { printCib } from "../../src/formats/cib-xml/printer.js";
 import { readCib } from "../../src/formats/cib-xml/reader.js";

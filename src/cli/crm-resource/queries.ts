@@ -1,6 +1,6 @@
 /** The resource queries of `crm_resource`. */
 import { allResources } from "../../core/cib/configuration.js";
-import { obscureSecrets } from "../../core/cib/secrets.js";
+import { obscureSecrets } from "../../core/cib/passwords.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { type InstanceView, instanceViews } from "../../core/scheduler/current.js";
 import { printResource } from "../../formats/cib-xml/print-resources.js";

@@ -1,6 +1,6 @@
 /** `crm_resource --validate`: runs an agent's validation on the local node, with configured or given parameters. */
 import { type AgentName, formatAgent } from "../../core/cib/configuration.js";
-import { plainOptions } from "../../core/cib/plain-values.js";
+import { plainOptions } from "../../core/cib/options/plain-values.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { notSupported, usageError } from "../common/command-error.js";
 import { primitiveOf } from "../operations/forced-operations.js";

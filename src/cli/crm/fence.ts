@@ -1,6 +1,6 @@
 /** `crm fence`: shows how each node is fenced, and tests fencing. */
 
-import { usesWatchdogFencing } from "../../core/cib/option-tables.js";
+import { usesWatchdogFencing } from "../../core/cib/options/registry.js";
 import type { FencingRecord } from "../../core/cib/status.js";
 import { fencingPlan, lastProof } from "../../core/fencing/facts.js";
 import { formatDuration, parseDuration } from "../../core/model/duration.js";

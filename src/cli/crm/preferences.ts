@@ -7,7 +7,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
-import { BOOLEAN, checkValue, type OptionSpec, oneOf, TEXT } from "../../core/cib/option.js";
+import { BOOLEAN, checkValue, type OptionSpec, oneOf, TEXT } from "../../core/cib/options/option.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { usageError } from "../common/command-error.js";
 

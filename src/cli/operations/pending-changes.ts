@@ -7,9 +7,9 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../core/cib/configuration.js";
+import { threeWayMerge } from "../../core/cib/editing/three-way-merge.js";
 import { formatPath } from "../../core/cib/path.js";
 import { compareVersions, formatVersion } from "../../core/cib/revision.js";
-import { threeWayMerge } from "../../core/cib/three-way-merge.js";
 import { type ClusterState, confirmation, type Request } from "../../core/protocol/client-api.js";
 import { CommandError, RequestError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";

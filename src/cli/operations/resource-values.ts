@@ -1,7 +1,7 @@
 /** Reads and changes the parameters, meta-attributes and utilization of a resource. */
 
 import { type AttributeSet, allResources, type Values } from "../../core/cib/configuration.js";
-import { isSecretName, OBSCURED } from "../../core/cib/secrets.js";
+import { isSecretName, OBSCURED } from "../../core/cib/passwords.js";
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import { confirmation } from "../../core/protocol/client-api.js";
 import { idOf } from "../../formats/cib-xml/ids.js";

@@ -3,8 +3,9 @@
  *
  * `crm_master` is the older form of `--promotion`. A promotion score is the transient node attribute `master-RESOURCE`.
  */
-import { effectiveProperty } from "../../core/cib/option-tables.js";
-import { plainProperties, plainValues } from "../../core/cib/plain-values.js";
+
+import { plainProperties, plainValues } from "../../core/cib/options/plain-values.js";
+import { effectiveProperty } from "../../core/cib/options/registry.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { compilePattern, type Pattern } from "../../core/model/pattern.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";

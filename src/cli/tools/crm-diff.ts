@@ -1,6 +1,6 @@
 /** `crm_diff`: lists the differences between two CIBs as text. Unlike crm_diff(8), it produces no XML patch. */
 import type { Configuration } from "../../core/cib/configuration.js";
-import { diffConfigurations } from "../../core/cib/difference.js";
+import { diffConfigurations } from "../../core/cib/editing/diff.js";
 import { readCib } from "../../formats/cib-xml/reader.js";
 import { formatProblem } from "../../formats/common/problem.js";
 import { CommandError, usageError } from "../common/command-error.js";

@@ -1,5 +1,5 @@
 /** The configuration as a tree of Pacemaker CIB elements, which is what ACL permissions refer to. */
-import type { CibElement } from "../cib/xpath.js";
+import type { CibElement } from "../cib/acl/xpath.js";
 
 /** Elements with stable ids from the configuration model. Other elements are identified by their position. */
 const TAGS_WITH_IDS: ReadonlySet<string> = new Set([

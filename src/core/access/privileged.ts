@@ -1,6 +1,6 @@
 /** Settings whose effect reaches beyond the object that holds them. Making one needs `write cib`. */
 import { type AttributeSet, allResources, type Configuration, type Values } from "../cib/configuration.js";
-import { TRACE_DIRECTORY } from "../cib/tracing.js";
+import { TRACE_DIRECTORY } from "../cib/options/tracing.js";
 import { isAclEnabled } from "./rules.js";
 
 /** Node attributes that fence or shut down their node. */

@@ -21,9 +21,9 @@ import {
   OPERATION_OPTIONS,
   propertyNames,
   RESOURCE_META,
-} from "../cib/option-tables.js";
+} from "../cib/options/registry.js";
+import { OBSCURED } from "../cib/passwords.js";
 import { SECRET_PLACEHOLDER } from "../cib/secret-values.js";
-import { OBSCURED } from "../cib/secrets.js";
 import { mapValues, memoize, pick } from "../model/records.js";
 
 type Filter = (values: Values) => Values;

@@ -6,10 +6,10 @@
  * group. root and hacluster are unrestricted.
  */
 
-import { type Permission, type PermissionKind, parsePermission } from "../cib/acl-permission.js";
+import { type Permission, type PermissionKind, parsePermission } from "../cib/acl/permission.js";
+import { type CibElement, selects, type XPath } from "../cib/acl/xpath.js";
 import type { Configuration } from "../cib/configuration.js";
-import { clusterProperty } from "../cib/option-tables.js";
-import { type CibElement, selects, type XPath } from "../cib/xpath.js";
+import { clusterProperty } from "../cib/options/registry.js";
 import { deepEqual } from "../model/deep-equal.js";
 import { keyedChildren } from "./cib-element.js";
 

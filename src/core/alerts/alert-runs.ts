@@ -5,8 +5,8 @@
  * several nodes run an alert for the same event, it is `yes` on one of them, so that an agent can avoid duplicates.
  */
 import type { Alert, AlertRecipient, AlertSubject, Values } from "../cib/configuration.js";
-import { readOption } from "../cib/option.js";
-import { ALERT_META } from "../cib/option-tables.js";
+import { readOption } from "../cib/options/option.js";
+import { ALERT_META } from "../cib/options/registry.js";
 import type { FencingRecord, OperationRecord } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";

@@ -135,7 +135,7 @@ export interface Tag {
 
 export interface AclRole {
   readonly id: string;
-  /** For example `write meta:vip:target-role` (see acl-permission.ts). */
+  /** For example `write meta:vip:target-role` (see acl/permission.ts). */
   readonly permissions: readonly string[];
 }
 

@@ -2,7 +2,7 @@
 
 import { type NodeName, sortedKeys, sortedNames } from "../model/names.js";
 import type { MembershipConfig, MembershipNode } from "./membership-config.js";
-import { quorumValues } from "./quorum-options.js";
+import { quorumValues } from "./options/quorum-options.js";
 
 /** Returns phrases such as `votes of lb1: 1 -> 3` and `two_node: true -> false`. Ignores `standing`. */
 export function describeMembershipChanges(before: MembershipConfig, after: MembershipConfig): readonly string[] {

@@ -10,10 +10,10 @@
  */
 import type { ResourceId } from "../model/names.js";
 import { allResources, type Configuration, type Values } from "./configuration.js";
-import { applyEdit } from "./edits.js";
-import { LIMITS, utf8Length } from "./limits.js";
+import { applyEdit } from "./editing/edits.js";
+import { mapParams } from "./passwords.js";
 import type { Revision, SecretValues } from "./revision.js";
-import { mapParams } from "./secrets.js";
+import { LIMITS, utf8Length } from "./validation/limits.js";
 
 export const SECRET_PLACEHOLDER = "lrm://";
 

@@ -9,7 +9,7 @@ import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import type { Values } from "./configuration.js";
-import { applyReload, isReload } from "./reloaded.js";
+import { applyReload, isReload } from "./reload-digests.js";
 import {
   type ClusterStatus,
   type FencingRecord,

@@ -5,9 +5,9 @@
  * stays below that (pacemaker-fenced(7)); a base that is no shorter than it counts as it is.
  */
 import type { Values } from "../cib/configuration.js";
-import { parseHostMap } from "../cib/host-map.js";
-import { readOption } from "../cib/option.js";
-import { FENCE_DEVICE_PARAMS } from "../cib/option-tables.js";
+import { parseHostMap } from "../cib/options/host-map.js";
+import { readOption } from "../cib/options/option.js";
+import { FENCE_DEVICE_PARAMS } from "../cib/options/registry.js";
 import { type Millis, parseDuration } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 

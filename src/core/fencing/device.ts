@@ -5,9 +5,9 @@
  */
 import { allResources, type Configuration, type Values } from "../cib/configuration.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
-import { readOption } from "../cib/option.js";
-import { clusterProperty, FENCE_DEVICE_PARAMS, RESOURCE_META } from "../cib/option-tables.js";
-import { plainOptions } from "../cib/plain-values.js";
+import { readOption } from "../cib/options/option.js";
+import { plainOptions } from "../cib/options/plain-values.js";
+import { clusterProperty, FENCE_DEVICE_PARAMS, RESOURCE_META } from "../cib/options/registry.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { FenceAgentSpec } from "./agent-call.js";

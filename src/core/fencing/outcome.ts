@@ -5,7 +5,7 @@
  * administrator asks for the shot.
  */
 
-import { clusterProperty } from "../cib/option-tables.js";
+import { clusterProperty } from "../cib/options/registry.js";
 import type { FencingRecord } from "../cib/status.js";
 import { formatDuration } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";

@@ -7,9 +7,9 @@
  * Rules: pacemaker-fenced(7), `pcmk_host_list`, `pcmk_host_map`, `pcmk_host_check`.
  */
 
-import { parseHostMap, parseHosts } from "../cib/host-map.js";
-import { readOption } from "../cib/option.js";
-import { FENCE_DEVICE_PARAMS } from "../cib/option-tables.js";
+import { parseHostMap, parseHosts } from "../cib/options/host-map.js";
+import { readOption } from "../cib/options/option.js";
+import { FENCE_DEVICE_PARAMS } from "../cib/options/registry.js";
 import type { NodeName } from "../model/names.js";
 import type { FenceAgentResult } from "./agent-call.js";
 import type { FenceDevice } from "./device.js";

@@ -8,7 +8,7 @@
  * Rules: Pacemaker Explained, "Fencing Topologies".
  */
 import { type Configuration, type FencingLevel, formatLevelTarget } from "../cib/configuration.js";
-import { plainValues } from "../cib/plain-values.js";
+import { plainValues } from "../cib/options/plain-values.js";
 import type { FencingAction } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { compilePattern } from "../model/pattern.js";

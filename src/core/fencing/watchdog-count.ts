@@ -7,7 +7,7 @@
  * between two of them the target may have been in a quorate one of which this DC does not know.
  */
 
-import { usesWatchdogFencing } from "../cib/option-tables.js";
+import { usesWatchdogFencing } from "../cib/options/registry.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import type { Now } from "../model/step.js";

@@ -24,8 +24,8 @@
  */
 
 import type { Configuration } from "../cib/configuration.js";
-import { DERIVED } from "../cib/option.js";
-import { clusterProperty } from "../cib/option-tables.js";
+import { DERIVED } from "../cib/options/option.js";
+import { clusterProperty } from "../cib/options/registry.js";
 import { formatDuration, type Millis } from "../model/duration.js";
 import { type Cause, cause } from "../model/trace.js";
 

@@ -6,7 +6,7 @@
  * A node that was not run for longer than half a token learns that first of all, before it judges anybody's silence.
  */
 
-import { maskExitReason } from "../access/secret-text.js";
+import { maskExitReason } from "../access/secret-masking.js";
 import { nodeIdsByName } from "../cib/membership-config.js";
 import { withoutCredentials } from "../cib/revision.js";
 import { describeSchedulerError } from "../cib/status.js";

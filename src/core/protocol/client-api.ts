@@ -5,7 +5,7 @@
 
 import type { Configuration, Values } from "../cib/configuration.js";
 import type { JoinTokenInfo } from "../cib/credentials.js";
-import type { Edit } from "../cib/edits.js";
+import type { Edit } from "../cib/editing/edits.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
 import type { SecretChange } from "../cib/secret-values.js";

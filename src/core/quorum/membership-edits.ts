@@ -8,7 +8,7 @@
 
 import type { Values } from "../cib/configuration.js";
 import type { MembershipConfig, MembershipNode, QuorumOptions, TieBreaker } from "../cib/membership-config.js";
-import { editedQuorumValues, readQuorumOptions } from "../cib/quorum-options.js";
+import { editedQuorumValues, readQuorumOptions } from "../cib/options/quorum-options.js";
 import { assertNever } from "../model/invariant.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { RefusalCode } from "../model/refusal.js";
@@ -186,5 +186,5 @@ export type MembershipEdit =
   | { readonly kind: "remove-node"; readonly node: NodeName }
   | { readonly kind: "node-addresses"; readonly node: NodeName; readonly addresses: readonly string[] }
   | { readonly kind: "node-votes"; readonly node: NodeName; readonly votes: number }
-  /** Options by their names in core/cib/quorum-options.ts; those in `remove` go back to their defaults. */
+  /** Options by their names in core/cib/options/quorum-options.ts; those in `remove` go back to their defaults. */
   | { readonly kind: "quorum"; readonly set: Values; readonly remove: readonly string[] };

@@ -6,7 +6,7 @@
  * Which options exclude each other: votequorum(5), corosync-qdevice(8); with a reason in the message.
  */
 import type { MembershipConfig, MembershipNode, QuorumOptions, WitnessOptions } from "../cib/membership-config.js";
-import type { QuorumOption } from "../cib/quorum-options.js";
+import type { QuorumOption } from "../cib/options/quorum-options.js";
 import { isHostAddress, parseIpAddress } from "../model/ip-address.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import { expectedVotes } from "./quorum.js";

@@ -5,7 +5,7 @@
  */
 
 import type { Configuration } from "../cib/configuration.js";
-import { limitIssues } from "../cib/limits.js";
+import { limitIssues } from "../cib/validation/limits.js";
 import { type ClusterView, currentView } from "./current.js";
 import type { TableFacts } from "./table-input.js";
 

@@ -1,7 +1,7 @@
 /** Converts the daemon's status table (cib/status.ts) to the scheduler's input. */
 import { type Configuration, isSameAgent } from "../cib/configuration.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
-import { usesWatchdogFencing } from "../cib/option-tables.js";
+import { usesWatchdogFencing } from "../cib/options/registry.js";
 import {
   type ClusterStatus,
   type NodeState,

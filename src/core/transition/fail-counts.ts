@@ -7,7 +7,7 @@
  */
 import type { Configuration, Values } from "../cib/configuration.js";
 import { failureAttributes } from "../cib/failure-attributes.js";
-import { clusterProperty } from "../cib/option-tables.js";
+import { clusterProperty } from "../cib/options/registry.js";
 import type { OperationRecord } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import { addScores, formatScore, INFINITY, parseScore } from "../model/score.js";

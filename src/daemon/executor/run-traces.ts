@@ -1,5 +1,5 @@
 /**
- * Writes a trace file for each run of a traced operation (core/cib/tracing.ts), with the command, environment, times,
+ * Writes a trace file for each run of a traced operation (core/cib/options/tracing.ts), with the command, environment, times,
  * result and output.
  *
  * With OCF_TRACE_RA set, Debian's shell agents log every command to the descriptor named by OCF_TRACE_FILE. Under dash,
@@ -10,7 +10,7 @@
  */
 import { mkdir, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { isSecretName, OBSCURED } from "../../core/cib/secrets.js";
+import { isSecretName, OBSCURED } from "../../core/cib/passwords.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import type { OperationRun } from "../../core/protocol/host-io.js";

@@ -6,30 +6,30 @@
  * check and the commit. Objects that are hidden from the user are preserved.
  */
 
-import { restoreOriginal } from "../../core/access/as-written.js";
+import { valuesLostInCib } from "../../core/access/cib-round-trip.js";
+import { privilegedChange } from "../../core/access/privileged.js";
+import { type Projection, PUBLIC, project } from "../../core/access/projection.js";
 import {
   additionalAccess,
   type RequiredAccess,
   requiredAccess,
   suggestSubject,
   withImpossibleValues,
-} from "../../core/access/needed.js";
-import { privilegedChange } from "../../core/access/privileged.js";
-import { type Projection, PUBLIC, project } from "../../core/access/projection.js";
+} from "../../core/access/required-access.js";
+import { restoreOriginal } from "../../core/access/restore-original.js";
 import { accessAt, filterReadable, findDeniedChange, isAclEnabled, userPermissions } from "../../core/access/rules.js";
-import { credentialMask, withoutStashedValues } from "../../core/access/secret-text.js";
-import { valuesLostInCib } from "../../core/access/unjudged.js";
+import { credentialMask, withoutStashedValues } from "../../core/access/secret-masking.js";
 import { visibleStatus } from "../../core/access/visible-status.js";
-import type { Permission } from "../../core/cib/acl-permission.js";
+import type { Permission } from "../../core/cib/acl/permission.js";
+import type { CibElement } from "../../core/cib/acl/xpath.js";
 import { allResources, type Configuration, EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
-import { applyEdit, type Edit } from "../../core/cib/edits.js";
+import { applyEdit, type Edit } from "../../core/cib/editing/edits.js";
+import { threeWayMerge } from "../../core/cib/editing/three-way-merge.js";
+import { mapParams, OBSCURED } from "../../core/cib/passwords.js";
 import { formatPath } from "../../core/cib/path.js";
-import { pruneInvalid } from "../../core/cib/prune-invalid.js";
 import { compareVersions } from "../../core/cib/revision.js";
 import { lookUpSecret, referencedSecrets, SECRET_PLACEHOLDER } from "../../core/cib/secret-values.js";
-import { mapParams, OBSCURED } from "../../core/cib/secrets.js";
-import { threeWayMerge } from "../../core/cib/three-way-merge.js";
-import type { CibElement } from "../../core/cib/xpath.js";
+import { pruneInvalid } from "../../core/cib/validation/prune-invalid.js";
 import { PERMITTED_LIMITS, truncate } from "../../core/journal/truncation.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { memoize } from "../../core/model/records.js";

@@ -3,7 +3,7 @@
  *
  * Group ACLs and ACLs from schemas before pacemaker-2.0 are ignored with a warning, so they grant no access.
  */
-import { subjectToXPath, xpathToSubject } from "../../core/cib/acl-permission.js";
+import { subjectToXPath, xpathToSubject } from "../../core/cib/acl/permission.js";
 import type { AclRole, AclTarget, Configuration } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
 import { childrenOf, element, type XmlElement } from "../xml/element.js";

@@ -1,6 +1,6 @@
 /** Prints resources as CIB XML. */
 import type { Clone, Group, OperationConfig, Primitive, Resource, Template } from "../../core/cib/configuration.js";
-import { OPERATION_ATTRIBUTES } from "../../core/cib/operation-attributes.js";
+import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";

@@ -6,7 +6,7 @@
  */
 
 import type { Configuration, Values } from "../../core/cib/configuration.js";
-import { bundleRefusal } from "../../core/cib/unsupported.js";
+import { bundleRefusal } from "../../core/cib/validation/unsupported.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { parseTime } from "../../core/model/iso8601.js";
 import type { NodeName } from "../../core/model/names.js";

@@ -16,7 +16,7 @@ import {
   type Template,
 } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
-import { bundleRefusal } from "../../core/cib/unsupported.js";
+import { bundleRefusal } from "../../core/cib/validation/unsupported.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { defined } from "../common/defined.js";
 import { agentComplaint, UNREADABLE_AGENT } from "../common/invalid-agent.js";

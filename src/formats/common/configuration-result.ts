@@ -5,10 +5,10 @@
  * the same position; only the former is reported.
  */
 import { type Configuration, EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
-import { pruneInvalid } from "../../core/cib/prune-invalid.js";
-import { restoreIds } from "../../core/cib/restored-ids.js";
-import { restoreSecrets } from "../../core/cib/secrets.js";
-import { type Issue, validateChange } from "../../core/cib/validation.js";
+import { restoreIds } from "../../core/cib/editing/restore-ids.js";
+import { restoreSecrets } from "../../core/cib/passwords.js";
+import { pruneInvalid } from "../../core/cib/validation/prune-invalid.js";
+import { type Issue, validateChange } from "../../core/cib/validation/validate.js";
 import type { NodeName } from "../../core/model/names.js";
 import { type Position, type Problem, problemList, type Report, sortedProblems } from "./problem.js";
 import type { Places } from "./source-map.js";

@@ -5,8 +5,8 @@
  */
 import type { Values } from "../../core/cib/configuration.js";
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
+import { readQuorumOptions } from "../../core/cib/options/quorum-options.js";
 import type { Path } from "../../core/cib/path.js";
-import { readQuorumOptions } from "../../core/cib/quorum-options.js";
 import { parseIpAddress } from "../../core/model/ip-address.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";

@@ -5,7 +5,7 @@
  * No such file exists. Corosync's other settings, such as timeouts and logging, are not included.
  */
 import { type MembershipConfig, nodesById } from "../../core/cib/membership-config.js";
-import { QUORUM_OPTIONS, quorumValues } from "../../core/cib/quorum-options.js";
+import { QUORUM_OPTIONS, quorumValues } from "../../core/cib/options/quorum-options.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
 import { mostWitnessVotes } from "../../core/quorum/quorum.js";

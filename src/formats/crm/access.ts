@@ -4,7 +4,7 @@
  *     role operator write meta:vip:target-role read cib
  *     acl_target joe operator
  */
-import { PERMISSION_KINDS } from "../../core/cib/acl-permission.js";
+import { PERMISSION_KINDS } from "../../core/cib/acl/permission.js";
 import type { AclRole, AclTarget } from "../../core/cib/configuration.js";
 import type { Position, Report } from "../common/problem.js";
 import { printedValue, type Word } from "./lexer.js";

@@ -5,7 +5,7 @@
  *     group web vip haproxy
  *     location l-web web 100: lb1
  *
- * This folder checks the syntax, and core/cib/validation.ts checks the meaning. Both kinds of errors are reported in
+ * This folder checks the syntax, and core/cib/validation/validate.ts checks the meaning. Both kinds of errors are reported in
  * one run.
  *
  * The text replaces the current configuration or, with `context.merge`, is merged into it. When merging, groups and
@@ -25,7 +25,7 @@ import {
   type Tag,
 } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
-import { bundleRefusal } from "../../core/cib/unsupported.js";
+import { bundleRefusal } from "../../core/cib/validation/unsupported.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { parseScore } from "../../core/model/score.js";
 import { type ConfigurationContext, type ConfigurationResult, judged } from "../common/configuration-result.js";

@@ -17,7 +17,7 @@ import {
   type Template,
   type Values,
 } from "../../core/cib/configuration.js";
-import { obscureSecrets } from "../../core/cib/secrets.js";
+import { obscureSecrets } from "../../core/cib/passwords.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { compareNames, type NodeName, sortedNames } from "../../core/model/names.js";

@@ -18,7 +18,7 @@ import {
   QUORUM_OPTIONS,
   readQuorumOptions,
   UNSUPPORTED_OPTIONS,
-} from "../../core/cib/quorum-options.js";
+} from "../../core/cib/options/quorum-options.js";
 import { isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import {

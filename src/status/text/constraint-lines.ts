@@ -1,7 +1,8 @@
 /** Constraints that keep resources off nodes, and the pins that operators set by command. */
+
+import { isCliConstraint } from "../../core/cib/cli-constraints.js";
 import type { LocationConstraint } from "../../core/cib/configuration.js";
-import { expiryTime, hasExpired } from "../../core/cib/pin-end.js";
-import { isCliConstraint } from "../../core/cib/pins.js";
+import { expiryTime, hasExpired } from "../../core/cib/constraint-expiry.js";
 import { compareNames } from "../../core/model/names.js";
 import type { DisplayOptions } from "../display-options.js";
 import type { StatusModel } from "../model.js";

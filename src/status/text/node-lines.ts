@@ -3,7 +3,7 @@
  * was tried and what comes next, for "UNCLEAN" alone has cost operators nights.
  */
 
-import { usesWatchdogFencing } from "../../core/cib/option-tables.js";
+import { usesWatchdogFencing } from "../../core/cib/options/registry.js";
 import type { FencingRecord, RestartGrace } from "../../core/cib/status.js";
 import { compareNames, type NodeName } from "../../core/model/names.js";
 import type { NodeView } from "../../core/scheduler/current.js";

@@ -4,7 +4,7 @@
  * Votes are those of the DC's word; while it has not judged, or this node is in no view, nothing is counted.
  */
 import { type MembershipNode, nodesById } from "../../core/cib/membership-config.js";
-import { QUORUM_OPTION_NAMES, quorumValues } from "../../core/cib/quorum-options.js";
+import { QUORUM_OPTION_NAMES, quorumValues } from "../../core/cib/options/quorum-options.js";
 import { memberNames } from "../../core/membership/view.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";

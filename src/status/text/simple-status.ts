@@ -6,8 +6,8 @@
  * from moving. Critical is what is down, or would not be recovered.
  */
 import type { LocationConstraint } from "../../core/cib/configuration.js";
+import { expiryTime } from "../../core/cib/constraint-expiry.js";
 import { isDegraded } from "../../core/cib/operation-result.js";
-import { expiryTime } from "../../core/cib/pin-end.js";
 import type { NodeName } from "../../core/model/names.js";
 import { type ClusterView, type InstanceView, instanceViews, type ResourceView } from "../../core/scheduler/current.js";
 import { DEFAULT_DISPLAY } from "../display-options.js";

@@ -1,6 +1,6 @@
 /** Codecs for administrator requests and their responses (proto/client-api.proto). */
 import * as enums from "#enums";
-import type { Edit } from "../../core/cib/edits.js";
+import type { Edit } from "../../core/cib/editing/edits.js";
 import type { Attempt, Request, RequestBody, Response } from "../../core/protocol/client-api.js";
 import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
 import {

@@ -13,7 +13,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { run } from "../../../lab/command.js";
-import { CLUSTER_PROPERTIES } from "../../../src/core/cib/option-tables.js";
+import { CLUSTER_PROPERTIES } from "../../../src/core/cib/options/registry.js";
 import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
 import { readCib } from "../../../src/formats/cib-xml/reader.js";
 import { printXml } from "../../../src/formats/xml/printer.js";

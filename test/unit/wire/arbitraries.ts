@@ -12,7 +12,7 @@ import type {
   Template,
 } from "../../../src/core/cib/configuration.js";
 import type { Credentials } from "../../../src/core/cib/credentials.js";
-import type { Edit } from "../../../src/core/cib/edits.js";
+import type { Edit } from "../../../src/core/cib/editing/edits.js";
 import type { MembershipConfig, TieBreaker } from "../../../src/core/cib/membership-config.js";
 import type { OperationSpec } from "../../../src/core/cib/operation-spec.js";
 import type { Revision } from "../../../src/core/cib/revision.js";

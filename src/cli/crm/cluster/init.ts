@@ -6,7 +6,7 @@
  */
 import type { MembershipConfig } from "../../../core/cib/membership-config.js";
 import { DEFAULT_QUORUM } from "../../../core/cib/membership-config.js";
-import { initialConfiguration } from "../../../core/joining/first-configuration.js";
+import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
 import { isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
 import { type QuorateConfig, STANDARD_PORT, STANDARD_TOKEN_MS } from "../../../formats/node-config/quorate-config.js";
 import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";

@@ -2,7 +2,7 @@
  * Parses command arguments into changes of the membership configuration: nodes, addresses, votes and quorum options.
  */
 import type { Values } from "../../../core/cib/configuration.js";
-import { QUORUM_OPTION_NAMES, QUORUM_OPTIONS, UNSUPPORTED_OPTIONS } from "../../../core/cib/quorum-options.js";
+import { QUORUM_OPTION_NAMES, QUORUM_OPTIONS, UNSUPPORTED_OPTIONS } from "../../../core/cib/options/quorum-options.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { Request } from "../../../core/protocol/client-api.js";
 import type { MembershipEdit } from "../../../core/quorum/membership-edits.js";

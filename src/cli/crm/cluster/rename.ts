@@ -5,7 +5,7 @@
  * it.
  */
 
-import { clusterProperty } from "../../../core/cib/option-tables.js";
+import { clusterProperty } from "../../../core/cib/options/registry.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { isNodeName } from "../../../core/quorum/membership-validation.js";
 import { CommandError, usageError } from "../../common/command-error.js";

@@ -1,5 +1,5 @@
 /** Joins command arguments back into a line, either for the crm syntax parser or for the configuration history. */
-import { isSecretName, OBSCURED } from "../../../core/cib/secrets.js";
+import { isSecretName, OBSCURED } from "../../../core/cib/passwords.js";
 
 /** Restores the quotes that the user's shell removed. In `name=value`, only the value is quoted. */
 export function crmLine(words: readonly string[]): string {

@@ -1,6 +1,6 @@
 /** Describes the differences between two configurations. Constraints and rules are shown in crm syntax. */
 import type { Configuration } from "../../../core/cib/configuration.js";
-import { diffConfigurations } from "../../../core/cib/difference.js";
+import { diffConfigurations } from "../../../core/cib/editing/diff.js";
 import { constraintLine } from "../../../formats/crm/print-constraints.js";
 import { ruleWords } from "../../../formats/crm/print-options.js";
 

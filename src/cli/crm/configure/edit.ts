@@ -6,7 +6,7 @@ import { spawn } from "node:child_process";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { removeObjects, sectionIds } from "../../../core/cib/removal.js";
+import { removeObjects, sectionIds } from "../../../core/cib/editing/removal.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { definedIds } from "../../../formats/crm/parser.js";
 import { CommandError } from "../../common/command-error.js";

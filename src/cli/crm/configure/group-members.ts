@@ -1,6 +1,6 @@
 /** `crm configure modgroup`: adds, removes and reorders the members of a group. */
 import { allResources, type Configuration, type Group, type Primitive } from "../../../core/cib/configuration.js";
-import { mapResources } from "../../../core/cib/each-resource.js";
+import { mapResources } from "../../../core/cib/editing/map-resources.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";

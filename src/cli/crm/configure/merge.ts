@@ -18,7 +18,7 @@ import {
   type Values,
   type XmlNote,
 } from "../../../core/cib/configuration.js";
-import { applySetChanges } from "../../../core/cib/option-changes.js";
+import { applySetChanges } from "../../../core/cib/options/changes.js";
 
 export function mergeConfiguration(base: Configuration, update: Configuration): Configuration {
   const targets = new Set(update.fencingTopology.map(formatLevelTarget));

@@ -1,8 +1,8 @@
 /** `monitor`, `default-timeouts` and `validate-all`: commands for the operations of an existing primitive. */
 import { allResources, type OperationConfig, type Primitive } from "../../../core/cib/configuration.js";
-import { withPrimitive } from "../../../core/cib/each-resource.js";
-import { withOperation } from "../../../core/cib/operation-edits.js";
-import { plainOptions } from "../../../core/cib/plain-values.js";
+import { withPrimitive } from "../../../core/cib/editing/map-resources.js";
+import { withOperation } from "../../../core/cib/editing/operation-edits.js";
+import { plainOptions } from "../../../core/cib/options/plain-values.js";
 import { parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";

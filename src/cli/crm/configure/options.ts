@@ -3,11 +3,11 @@
  * Sets with an id, a score or a rule go through the crm syntax parser.
  */
 import type { AttributeSet, Configuration, Values } from "../../../core/cib/configuration.js";
-import { applyEdit } from "../../../core/cib/edits.js";
-import { findOption } from "../../../core/cib/option.js";
-import { applySetChanges, applyValueChanges, type ValueChanges } from "../../../core/cib/option-changes.js";
-import { CLUSTER_PROPERTIES, canonicalProperty, effectiveProperty } from "../../../core/cib/option-tables.js";
-import { plainProperties, plainValues } from "../../../core/cib/plain-values.js";
+import { applyEdit } from "../../../core/cib/editing/edits.js";
+import { applySetChanges, applyValueChanges, type ValueChanges } from "../../../core/cib/options/changes.js";
+import { findOption } from "../../../core/cib/options/option.js";
+import { plainProperties, plainValues } from "../../../core/cib/options/plain-values.js";
+import { CLUSTER_PROPERTIES, canonicalProperty, effectiveProperty } from "../../../core/cib/options/registry.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import { CommandError, usageError } from "../../common/command-error.js";

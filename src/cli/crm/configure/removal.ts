@@ -2,8 +2,8 @@
  * `delete`, `rename` and `erase`. These commands check for references and running resources before changing anything.
  */
 import { allResources, EMPTY_CONFIGURATION } from "../../../core/cib/configuration.js";
-import { removeObjects, sectionIds } from "../../../core/cib/removal.js";
-import { renameObject } from "../../../core/cib/renaming.js";
+import { removeObjects, sectionIds } from "../../../core/cib/editing/removal.js";
+import { renameObject } from "../../../core/cib/editing/renaming.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";

@@ -10,10 +10,10 @@ import {
   type Primitive,
   type Resource,
 } from "../../../core/cib/configuration.js";
-import { withPrimitive } from "../../../core/cib/each-resource.js";
-import { applyEdit, type Edit } from "../../../core/cib/edits.js";
-import { findOption } from "../../../core/cib/option.js";
-import { RESOURCE_META } from "../../../core/cib/option-tables.js";
+import { applyEdit, type Edit } from "../../../core/cib/editing/edits.js";
+import { withPrimitive } from "../../../core/cib/editing/map-resources.js";
+import { findOption } from "../../../core/cib/options/option.js";
+import { RESOURCE_META } from "../../../core/cib/options/registry.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";

@@ -7,7 +7,7 @@ import {
   type Resource,
 } from "../../../core/cib/configuration.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
-import { isSecretName, obscureSecrets } from "../../../core/cib/secrets.js";
+import { isSecretName, obscureSecrets } from "../../../core/cib/passwords.js";
 import { compilePattern, type Pattern } from "../../../core/model/pattern.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError, usageError } from "../../common/command-error.js";

@@ -2,7 +2,7 @@
 
 import type { Values } from "../../../core/cib/configuration.js";
 import { allResources } from "../../../core/cib/configuration.js";
-import { plainValues } from "../../../core/cib/plain-values.js";
+import { plainValues } from "../../../core/cib/options/plain-values.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";

@@ -3,10 +3,10 @@
  * masked in all text.
  */
 import { type Projection, PUBLIC } from "../../../core/access/projection.js";
-import { valueMask } from "../../../core/access/secret-text.js";
+import { valueMask } from "../../../core/access/secret-masking.js";
 import { allResources } from "../../../core/cib/configuration.js";
+import { OBSCURED } from "../../../core/cib/passwords.js";
 import type { Revision } from "../../../core/cib/revision.js";
-import { OBSCURED } from "../../../core/cib/secrets.js";
 import type { NodeName } from "../../../core/model/names.js";
 
 /** Unlike the public projection, this keeps agent output, without which a failure can hardly be diagnosed. */

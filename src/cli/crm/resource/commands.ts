@@ -1,7 +1,7 @@
 /** `crm resource`: starts, stops, moves and inspects resources. */
 
 import { allResources, type Resource } from "../../../core/cib/configuration.js";
-import type { Edit } from "../../../core/cib/edits.js";
+import type { Edit } from "../../../core/cib/editing/edits.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { INFINITY } from "../../../core/model/score.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";

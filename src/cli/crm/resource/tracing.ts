@@ -6,7 +6,7 @@
  * or clone, it applies to all primitives inside.
  */
 import { allResources, type Primitive, type Values } from "../../../core/cib/configuration.js";
-import { plainOptions } from "../../../core/cib/plain-values.js";
+import { plainOptions } from "../../../core/cib/options/plain-values.js";
 import {
   ALL_RUNS,
   formatTraceSelector,
@@ -14,7 +14,7 @@ import {
   TRACE,
   TRACE_DIRECTORY,
   TRACEABLE,
-} from "../../../core/cib/tracing.js";
+} from "../../../core/cib/options/tracing.js";
 import { formatDuration, type Millis, parseDuration } from "../../../core/model/duration.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";

@@ -4,7 +4,7 @@
  */
 import type { AgentMetadata, AgentParameter } from "../../../agents/metadata.js";
 import { allResources, formatAgent, primitivesOf } from "../../../core/cib/configuration.js";
-import { type OptionSpec, type ValueKind, valueKeywords } from "../../../core/cib/option.js";
+import { type OptionSpec, type ValueKind, valueKeywords } from "../../../core/cib/options/option.js";
 import {
   CLONE_META,
   CLUSTER_PROPERTIES,
@@ -14,7 +14,7 @@ import {
   OPERATION_OPTIONS,
   propertyNames,
   RESOURCE_META,
-} from "../../../core/cib/option-tables.js";
+} from "../../../core/cib/options/registry.js";
 import type { Names } from "./completion.js";
 
 interface Begun {

@@ -13,7 +13,7 @@ import { isEmptyVersion } from "../../cib/history.js";
 import type { MembershipConfig } from "../../cib/membership-config.js";
 import { formatVersion, type Revision, type SecretValues } from "../../cib/revision.js";
 import { referencedSecrets } from "../../cib/secret-values.js";
-import { isError, validateChange } from "../../cib/validation.js";
+import { isError, validateChange } from "../../cib/validation/validate.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";

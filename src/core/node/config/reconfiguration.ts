@@ -25,8 +25,8 @@
 
 import type { Configuration } from "../../cib/configuration.js";
 import { type Credentials, withRotationRequested } from "../../cib/credentials.js";
+import { nodeReferences, sharedDevicesForNode, withoutNode } from "../../cib/editing/node-references.js";
 import type { MembershipConfig } from "../../cib/membership-config.js";
-import { nodeReferences, sharedDevicesForNode, withoutNode } from "../../cib/node-mentions.js";
 import { compareVersions, credentialsOf, type Revision } from "../../cib/revision.js";
 import { type ClusterStatus, NEW_NODE_STATUS, type OneShotRequest } from "../../cib/status.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";

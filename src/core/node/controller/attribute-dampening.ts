@@ -9,7 +9,7 @@
  */
 
 import type { Values } from "../../cib/configuration.js";
-import { attributeError } from "../../cib/limits.js";
+import { attributeError } from "../../cib/validation/limits.js";
 import { isValidDuration, MAX_DURATION_DAYS } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause } from "../../model/trace.js";

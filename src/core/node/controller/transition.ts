@@ -14,7 +14,7 @@ import {
   unconfirmedFromSource,
 } from "../../cib/migrations.js";
 import { leavesRecord, migrationEndpoints } from "../../cib/operation-result.js";
-import { clusterProperty } from "../../cib/option-tables.js";
+import { clusterProperty } from "../../cib/options/registry.js";
 import {
   describeSchedulerError,
   lastFailureKey,

@@ -6,9 +6,9 @@
  */
 import { allResources, type Configuration, type Primitive } from "../../cib/configuration.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
-import { readOption } from "../../cib/option.js";
-import { OPERATION_OPTIONS } from "../../cib/option-tables.js";
-import { plainOptions, plainValues } from "../../cib/plain-values.js";
+import { readOption } from "../../cib/options/option.js";
+import { plainOptions, plainValues } from "../../cib/options/plain-values.js";
+import { OPERATION_OPTIONS } from "../../cib/options/registry.js";
 import type { Request } from "../../protocol/client-api.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { newestRevision, type StepContext } from "../context/step-context.js";

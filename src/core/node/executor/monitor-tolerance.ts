@@ -7,8 +7,8 @@
  */
 
 import type { Values } from "../../cib/configuration.js";
-import { readOption } from "../../cib/option.js";
-import { OPERATION_OPTIONS } from "../../cib/option-tables.js";
+import { readOption } from "../../cib/options/option.js";
+import { OPERATION_OPTIONS } from "../../cib/options/registry.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { type Cause, cause } from "../../model/trace.js";
 import type { OperationResult } from "../../protocol/host-io.js";

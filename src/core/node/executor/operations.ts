@@ -8,10 +8,10 @@
 
 import { leavesRecord, migrationEndpoints } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
+import { traceForRun } from "../../cib/options/tracing.js";
 import { secretNames } from "../../cib/secret-values.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
 import { applyChanges, type StatusChange } from "../../cib/status-changes.js";
-import { traceForRun } from "../../cib/tracing.js";
 import { actingView } from "../../membership/membership.js";
 import type { ResourceId } from "../../model/names.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";

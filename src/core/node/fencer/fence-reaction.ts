@@ -13,7 +13,7 @@
 
 import { type Configuration, type Primitive, primitivesOf } from "../../cib/configuration.js";
 import { mayHaveArrived, pendingMigrationsTo } from "../../cib/migrations.js";
-import { clusterProperty } from "../../cib/option-tables.js";
+import { clusterProperty } from "../../cib/options/registry.js";
 import type { FencingRecord } from "../../cib/status.js";
 import { WATCHDOG } from "../../fencing/watchdog.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";

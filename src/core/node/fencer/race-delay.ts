@@ -1,6 +1,6 @@
 /** What a DC waits for before it shoots: what the scheduler asks for, and where two nodes may shoot each other, so that one wins. */
 import type { Configuration } from "../../cib/configuration.js";
-import { clusterProperty } from "../../cib/option-tables.js";
+import { clusterProperty } from "../../cib/options/registry.js";
 import type { FencingRecord } from "../../cib/status.js";
 import { deviceDelay } from "../../fencing/delay.js";
 import { fenceDevices, stonithTimeout } from "../../fencing/device.js";

@@ -10,7 +10,7 @@
  *   could turn the option on again does not take this node for guarded before it says so anew.
  */
 import type { Configuration } from "../../cib/configuration.js";
-import { usesWatchdogFencing } from "../../cib/option-tables.js";
+import { usesWatchdogFencing } from "../../cib/options/registry.js";
 import type { Revision } from "../../cib/revision.js";
 import type { OperationRecord } from "../../cib/status.js";
 import { leaseMs, watchdogTimeout, whyNotRelied } from "../../fencing/watchdog.js";

@@ -7,7 +7,7 @@
  *
  * Never: a part that has lost nobody doubts anything, so a node that was stopped in peace is not shot for it.
  */
-import { clusterProperty } from "../../cib/option-tables.js";
+import { clusterProperty } from "../../cib/options/registry.js";
 import type { NodeStatus } from "../../cib/status.js";
 import type { NodeName } from "../../model/names.js";
 import { newestRevision, type StepContext } from "../context/step-context.js";

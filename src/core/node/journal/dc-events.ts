@@ -4,7 +4,7 @@
  * All of one transition has the entry of its decision as its cause; the decision has what made it wanted.
  */
 
-import type { Edit } from "../../cib/edits.js";
+import type { Edit } from "../../cib/editing/edits.js";
 import type { FencingRecord, OperationRecord } from "../../cib/status.js";
 import type { EntryId, JournalEntry } from "../../journal/entry.js";
 import type { AskedCommand, JournalEvent, OrderedAction } from "../../journal/event.js";

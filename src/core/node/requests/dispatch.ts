@@ -6,13 +6,13 @@
  */
 
 import { allResources, type Configuration } from "../../cib/configuration.js";
-import { applyEdit } from "../../cib/edits.js";
-import { limitIssues } from "../../cib/limits.js";
+import { applyEdit } from "../../cib/editing/edits.js";
 import { isFailedOperation } from "../../cib/operation-result.js";
 import { compareVersions, formatVersion } from "../../cib/revision.js";
 import { changeSecret, referencedSecrets, withSecretValues } from "../../cib/secret-values.js";
 import { lastFailureKey, type NodeStatus, type OneShotRequest } from "../../cib/status.js";
 import { clearingChanges, type StatusChange } from "../../cib/status-changes.js";
+import { limitIssues } from "../../cib/validation/limits.js";
 import { shownFencing } from "../../fencing/facts.js";
 import { resetBackoff } from "../../fencing/outcome.js";
 import { memberNames } from "../../membership/view.js";

@@ -1,5 +1,5 @@
 /** Keeps a request from taking down the node that receives it or the DC that carries it out. */
-import { sizeError } from "../../cib/limits.js";
+import { sizeError } from "../../cib/validation/limits.js";
 import { errorSummary } from "../../model/invariant.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { Request } from "../../protocol/client-api.js";

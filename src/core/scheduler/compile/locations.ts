@@ -4,7 +4,7 @@
  */
 
 import type { LocationConstraint, LocationRuleConstraint, ResourceDiscovery } from "../../cib/configuration.js";
-import { hasExpired } from "../../cib/pin-end.js";
+import { hasExpired } from "../../cib/constraint-expiry.js";
 import { append } from "../../model/collections.js";
 import { compilePattern } from "../../model/pattern.js";
 import type { Role } from "../../model/role.js";

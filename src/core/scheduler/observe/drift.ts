@@ -3,8 +3,8 @@
  * After a Definition Change" and "Action History").
  */
 import type { Values } from "../../cib/configuration.js";
+import { OBSCURED } from "../../cib/passwords.js";
 import { SECRET_PLACEHOLDER } from "../../cib/secret-values.js";
-import { OBSCURED } from "../../cib/secrets.js";
 import { type OperationHistory, Status } from "../input.js";
 import { digestOf, digestOfNamed, operationDigest } from "../resolve/digest.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";

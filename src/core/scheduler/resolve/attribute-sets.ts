@@ -1,6 +1,6 @@
 /** Merges sets of name-value pairs into effective values (Pacemaker Explained, "Option Precedence"). */
 import type { AttributeSet, Values } from "../../cib/configuration.js";
-import { byPrecedence } from "../../cib/plain-values.js";
+import { byPrecedence } from "../../cib/options/plain-values.js";
 import { leafConditions, type RuleContext, ruleHolds } from "./rules.js";
 import type { NodeSettings } from "./settings.js";
 

@@ -1,6 +1,6 @@
 /** Pacemaker Explained, "Cluster Options". */
 import type { Configuration } from "../../cib/configuration.js";
-import { CLUSTER_PROPERTIES } from "../../cib/option-tables.js";
+import { CLUSTER_PROPERTIES } from "../../cib/options/registry.js";
 import { evaluateSets, setsOf } from "./attribute-sets.js";
 import type { ClusterOptions } from "./settings.js";
 import { optionReader } from "./typed-values.js";

@@ -1,7 +1,7 @@
 /** Effective options of a primitive's operations (Pacemaker Explained, "Operation Properties"). */
 import type { AgentName, AttributeSet, OperationConfig, Values } from "../../cib/configuration.js";
-import { OPERATION_ATTRIBUTES } from "../../cib/operation-attributes.js";
-import { OPERATION_OPTIONS } from "../../cib/option-tables.js";
+import { OPERATION_ATTRIBUTES } from "../../cib/options/operation-attributes.js";
+import { OPERATION_OPTIONS } from "../../cib/options/registry.js";
 import type { Millis } from "../../model/duration.js";
 import { pick } from "../../model/records.js";
 import { parseRole, type Role } from "../../model/role.js";

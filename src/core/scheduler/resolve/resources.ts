@@ -5,7 +5,7 @@
  * (Pacemaker Explained, "Resource Options").
  */
 import type { AttributeSet, Clone, Group, Primitive, Resource, Template, Values } from "../../cib/configuration.js";
-import { CLONE_META, RESOURCE_META } from "../../cib/option-tables.js";
+import { CLONE_META, RESOURCE_META } from "../../cib/options/registry.js";
 import { parseBoolean } from "../../model/boolean.js";
 import type { Role } from "../../model/role.js";
 import type { ScheduleInput } from "../input.js";

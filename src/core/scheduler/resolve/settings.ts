@@ -5,8 +5,8 @@
  * settings: the compile stage reads them from the configuration and evaluates their rules with rules.ts.
  */
 import type { AgentName, Values } from "../../cib/configuration.js";
-import type { OptionValue } from "../../cib/option.js";
-import type { CLUSTER_PROPERTIES, PropertyName } from "../../cib/option-tables.js";
+import type { OptionValue } from "../../cib/options/option.js";
+import type { CLUSTER_PROPERTIES, PropertyName } from "../../cib/options/registry.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { Role } from "../../model/role.js";

@@ -3,7 +3,7 @@
  * legacy spellings that they contain.
  */
 import type { Values } from "../../cib/configuration.js";
-import { type OptionSpec, type OptionValue, optionNames, readOption, writtenValue } from "../../cib/option.js";
+import { type OptionSpec, type OptionValue, optionNames, readOption, writtenValue } from "../../cib/options/option.js";
 import { mapValues, memoize } from "../../model/records.js";
 import { clipScore, parseScore, type Score } from "../../model/score.js";
 import type { Utilization } from "./settings.js";

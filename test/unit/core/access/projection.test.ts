@@ -4,7 +4,7 @@ import { reportProjection } from "../../../../src/cli/crm/report/redaction.js";
 import { metricsText } from "../../../../src/cli/metrics/metrics.js";
 import { PUBLIC, project } from "../../../../src/core/access/projection.js";
 import { RefusalBudget } from "../../../../src/core/access/refusal-budget.js";
-import { maskExitReason } from "../../../../src/core/access/secret-text.js";
+import { maskExitReason } from "../../../../src/core/access/secret-masking.js";
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
 import { DENIED_LIMITS } from "../../../../src/core/journal/truncation.js";
 import { askedCommand } from "../../../../src/core/node/journal/dc-events.js";

@@ -1,11 +1,11 @@
 /** ACL evaluation, with one case for each rule in Pacemaker's manual. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { suggestSubject } from "../../../../src/core/access/needed.js";
+import { suggestSubject } from "../../../../src/core/access/required-access.js";
 import { accessAt, filterReadable, findDeniedChange, userPermissions } from "../../../../src/core/access/rules.js";
-import { type Permission, parsePermission } from "../../../../src/core/cib/acl-permission.js";
+import { type Permission, parsePermission } from "../../../../src/core/cib/acl/permission.js";
+import type { CibElement } from "../../../../src/core/cib/acl/xpath.js";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
-import type { CibElement } from "../../../../src/core/cib/xpath.js";
 
 function element(tag: string, attributes: CibElement["attributes"] = {}, ...children: CibElement[]): CibElement {
   return { tag, attributes, children };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseXPath, selects } from "../../../../src/core/cib/xpath.js";
+import { parseXPath, selects } from "../../../../src/core/cib/acl/xpath.js";
 import { compilePattern, patternError } from "../../../../src/core/model/pattern.js";
 
 test("POSIX character classes and capture groups are supported", () => {

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration, Primitive } from "../../../../src/core/cib/configuration.js";
-import type { Edit } from "../../../../src/core/cib/edits.js";
-import { validateConfiguration } from "../../../../src/core/cib/validation.js";
+import type { Edit } from "../../../../src/core/cib/editing/edits.js";
+import { validateConfiguration } from "../../../../src/core/cib/validation/validate.js";
 import type { Request } from "../../../../src/core/protocol/client-api.js";
 import { AccessControl } from "../../../../src/daemon/ipc/access-control.js";
 import { CONFIGURATION, clusterState, member, primitive, record } from "../../tui/cluster-states.js";

@@ -1,6 +1,5 @@
 /** fast-check generators of valid three-node configurations, for print-and-parse round trips. */
 import fc from "fast-check";
-import { checkCycles } from "../../../../src/core/cib/circle-checks.js";
 import type {
   Alert,
   AttributeSet,
@@ -19,8 +18,9 @@ import type {
   Values,
 } from "../../../../src/core/cib/configuration.js";
 import { allResources, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
-import { knownNames } from "../../../../src/core/cib/constraint-checks.js";
-import { Issues } from "../../../../src/core/cib/issue.js";
+import { knownNames } from "../../../../src/core/cib/validation/constraints.js";
+import { checkCycles } from "../../../../src/core/cib/validation/cycles.js";
+import { Issues } from "../../../../src/core/cib/validation/issue.js";
 
 export const NODE_IDS = { lb1: 1, lb2: 2, "lb-3.example": 3 };
 

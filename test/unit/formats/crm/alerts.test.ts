@@ -1,7 +1,7 @@
 /** Alerts in crm syntax, cluster YAML and CIB XML. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { diffConfigurations } from "../../../../src/core/cib/difference.js";
+import { diffConfigurations } from "../../../../src/core/cib/editing/diff.js";
 import { printCib } from "../../../../src/formats/cib-xml/printer.js";
 import { readCib } from "../../../../src/formats/cib-xml/reader.js";
 import { parseClusterYaml, printClusterYaml } from "../../../../src/formats/cluster-yaml/parser.js";

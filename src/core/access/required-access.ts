@@ -1,0 +1,113 @@
+/** The permissions that each kind of request requires. */
+
+import { xpathToSubject } from "../cib/acl/permission.js";
+import type { CibElement } from "../cib/acl/xpath.js";
+import type { Edit } from "../cib/editing/edits.js";
+import { mapValues } from "../model/records.js";
+import { INFINITY } from "../model/score.js";
+import type { Request } from "../protocol/client-api.js";
+import { PRIVILEGED_ATTRIBUTES } from "./privileged.js";
+import { isCoveredById } from "./rules.js";
+
+/**
+ * `read`: the request writes nothing. `status`: write access to the status section. `cib`: write access to the whole
+ * CIB. An `Edit`: the request leaves the configuration unchanged, but needs the same access as this edit; for example,
+ * a user who may add a location constraint for a resource may move it.
+ */
+export type RequiredAccess = "read" | "status" | "cib" | Edit;
+
+type NonEditRequest = Exclude<Request, { readonly kind: "edit" | "replace-configuration" }>;
+
+export function requiredAccess(request: NonEditRequest): RequiredAccess {
+  switch (request.kind) {
+    case "confirm-configuration":
+    case "get-state":
+    case "get-history":
+    case "get-journal":
+      return "read";
+    case "move": {
+      const { resource, to, from = "" } = request;
+      return { kind: "pin", resource, node: to ?? from, score: to === undefined ? -INFINITY : INFINITY };
+    }
+    case "restart":
+      return {
+        kind: "resource-meta",
+        resource: request.resource,
+        set: { "target-role": IMPOSSIBLE_VALUE },
+        remove: [],
+      };
+    case "change-secret":
+      return {
+        kind: "resource-params",
+        resource: request.resource,
+        set: { [request.name]: IMPOSSIBLE_VALUE },
+        remove: [],
+      };
+    case "cleanup":
+    case "refresh":
+    case "fail":
+    case "tidy-fencing":
+    case "set-status-attributes":
+      return "status";
+    case "fence":
+    case "ask-device":
+    case "run-by-hand":
+    case "confirm-off":
+    case "change-layout":
+    case "change-credentials":
+    case "get-join-tokens":
+    case "cancel-wait-for-all":
+      return "cib";
+  }
+}
+
+/** Differs from every stored value, so that the permission is required whatever the current value is. */
+const IMPOSSIBLE_VALUE = "\0";
+
+/** The access that some requests need in addition to `requiredAccess`. */
+export function additionalAccess(request: NonEditRequest): RequiredAccess {
+  switch (request.kind) {
+    case "change-secret":
+      // Unstashing discloses the value.
+      return request.change === "unstash" ? "cib" : "read";
+    case "set-status-attributes":
+      return PRIVILEGED_ATTRIBUTES.some((name) => name in request.set || request.remove.includes(name))
+        ? "cib"
+        : "read";
+    case "run-by-hand":
+      return requiredAccess({ kind: "restart", resource: request.resource });
+    default:
+      return "read";
+  }
+}
+
+/** Replaces an edit's values with ones that cannot be stored, so that the access check cannot confirm a guess. */
+export function withImpossibleValues(edit: Edit): Edit {
+  return "set" in edit ? { ...edit, set: mapValues(edit.set, () => IMPOSSIBLE_VALUE) } : edit;
+}
+
+/** Suggests a narrow permission subject, such as `meta:vip:target-role`, that covers the last element of `chain`. */
+export function suggestSubject(chain: readonly CibElement[], cib: CibElement): string {
+  const [owner, set, element] = chain.slice(-3);
+  const subject = xpathToSubject(suggestXPath(chain, owner, set, element));
+  if (!subject.startsWith("ref:") || isCoveredById(chain, cib)) return subject;
+  return `xpath://${element?.tag}[@id='${element?.attributes.id}']`;
+}
+
+function suggestXPath(
+  chain: readonly CibElement[],
+  owner?: CibElement,
+  set?: CibElement,
+  element?: CibElement,
+): string {
+  const { name, id, rsc, uname } = element?.attributes ?? {};
+  if (element?.tag === "nvpair") {
+    const last = `nvpair[@name='${name}']`;
+    if (owner?.tag === "crm_config") return `//crm_config//${last}`;
+    if (owner?.tag === "node") return `//nodes/node/${set?.tag}/${last}`;
+    if (owner?.attributes.id) return `//*[@id='${owner.attributes.id}']/${set?.tag}/${last}`;
+  }
+  if (element?.tag === "rsc_location" && rsc !== undefined) return `//rsc_location[@rsc='${rsc}']`;
+  if (uname !== undefined) return `//nodes/node[@uname='${uname}']`;
+  return id === undefined ? `/${chain.map(({ tag }) => tag).join("/")}` : `//*[@id='${id}']`;
+}

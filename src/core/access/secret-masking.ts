@@ -1,0 +1,64 @@
+/** Removes known secret values from places that they reach indirectly: agent output, comments and older revisions. */
+
+import { mapParams, OBSCURED } from "../cib/passwords.js";
+import type { Revision } from "../cib/revision.js";
+import { lookUpSecret, SECRET_PLACEHOLDER } from "../cib/secret-values.js";
+import type { JournalEvent } from "../journal/event.js";
+import { memoize } from "../model/records.js";
+import type { Response } from "../protocol/client-api.js";
+
+/** Shorter values occur in ordinary text, which masking would garble while giving the value away. */
+const MIN_LENGTH = 4;
+const CREDENTIAL_NAME = /passw|secret|token|community/i;
+
+type Mask = (text: string) => string;
+
+/** Returns a function that obscures every occurrence of the values, longest first. */
+export function valueMask(values: Iterable<string>): Mask {
+  const sorted = [...new Set(values)].filter(({ length }) => length >= MIN_LENGTH).sort((a, b) => b.length - a.length);
+  return (text) => text && sorted.reduce((rest, value) => rest.replaceAll(value, OBSCURED), text);
+}
+
+/**
+ * Masks the revision's secrets and the parameters that are named like credentials. It keeps them out of logs and off
+ * administrators' screens; protection from other users does not depend on it (projection.ts).
+ */
+export const credentialMask = memoize(({ configuration, secrets = {} }: Revision): Mask => {
+  const values = Object.values(secrets).flatMap((each) => Object.values(each));
+  mapParams(configuration, (_owner, name, value) => {
+    if (CREDENTIAL_NAME.test(name) && value !== SECRET_PLACEHOLDER) values.push(value);
+    return value;
+  });
+  return valueMask(values);
+});
+
+/** Agents quote their parameters when they fail, and the exit reason goes into the status, the journal and the log. */
+export function maskExitReason<T extends { readonly exitReason: string }>(result: T, revision: Revision): T {
+  return result.exitReason === "" ? result : { ...result, exitReason: credentialMask(revision)(result.exitReason) };
+}
+
+/**
+ * Hides the values of current secrets in the history and journal from before they were stashed. An older revision
+ * refers to the secret instead, so a rollback to it restores the same value.
+ */
+export function withoutStashedValues(response: Response, current: Revision): Response {
+  if (!current.secrets) return response;
+  const mask = credentialMask(current);
+  if (response.kind === "journal")
+    return { ...response, entries: response.entries.map((each) => ({ ...each, event: maskEvent(each.event, mask) })) };
+  if (response.kind !== "history") return response;
+  const revisions = response.revisions.map((revision) => ({
+    ...revision,
+    comment: mask(revision.comment),
+    configuration: mapParams(revision.configuration, (owner, name, value) =>
+      lookUpSecret(current.secrets, owner, name) === value ? SECRET_PLACEHOLDER : value,
+    ),
+  }));
+  return { ...response, revisions };
+}
+
+function maskEvent(event: JournalEvent, mask: Mask): JournalEvent {
+  if (event.kind === "revision") return { ...event, comment: mask(event.comment) };
+  if (event.kind !== "command") return event;
+  return { ...event, command: { ...event.command, comment: mask(event.command.comment) } };
+}

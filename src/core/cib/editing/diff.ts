@@ -1,0 +1,262 @@
+/** Describes the differences between two configurations, one line for each. Passwords are obscured. */
+import { formatDuration } from "../../model/duration.js";
+import { assertNever } from "../../model/invariant.js";
+import { formatScore } from "../../model/score.js";
+import {
+  type Alert,
+  type AttributeSet,
+  allResources,
+  type Configuration,
+  type Constraint,
+  formatAgent,
+  formatLevelTarget,
+  type OperationConfig,
+  type Primitive,
+  type Resource,
+  type Rule,
+  type Template,
+  type Values,
+} from "../configuration.js";
+import { isSecretName, OBSCURED } from "../passwords.js";
+
+/** Formatters for rules and complex constraints, which the core cannot print in crm syntax. The default is JSON. */
+export interface DiffFormatters {
+  constraint(constraint: Constraint): string;
+  rule(rule: Rule): string;
+}
+
+const JSON_FORMATTERS: DiffFormatters = {
+  constraint: (each) => JSON.stringify(each),
+  rule: (rule) => JSON.stringify(rule),
+};
+
+/** Returns lines such as `+ primitive vip (ocf:quorate:vip)` and `~ vip: params ip: 198.18.0.1 -> 198.18.0.2`. */
+export function diffConfigurations(
+  before: Configuration,
+  after: Configuration,
+  formatters = JSON_FORMATTERS,
+): string[] {
+  return [
+    ...diffEntries(optionEntries(before, formatters), optionEntries(after, formatters)),
+    ...diffEntries(nodeEntries(before, formatters), nodeEntries(after, formatters)),
+    ...diffResources(before, after, formatters),
+    ...diffEntries(constraintEntries(before, formatters), constraintEntries(after, formatters)),
+    ...diffEntries(topologyEntries(before), topologyEntries(after)),
+    ...diffEntries(alertEntries(before), alertEntries(after)),
+    ...diffEntries(aclEntries(before), aclEntries(after)),
+  ];
+}
+
+/** A flattened part of a configuration: values by a descriptive label. */
+type Entries = ReadonlyMap<string, string>;
+
+function diffEntries(before: Entries, after: Entries): string[] {
+  const lines: string[] = [];
+  for (const [name, value] of before) {
+    const current = after.get(name);
+    if (current === undefined) lines.push(`- ${name}: ${displayValue(name, value)}`);
+    else if (current !== value) lines.push(`~ ${name}: ${displayValue(name, value)} -> ${displayValue(name, current)}`);
+  }
+  for (const [name, value] of after) if (!before.has(name)) lines.push(`+ ${name}: ${displayValue(name, value)}`);
+  return lines;
+}
+
+/** A changed password is reported, but its value is not. */
+function displayValue(name: string, value: string): string {
+  return isSecretName(name.split(" ").at(-1) ?? "") ? OBSCURED : value;
+}
+
+function valueEntries(label: string, values: Values): Entries {
+  return new Map(Object.entries(values).map(([name, value]) => [`${label} ${name}`, value]));
+}
+
+/** Labels the values and the rule of each set with the set's id. */
+function setEntries(
+  formatters: DiffFormatters,
+  label: string,
+  plain: Values = {},
+  sets: readonly AttributeSet[] = [],
+): Entries {
+  const ofSets = sets.flatMap(({ id, rule, values }, index) => {
+    const set = `${label} (set ${id || index + 1})`;
+    return [...(rule ? [[`${set} rule`, formatters.rule(rule)] as const] : []), ...valueEntries(set, values)];
+  });
+  return new Map([...valueEntries(label, plain), ...ofSets]);
+}
+
+function optionEntries(configuration: Configuration, formatters: DiffFormatters): Entries {
+  const { properties, rscDefaults, opDefaults, tags = [] } = configuration;
+  return new Map([
+    ...setEntries(formatters, "property", properties, configuration.propertySets),
+    ...setEntries(formatters, "rsc_defaults", rscDefaults, configuration.rscDefaultSets),
+    ...setEntries(formatters, "op_defaults", opDefaults, configuration.opDefaultSets),
+    ...tags.map(({ id, members }) => [`tag ${id}`, members.join(" ")] as const),
+  ]);
+}
+
+function nodeEntries({ nodes }: Configuration, formatters: DiffFormatters): Entries {
+  return new Map(
+    Object.entries(nodes).flatMap(([node, { attributes, attributeSets, utilization, utilizationSets }]) => [
+      ...setEntries(formatters, `node ${node}: attribute`, attributes, attributeSets),
+      ...setEntries(formatters, `node ${node}: utilization`, utilization, utilizationSets),
+    ]),
+  );
+}
+
+// ---- resources ----
+
+function diffResources(before: Configuration, after: Configuration, formatters: DiffFormatters): string[] {
+  const [old, current] = [resourcesById(before), resourcesById(after)];
+  const lines: string[] = [];
+  for (const [id, resource] of old)
+    if (current.get(id)?.kind !== resource.kind) lines.push(`- ${describeResource(resource)}`);
+  for (const [id, resource] of current) {
+    const previous = old.get(id);
+    if (previous?.kind !== resource.kind) lines.push(`+ ${describeResource(resource)}`);
+    else lines.push(...diffEntries(resourceEntries(previous, formatters), resourceEntries(resource, formatters)));
+  }
+  const tops = [before, after].map(({ resources }) => resources.map(({ id }) => id));
+  const [order, newOrder] = tops.map((ids) => ids.filter((id) => tops.every((others) => others.includes(id))));
+  if (order?.join(" ") !== newOrder?.join(" "))
+    lines.push(`~ order of resources: ${order?.join(" ")} -> ${newOrder?.join(" ")}`);
+  return lines;
+}
+
+function resourcesById(configuration: Configuration): ReadonlyMap<string, Resource | Template> {
+  const all = [...(configuration.templates ?? []), ...allResources(configuration)];
+  return new Map(all.map((resource) => [resource.id, resource]));
+}
+
+function describeResource(resource: Resource | Template): string {
+  switch (resource.kind) {
+    case "primitive":
+    case "template":
+      return `${resource.kind} ${resource.id} (${formatAgent(resource.agent)})`;
+    case "group":
+    case "clone":
+      return `${resource.kind} ${resource.id} (${childIds(resource)})`;
+    default:
+      return assertNever(resource);
+  }
+}
+
+function childIds(resource: Exclude<Resource, Primitive>): string {
+  return resource.kind === "group" ? resource.members.map(({ id }) => id).join(" ") : resource.child.id;
+}
+
+function resourceEntries(resource: Resource | Template, formatters: DiffFormatters): Entries {
+  const { id, description } = resource;
+  const params = setEntries(formatters, `${id}: params`, resource.params, resource.paramSets);
+  return new Map([
+    ...(description === undefined ? [] : ([[`${id}: description`, description]] as const)),
+    ...setEntries(formatters, `${id}: meta`, resource.meta, resource.metaSets),
+    ...params,
+    ...kindEntries(resource, formatters),
+  ]);
+}
+
+function kindEntries(
+  resource: Resource | Template,
+  formatters: DiffFormatters,
+): readonly (readonly [string, string])[] {
+  const { id, kind } = resource;
+  if (kind === "primitive" || kind === "template") return bodyEntries(resource, formatters);
+  return [[`${id}: holds`, childIds(resource)]];
+}
+
+function bodyEntries(body: Primitive | Template, formatters: DiffFormatters): readonly (readonly [string, string])[] {
+  const { id, utilization, utilizationSets } = body;
+  const template = body.kind === "primitive" ? body.template : undefined;
+  return [
+    [`${id}: agent`, formatAgent(body.agent)],
+    ...(template === undefined ? [] : [[`${id}: template`, template] as const]),
+    ...setEntries(formatters, `${id}: utilization`, utilization, utilizationSets),
+    ...body.operations.map((operation) => operationEntry(id, operation)),
+  ];
+}
+
+function operationEntry(id: string, { name, interval, options, paramSets, metaSets }: OperationConfig) {
+  const assignments = Object.entries(options).map(([option, value]) => `${option}=${value}`);
+  const sets = paramSets || metaSets ? [JSON.stringify({ paramSets, metaSets })] : [];
+  const every = interval > 0 ? ` every ${formatDuration(interval)}` : "";
+  return [`${id}: op ${name}${every}`, [...assignments, ...sets].join(" ") || "(defaults)"] as const;
+}
+
+// ---- constraints and fencing ----
+
+function constraintEntries({ constraints }: Configuration, formatters: DiffFormatters): Entries {
+  return new Map(constraints.map((each) => [`constraint ${each.id}`, describeConstraint(each, formatters)]));
+}
+
+/** Fields that the short form of a constraint cannot show. */
+const LONG_FORM_FIELDS = ["discovery", "nodeAttribute", "influence", "lifetime", "requireAll"];
+
+function describeConstraint(constraint: Constraint, formatters: DiffFormatters): string {
+  if (LONG_FORM_FIELDS.some((key) => key in constraint)) return formatters.constraint(constraint);
+  switch (constraint.kind) {
+    case "location": {
+      const role = constraint.role === undefined ? "" : ` as ${constraint.role}`;
+      const until = constraint.until === undefined ? "" : ` until ${constraint.until}`;
+      return `location ${constraint.resource}${role} ${formatScore(constraint.score)} on ${constraint.node}${until}`;
+    }
+    case "colocation": {
+      const from = withRole(constraint.resource, constraint.role);
+      return `colocation ${from} with ${withRole(constraint.with, constraint.withRole)} ${formatScore(constraint.score)}`;
+    }
+    case "order": {
+      const { first, firstAction, then, thenAction, symmetrical } = constraint;
+      const oneWay = symmetrical ? "" : ", one way";
+      return `order ${constraint.orderKind}: ${firstAction} ${first} then ${thenAction} ${then}${oneWay}`;
+    }
+    case "location-rule":
+    case "colocation-set":
+    case "order-set":
+    case "ticket":
+      return formatters.constraint(constraint);
+    default:
+      return assertNever(constraint);
+  }
+}
+
+function withRole(id: string, role: string | undefined): string {
+  return role === undefined ? id : `${id}:${role}`;
+}
+
+function topologyEntries({ fencingTopology }: Configuration): Entries {
+  return new Map(
+    fencingTopology.map((level) => [
+      `fencing of ${formatLevelTarget(level)}, level ${level.index}`,
+      level.devices.join(","),
+    ]),
+  );
+}
+
+// ---- alerts ----
+
+function alertEntries({ alerts = [] }: Configuration): Entries {
+  return new Map(alerts.flatMap(flattenAlert));
+}
+
+function flattenAlert({ id, path, select, selectAttributes = [], recipients, ...options }: Alert) {
+  const selected = select ? [[`alert ${id}: select`, [...select, ...selectAttributes].join(" ")] as const] : [];
+  return [
+    [`alert ${id}`, path] as const,
+    ...selected,
+    ...alertOptionEntries(`alert ${id}:`, options),
+    ...recipients.flatMap(({ value, ...own }) => [
+      [`alert ${id}: recipient`, value] as const,
+      ...alertOptionEntries(`alert ${id} to ${value}:`, own),
+    ]),
+  ];
+}
+
+function alertOptionEntries(label: string, { attributes, meta }: Pick<Alert, "attributes" | "meta">) {
+  return [...valueEntries(`${label} attribute`, attributes), ...valueEntries(`${label} meta`, meta)];
+}
+
+function aclEntries({ aclRoles = [], aclTargets = [] }: Configuration): Entries {
+  return new Map([
+    ...aclRoles.map(({ id, permissions }) => [`role ${id}`, permissions.join("; ")] as const),
+    ...aclTargets.map(({ id, roles }) => [`acl_target ${id}`, roles.join(" ")] as const),
+  ]);
+}

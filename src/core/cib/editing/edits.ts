@@ -1,0 +1,287 @@
+/**
+ * Applies single edits. The DC applies each edit to the current configuration, so that concurrent changes to different
+ * objects do not overwrite each other.
+ *
+ * Only names are checked here; the caller validates the result. An edit that changes nothing returns the same object,
+ * so that no revision is written.
+ */
+import { assertNever } from "../../model/invariant.js";
+import { type NodeName, type ResourceId, sortedNames } from "../../model/names.js";
+import { nearestName } from "../../model/nearest-name.js";
+import type { RefusalCode } from "../../model/refusal.js";
+import { cliConstraint, isCliConstraint } from "../cli-constraints.js";
+import {
+  allResources,
+  type Configuration,
+  type Constraint,
+  type LocationConstraint,
+  type NodeConfig,
+  type Primitive,
+  type Values,
+} from "../configuration.js";
+import { hasExpired } from "../constraint-expiry.js";
+import { areAgentProperties, isAgentPropertySet, withAgentValues } from "../options/agent-properties.js";
+import { applySetChanges, applyValueChanges, type ValueChanges } from "../options/changes.js";
+import { canonicalProperty } from "../options/registry.js";
+import { mapResources, type ResourceChange } from "./map-resources.js";
+
+export { diffConfigurations } from "./diff.js";
+
+export type EditResult =
+  | { readonly kind: "changed"; readonly configuration: Configuration; readonly message: string }
+  | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
+
+/** Applies an edit, or refuses it if it names an unknown object. `nodes` lists all nodes of the cluster. */
+export function applyEdit(configuration: Configuration, edit: Edit, nodes: readonly NodeName[]): EditResult {
+  switch (edit.kind) {
+    case "property":
+      return editProperties(configuration, edit);
+    case "node-attribute":
+      return editNode(configuration, edit, nodes, withAttributes);
+    case "node-utilization":
+      return editNode(configuration, edit, nodes, withUtilization);
+    case "resource-meta":
+      return editResource(configuration, edit.resource, (resource) => ({
+        ...resource,
+        ...(resource.metaSets
+          ? { metaSets: applySetChanges(resource.metaSets, edit) }
+          : { meta: applyValueChanges(resource.meta, edit) }),
+      }));
+    case "resource-params":
+      return editPrimitive(configuration, edit, "has parameters", withParams);
+    case "resource-utilization":
+      return editPrimitive(configuration, edit, "uses capacities", withUtilization);
+    case "pin":
+      return editPin(configuration, edit, nodes);
+    case "clear-pins":
+      return clearPins(configuration, edit);
+    default:
+      return assertNever(edit);
+  }
+}
+
+function own<T>(record: Readonly<Record<string, T>>, name: string): T | undefined {
+  return Object.hasOwn(record, name) ? record[name] : undefined;
+}
+
+function changed(configuration: Configuration, message: string): EditResult {
+  return { kind: "changed", configuration, message };
+}
+
+function refuseUnknown(text: string, name: string, known: Iterable<string>): EditResult {
+  const nearest = nearestName(name, known);
+  const message = nearest === undefined ? text : `${text} (did you mean "${nearest}"?)`;
+  return { kind: "refused", code: "no-such-object", message };
+}
+
+function refuseNode(node: NodeName, nodes: readonly NodeName[]): EditResult {
+  return refuseUnknown(`Node "${node}" is not a cluster node`, node, nodes);
+}
+
+function refuseResource(id: ResourceId, configuration: Configuration): EditResult {
+  return refuseUnknown(
+    `Resource '${id}' not found`,
+    id,
+    allResources(configuration).map((each) => each.id),
+  );
+}
+
+// ---- options and attributes ----
+
+/** Setting a property under one name removes its aliases. */
+function editProperties(configuration: Configuration, edit: Extract<Edit, { kind: "property" }>): EditResult {
+  const { properties, propertySets } = configuration;
+  const names = [...Object.keys(edit.set), ...edit.remove];
+  const isAgentEdit = areAgentProperties(names);
+  if (isAgentEdit && edit.agentsSet !== undefined)
+    return changed(withAgentValues(configuration, edit.agentsSet, edit), "");
+  const named = new Set(names.map(canonicalProperty));
+  const all = [properties, ...(propertySets ?? []).map(({ values }) => values)].flatMap((values) =>
+    Object.keys(values),
+  );
+  const aliases = all.filter((name) => named.has(canonicalProperty(name)) && !Object.hasOwn(edit.set, name));
+  const changes = { set: edit.set, remove: [...edit.remove, ...aliases] };
+  if (propertySets) {
+    const targetSets = isAgentEdit ? propertySets : propertySets.filter((set) => !isAgentPropertySet(set));
+    const after = applySetChanges(targetSets, changes);
+    const sets = [...after, ...propertySets.filter((set) => !targetSets.includes(set))];
+    return changed(after === targetSets ? configuration : { ...configuration, propertySets: sets }, "");
+  }
+  const after = applyValueChanges(properties, changes);
+  return changed(after === properties ? configuration : { ...configuration, properties: after }, "");
+}
+
+function editNode(
+  configuration: Configuration,
+  edit: ValueChanges & { readonly node: NodeName },
+  nodes: readonly NodeName[],
+  change: (node: NodeConfig, edit: ValueChanges) => NodeConfig,
+): EditResult {
+  if (!nodes.includes(edit.node)) return refuseNode(edit.node, nodes);
+  const before = own(configuration.nodes, edit.node) ?? { attributes: {} };
+  const after = change(before, edit);
+  if (after === before) return changed(configuration, "");
+  const { [edit.node]: _replaced, ...others } = configuration.nodes;
+  const { attributes, ...more } = after;
+  const empty = Object.keys(attributes).length === 0 && Object.keys(more).length === 0;
+  return changed({ ...configuration, nodes: empty ? others : { ...others, [edit.node]: after } }, "");
+}
+
+function withAttributes(node: NodeConfig, edit: ValueChanges): NodeConfig {
+  if (node.attributeSets) {
+    const attributeSets = applySetChanges(node.attributeSets, edit);
+    return attributeSets === node.attributeSets ? node : { ...node, attributeSets };
+  }
+  const attributes = applyValueChanges(node.attributes, edit);
+  return attributes === node.attributes ? node : { ...node, attributes };
+}
+
+/** Edits the utilization of a node or a primitive. */
+function withUtilization<Body extends Pick<NodeConfig, "utilization" | "utilizationSets">>(
+  body: Body,
+  edit: ValueChanges,
+): Body {
+  const { utilization: before = {}, utilizationSets, ...others } = body;
+  if (utilizationSets) {
+    const sets = applySetChanges(utilizationSets, edit);
+    return sets === utilizationSets ? body : { ...body, utilizationSets: sets };
+  }
+  const utilization = applyValueChanges(before, edit);
+  if (utilization === before) return body;
+  return (Object.keys(utilization).length > 0 ? { ...others, utilization } : others) as Body;
+}
+
+// ---- resources ----
+
+function editResource(configuration: Configuration, id: ResourceId, change: ResourceChange): EditResult {
+  if (!allResources(configuration).some((resource) => resource.id === id)) return refuseResource(id, configuration);
+  const after = mapResources(configuration, (each) => (each.id === id ? change(each) : each));
+  const same = JSON.stringify(after.resources) === JSON.stringify(configuration.resources);
+  return changed(same ? configuration : after, "");
+}
+
+/** `capability` completes the error message "only a primitive ...". */
+function editPrimitive(
+  configuration: Configuration,
+  edit: ValueChanges & { readonly resource: ResourceId },
+  capability: string,
+  change: (primitive: Primitive, edit: ValueChanges) => Primitive,
+): EditResult {
+  const resource = allResources(configuration).find(({ id }) => id === edit.resource);
+  if (resource && resource.kind !== "primitive") {
+    const message = `${edit.resource} is a ${resource.kind}: only a primitive ${capability}`;
+    return { kind: "refused", code: "invalid", message };
+  }
+  return editResource(configuration, edit.resource, (found) =>
+    found.kind === "primitive" ? change(found, edit) : found,
+  );
+}
+
+function withParams(primitive: Primitive, edit: ValueChanges): Primitive {
+  const { params, paramSets } = primitive;
+  if (paramSets) return { ...primitive, paramSets: applySetChanges(paramSets, edit) };
+  return { ...primitive, params: applyValueChanges(params, edit) };
+}
+
+// ---- constraints made by move and ban ----
+
+function editPin(
+  configuration: Configuration,
+  edit: Extract<Edit, { kind: "pin" }>,
+  nodes: readonly NodeName[],
+): EditResult {
+  const { resource, node } = edit;
+  if (!allResources(configuration).some(({ id }) => id === resource)) return refuseResource(resource, configuration);
+  if (!nodes.includes(node)) return refuseNode(node, nodes);
+  const added = cliConstraint(resource, node, edit.score, edit.until, edit.role);
+  const kind = edit.score > 0 ? "Move" : "Ban";
+  if (configuration.constraints.some((each) => isCliConstraint(each) && samePin(each, added))) {
+    const message = `${resource} is ${edit.score > 0 ? "kept on" : "banned from"} ${node} already, by ${added.id}`;
+    return { kind: "refused", code: "already-so", message };
+  }
+  const kept = configuration.constraints.filter(
+    (each) => each.id !== added.id && !(isCliConstraint(each) && each.resource === resource && each.node === node),
+  );
+  return changed(
+    { ...configuration, constraints: [...kept, added] },
+    `${kind} constraint created for ${resource} to ${node}`,
+  );
+}
+
+function samePin(a: LocationConstraint, b: LocationConstraint): boolean {
+  return a.id === b.id && a.node === b.node && a.score === b.score && a.until === b.until && a.role === b.role;
+}
+
+function clearPins(configuration: Configuration, edit: Extract<Edit, { kind: "clear-pins" }>): EditResult {
+  const { resource, node, endedBy } = edit;
+  if (!allResources(configuration).some(({ id }) => id === resource)) return refuseResource(resource, configuration);
+  const pins: readonly Constraint[] = configuration.constraints
+    .filter(isCliConstraint)
+    .filter((each) => each.resource === resource)
+    .filter((each) => node === undefined || each.node === node)
+    .filter((each) => endedBy === undefined || hasExpired(each, endedBy));
+  if (pins.length === 0) {
+    const description = `${endedBy === undefined ? "" : "expired "}migration constraints${node === undefined ? "" : ` for ${node}`}`;
+    return changed(configuration, `${resource} has no ${description}: nothing was removed`);
+  }
+  const constraints = configuration.constraints.filter((each) => !pins.includes(each));
+  const names = sortedNames(pins.map(({ id }) => id)).join(", ");
+  const message = `Removed migration constraints for ${resource} (${pins.length}: ${names})`;
+  return changed({ ...configuration, constraints }, message);
+}
+
+export type Edit =
+  | {
+      readonly kind: "property";
+      readonly set: Values;
+      readonly remove: readonly string[];
+      /** The agent's own property set in which to store the values (options/agent-properties.ts). */
+      readonly agentsSet?: string;
+    }
+  | {
+      readonly kind: "node-attribute";
+      readonly node: NodeName;
+      readonly set: Values;
+      readonly remove: readonly string[];
+    }
+  | {
+      readonly kind: "resource-meta";
+      readonly resource: ResourceId;
+      readonly set: Values;
+      readonly remove: readonly string[];
+    }
+  | {
+      readonly kind: "resource-params";
+      readonly resource: ResourceId;
+      readonly set: Values;
+      readonly remove: readonly string[];
+    }
+  | {
+      readonly kind: "resource-utilization";
+      readonly resource: ResourceId;
+      readonly set: Values;
+      readonly remove: readonly string[];
+    }
+  | {
+      readonly kind: "node-utilization";
+      readonly node: NodeName;
+      readonly set: Values;
+      readonly remove: readonly string[];
+    }
+  /** Adds `cli-prefer-RSC` if `score` is INFINITY, or `cli-ban-RSC-on-NODE` if it is -INFINITY. */
+  | {
+      readonly kind: "pin";
+      readonly resource: ResourceId;
+      readonly node: NodeName;
+      readonly score: number;
+      readonly until?: string;
+      /** Limits the constraint to the promoted role. */
+      readonly role?: "Promoted";
+    }
+  /** Removes those constraints: all, or only the ones for `node` or expired by `endedBy` (wall clock). */
+  | {
+      readonly kind: "clear-pins";
+      readonly resource: ResourceId;
+      readonly node?: NodeName;
+      readonly endedBy?: number;
+    };

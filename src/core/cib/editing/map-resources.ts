@@ -1,0 +1,33 @@
+/** Transforms resources at any depth of the resource tree, children first. */
+import type { ResourceId } from "../../model/names.js";
+import type { Configuration, Primitive, Resource } from "../configuration.js";
+
+/** Must return a resource of the same kind. */
+export type ResourceChange = (resource: Resource) => Resource;
+
+export function mapResources(configuration: Configuration, change: ResourceChange): Configuration {
+  return { ...configuration, resources: configuration.resources.map((resource) => mapTree(resource, change)) };
+}
+
+export function withPrimitive(
+  configuration: Configuration,
+  id: ResourceId,
+  change: (primitive: Primitive) => Primitive,
+): Configuration {
+  return mapResources(configuration, (each) => (each.id === id && each.kind === "primitive" ? change(each) : each));
+}
+
+function mapTree<R extends Resource>(resource: R, change: ResourceChange): R {
+  return change(mapChildren(resource, change)) as R;
+}
+
+function mapChildren(resource: Resource, change: ResourceChange): Resource {
+  switch (resource.kind) {
+    case "primitive":
+      return resource;
+    case "group":
+      return { ...resource, members: resource.members.map((member) => mapTree(member, change)) };
+    case "clone":
+      return { ...resource, child: mapTree(resource.child, change) };
+  }
+}

@@ -1,0 +1,118 @@
+/**
+ * Removes objects from a configuration.
+ *
+ * The members of a removed group or clone take its place, unless they are removed too. A group or clone that becomes
+ * empty is removed. Constraints, tags and fencing levels that are affected are reported to the caller.
+ */
+import { type Configuration, formatLevelTarget, type Resource } from "../configuration.js";
+import { BOOTSTRAP_SET } from "../options/plain-values.js";
+import { constraintReferences, levelReferences, rewriteReferences } from "./references.js";
+
+const OPTIONS = [
+  ["properties", "propertySets", BOOTSTRAP_SET],
+  ["rscDefaults", "rscDefaultSets", "rsc-options"],
+  ["opDefaults", "opDefaultSets", "op-options"],
+] as const;
+const TOPOLOGY = "fencing_topology";
+
+/** The ids by which property sets, defaults and the fencing topology are shown and can be deleted. */
+export function sectionIds(configuration: Configuration): readonly string[] {
+  const sets = OPTIONS.flatMap(([plain, sets, defaultId]) => {
+    if (configuration[sets]) return configuration[sets].map(({ id }) => id || defaultId);
+    return Object.keys(configuration[plain]).length > 0 ? [defaultId] : [];
+  });
+  return [...sets, ...(configuration.fencingTopology.length > 0 ? [TOPOLOGY] : [])];
+}
+
+export interface Removal {
+  readonly configuration: Configuration;
+  /** Groups and clones that were removed because they became empty. */
+  readonly emptied: readonly string[];
+  /** Objects that were changed or removed because they referred to a removed one, such as `colocation c-web`. */
+  readonly referring: readonly string[];
+}
+
+export function removeObjects(configuration: Configuration, ids: readonly string[]): Removal {
+  const removed = new Set(ids);
+  const { templates, tags, alerts, aclRoles, aclTargets } = configuration;
+  const emptied: string[] = [];
+  const resources = configuration.resources.flatMap((resource) => removeFromTree(resource, removed, emptied));
+  for (const id of emptied) removed.add(id);
+  const kept: Configuration = {
+    ...withoutSections(configuration, removed),
+    resources,
+    constraints: configuration.constraints.filter(({ id }) => !removed.has(id)),
+    ...(templates ? { templates: templates.filter(({ id }) => !removed.has(id)) } : {}),
+    ...(tags ? { tags: tags.filter(({ id }) => !removed.has(id)) } : {}),
+    ...(alerts ? { alerts: alerts.filter(({ id }) => !removed.has(id)) } : {}),
+    ...(aclRoles ? { aclRoles: aclRoles.filter(({ id }) => !removed.has(id)) } : {}),
+    ...(aclTargets ? { aclTargets: aclTargets.filter(({ id }) => !removed.has(id)) } : {}),
+  };
+  return {
+    configuration: withoutEmptyLists(rewriteReferences(kept, (id) => (removed.has(id) ? undefined : id))),
+    emptied,
+    referring: findReferrers(kept, removed),
+  };
+}
+
+function withoutSections(configuration: Configuration, removed: ReadonlySet<string>): Configuration {
+  let rest = removed.has(TOPOLOGY) ? { ...configuration, fencingTopology: [] } : configuration;
+  for (const [plain, sets, defaultId] of OPTIONS) {
+    const { [sets]: before, ...others } = rest;
+    const kept = before?.filter(({ id }) => !removed.has(id || defaultId)) ?? [];
+    if (kept.length > 0) rest = { ...others, [sets]: kept };
+    else if (before || removed.has(defaultId)) rest = { ...others, [plain]: {} };
+  }
+  return rest;
+}
+
+function withoutEmptyLists(configuration: Configuration): Configuration {
+  const { templates, tags, alerts, aclRoles, aclTargets, ...others } = configuration;
+  return {
+    ...others,
+    ...(templates?.length ? { templates } : {}),
+    ...(tags?.length ? { tags } : {}),
+    ...(alerts?.length ? { alerts } : {}),
+    ...(aclRoles?.length ? { aclRoles } : {}),
+    ...(aclTargets?.length ? { aclTargets } : {}),
+  };
+}
+
+/** Returns the resources that replace `resource`: itself with fewer members, its former members, or none. */
+function removeFromTree(resource: Resource, removed: ReadonlySet<string>, emptied: string[]): readonly Resource[] {
+  const kept = childResources(resource).flatMap((child) => removeFromTree(child, removed, emptied));
+  if (removed.has(resource.id)) return kept;
+  if (resource.kind === "primitive") return [resource];
+  if (kept.length === 0) {
+    emptied.push(resource.id);
+    return [];
+  }
+  if (resource.kind === "group") return [{ ...resource, members: kept.filter((each) => each.kind === "primitive") }];
+  const [child] = kept;
+  // A clone has exactly one child, so it cannot hold the members of a removed group.
+  if (kept.length === 1 && (child?.kind === "primitive" || child?.kind === "group")) return [{ ...resource, child }];
+  emptied.push(resource.id);
+  return kept;
+}
+
+function childResources(resource: Resource): readonly Resource[] {
+  if (resource.kind === "group") return resource.members;
+  return resource.kind === "clone" ? [resource.child] : [];
+}
+
+function findReferrers(configuration: Configuration, removed: ReadonlySet<string>): readonly string[] {
+  const { constraints, tags = [], aclTargets = [], fencingTopology } = configuration;
+  const refers = (ids: readonly string[]) => ids.some((id) => removed.has(id));
+  return [
+    ...constraints.flatMap((each) =>
+      refers(constraintReferences(each)) ? [`${each.kind.replace(/-.*/, "")} ${each.id}`] : [],
+    ),
+    ...tags.flatMap(({ id, members }) => (refers(members) ? [`tag ${id}`] : [])),
+    ...aclTargets.flatMap(({ id, roles }) => (refers(roles) ? [`acl_target ${id}`] : [])),
+    ...new Set(
+      fencingTopology.flatMap((level) =>
+        refers(levelReferences(level)) ? [`fencing_topology of ${formatLevelTarget(level)}`] : [],
+      ),
+    ),
+  ];
+}

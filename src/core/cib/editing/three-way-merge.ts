@@ -1,0 +1,79 @@
+/**
+ * Three-way merge of two concurrent changes to the same base configuration. The caller validates the result.
+ *
+ * Never: one side silently overwrites the other. If both changed the same value differently, the merge fails and
+ * reports the conflicting paths.
+ */
+import { deepEqual } from "../../model/deep-equal.js";
+import type { Configuration } from "../configuration.js";
+import type { Path } from "../path.js";
+
+export type MergeResult =
+  | { readonly kind: "merged"; readonly configuration: Configuration }
+  | { readonly kind: "conflict"; readonly paths: readonly Path[] };
+
+export function threeWayMerge(base: Configuration, ours: Configuration, theirs: Configuration): MergeResult {
+  const paths: Path[] = [];
+  const configuration = mergeValue(base, ours, theirs, [], paths) as Configuration;
+  return paths.length > 0 ? { kind: "conflict", paths } : { kind: "merged", configuration };
+}
+
+/** Merges one value. Undefined represents an absent value. */
+function mergeValue(base: unknown, ours: unknown, theirs: unknown, path: Path, conflicts: Path[]): unknown {
+  if (deepEqual(ours, base) || deepEqual(ours, theirs)) return theirs;
+  if (deepEqual(theirs, base)) return ours;
+  if (isRecord(ours) && isRecord(theirs) && isRecord(base)) return mergeRecord(base, ours, theirs, path, conflicts);
+  if (hasUniqueIds(ours) && hasUniqueIds(theirs) && hasUniqueIds(base))
+    return mergeList(base, ours, theirs, path, conflicts);
+  conflicts.push(path);
+  return ours;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+function isRecord(value: unknown): value is Fields {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+function mergeRecord(base: Fields, ours: Fields, theirs: Fields, path: Path, conflicts: Path[]): Fields {
+  const names = new Set([...Object.keys(theirs), ...Object.keys(ours)]);
+  const own = (fields: Fields, name: string) => (Object.hasOwn(fields, name) ? fields[name] : undefined);
+  return Object.fromEntries(
+    [...names].flatMap((name) => {
+      const value = mergeValue(own(base, name), own(ours, name), own(theirs, name), [...path, name], conflicts);
+      return value === undefined ? [] : [[name, value]];
+    }),
+  );
+}
+
+interface WithId {
+  readonly id: string;
+}
+
+/** Whether the value is a list of objects with unique ids, such as resources or constraints. */
+function hasUniqueIds(value: unknown): value is readonly WithId[] {
+  if (!Array.isArray(value)) return false;
+  const ids = value.map((item) => (isRecord(item) ? item.id : undefined));
+  return ids.every((id) => typeof id === "string" && id !== "") && new Set(ids).size === ids.length;
+}
+
+/** Merges by id. The side that reordered the list determines the order; the other side's additions are appended. */
+function mergeList(
+  base: readonly WithId[],
+  ours: readonly WithId[],
+  theirs: readonly WithId[],
+  path: Path,
+  conflicts: Path[],
+): readonly WithId[] {
+  const ids = (list: readonly WithId[]) => list.map(({ id }) => id);
+  const [first, second] = keepsOrder(ids(theirs), ids(base)) ? [ours, theirs] : [theirs, ours];
+  const fields = (list: readonly WithId[]) => Object.fromEntries(list.map((item) => [item.id, item]));
+  const all = mergeRecord(fields(base), fields(ours), fields(theirs), path, conflicts);
+  return [...new Set([...ids(first), ...ids(second)])].flatMap((id) => (all[id] ? [all[id] as WithId] : []));
+}
+
+function keepsOrder(ids: readonly string[], before: readonly string[]): boolean {
+  const kept = ids.filter((id) => before.includes(id));
+  const left = before.filter((id) => ids.includes(id));
+  return kept.join("\n") === left.join("\n");
+}

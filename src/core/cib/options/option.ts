@@ -1,0 +1,194 @@
+/** Option specifications, and the parser that validation and `readOption` share. The tables are in registry.ts. */
+import { parseBoolean } from "../../model/boolean.js";
+import { formatDuration, parseDuration } from "../../model/duration.js";
+import { assertNever, invariant } from "../../model/invariant.js";
+import { nearestName } from "../../model/nearest-name.js";
+import { parseRole, type Role } from "../../model/role.js";
+import { INFINITY, parseScore } from "../../model/score.js";
+import type { Values } from "../configuration.js";
+
+export type ValueKind =
+  | { readonly kind: "boolean" }
+  | { readonly kind: "integer"; readonly min: number; readonly max: number; readonly orUnlimited?: true }
+  | { readonly kind: "score"; readonly min: number }
+  | { readonly kind: "duration"; readonly min: number; readonly derivable?: true; readonly orZero?: true }
+  | { readonly kind: "enum"; readonly values: readonly string[] }
+  | { readonly kind: "role" }
+  | { readonly kind: "text" };
+
+/** The type of a parsed value. Durations are milliseconds. */
+type Parsed<K extends ValueKind> = K extends { readonly values: readonly (infer Word)[] }
+  ? Word
+  : {
+      boolean: boolean;
+      integer: number;
+      score: number;
+      duration: number;
+      enum: string;
+      role: Role;
+      text: string;
+    }[K["kind"]];
+
+/** The type of the option `Name` of a table. Undefined only for options without a default. */
+export type OptionValue<Spec extends OptionSpec, Name> = Spec extends unknown
+  ? Name extends Spec["name"]
+    ? Parsed<Spec["value"]> | (Spec["defaultValue"] extends "" ? undefined : never)
+    : never
+  : never;
+
+export interface OptionTraits {
+  /** Aliases of the option. If several are set, the newest name wins. */
+  readonly newName?: string;
+  readonly oldName?: string;
+  /** Why the option is accepted but does nothing. Setting it produces a warning. */
+  readonly noEffect?: string;
+  /** The option is read outside the scheduler, which alone evaluates rules. Setting it under a rule is a warning. */
+  readonly ignoresRules?: true;
+}
+
+export interface OptionSpec extends OptionTraits {
+  readonly name: string;
+  readonly value: ValueKind;
+  /** The default in configuration syntax. Empty if there is none, or if it depends on other options. */
+  readonly defaultValue: string;
+  /** One or two sentences, shown in help and in the option reference. */
+  readonly description: string;
+}
+
+/** Why a value is invalid. `expected` completes the phrase "must be ..."; `hint` is the closest valid keyword. */
+export interface ValueProblem {
+  readonly expected: string;
+  readonly hint?: string;
+}
+
+/** The value of a `derivable` duration that asks the cluster to compute it. */
+export const DERIVED = -1;
+
+/** The option's name and aliases, newest first. */
+export function optionNames({ newName, name, oldName }: OptionSpec): readonly string[] {
+  return [newName, name, oldName].filter((each) => each !== undefined);
+}
+
+/** Finds an option by any of its names. */
+export function findOption(table: readonly OptionSpec[], name: string): OptionSpec | undefined {
+  return table.find((spec) => spec.name === name || spec.newName === name || spec.oldName === name);
+}
+
+/** The text that is set under any name of the option. */
+export function writtenValue(spec: OptionSpec, values: Values): string | undefined {
+  const name = optionNames(spec).find((each) => values[each] !== undefined);
+  return name === undefined ? undefined : values[name];
+}
+
+/** The typed value of an option. An invalid value, which an earlier release may have stored, counts as the default. */
+export function readOption<Spec extends OptionSpec, Name extends Spec["name"]>(
+  table: readonly Spec[],
+  values: Values,
+  name: Name,
+): OptionValue<Spec, Name> {
+  const spec = findOption(table, name);
+  invariant(spec, "only registered options are read", { name });
+  const { value: kind, defaultValue } = spec;
+  const text = writtenValue(spec, values);
+  // Pacemaker CIBs, which crm_simulate reads without validation, spell keywords in any case.
+  const value = text === undefined ? undefined : parseValue(kind, kind.kind === "enum" ? text.toLowerCase() : text);
+  return (value ?? (defaultValue === "" ? undefined : parseValue(kind, defaultValue))) as OptionValue<Spec, Name>;
+}
+
+export function checkValue(value: ValueKind, text: string): ValueProblem | undefined {
+  return parseValue(value, text) === undefined
+    ? { expected: describeExpected(value), ...hintFor(value, text) }
+    : undefined;
+}
+
+/** Undefined if the text is malformed or out of range. */
+function parseValue(value: ValueKind, text: string): Parsed<ValueKind> | undefined {
+  switch (value.kind) {
+    case "boolean":
+      return parseBoolean(text);
+    case "integer":
+      if (value.orUnlimited && text === "-1") return -1;
+      return /^-?\d+$/.test(text) && Number(text) <= value.max ? atLeast(Number(text), value.min) : undefined;
+    case "score":
+      return atLeast(parseScore(text), value.min);
+    case "duration": {
+      if (value.derivable && text === String(DERIVED)) return DERIVED;
+      const ms = parseDuration(text);
+      return value.orZero && ms === 0 ? 0 : atLeast(ms, value.min);
+    }
+    case "enum":
+      return value.values.find((word) => word === text);
+    case "role":
+      return parseRole(text);
+    case "text":
+      return text;
+    default:
+      return assertNever(value);
+  }
+}
+
+function atLeast(number: number | undefined, min: number): number | undefined {
+  return number !== undefined && number >= min ? number : undefined;
+}
+
+function describeExpected(value: ValueKind): string {
+  switch (value.kind) {
+    case "boolean":
+      return "true or false";
+    case "integer":
+      return `a whole number from ${value.min} to ${value.max}${value.orUnlimited ? ", or -1 for no limit" : ""}`;
+    case "score":
+      return value.min > -INFINITY
+        ? `a whole number from ${value.min} on, or INFINITY`
+        : "a whole number, INFINITY or -INFINITY";
+    case "duration": {
+      if (value.orZero) return `a time of at least ${formatDuration(value.min)}, or 0 to disable it`;
+      const time = value.min > 0 ? "a time above zero, such as 20s or 500ms" : "a time, such as 20s or 500ms";
+      return value.derivable ? `${time}, or ${DERIVED}: what is needed` : time;
+    }
+    case "enum":
+      return `one of ${value.values.join(", ")}`;
+    case "role":
+      return `one of ${ROLES.join(", ")}`;
+    case "text":
+      return "a text";
+    default:
+      return assertNever(value);
+  }
+}
+
+const ROLES = ["Stopped", "Started", "Unpromoted", "Promoted"];
+
+function hintFor(value: ValueKind, text: string): { readonly hint?: string } {
+  const hint = nearestName(text, valueKeywords(value));
+  return hint === undefined ? {} : { hint };
+}
+
+/** The keywords that an option of this type accepts. Empty for numbers, durations and text. */
+export function valueKeywords(value: ValueKind): readonly string[] {
+  switch (value.kind) {
+    case "boolean":
+      return ["true", "false"];
+    case "enum":
+      return value.values;
+    case "role":
+      return ROLES;
+    default:
+      return [];
+  }
+}
+
+// ---- value types for the registry ----
+
+export const BOOLEAN = { kind: "boolean" } as const;
+export const TEXT = { kind: "text" } as const;
+export const ROLE = { kind: "role" } as const;
+export const SCORE = { kind: "score", min: -INFINITY } as const;
+export const COUNT = { kind: "integer", min: 0, max: 1_000_000 } as const;
+export const DURATION = { kind: "duration", min: 0 } as const;
+/** A timeout of 0 would fail every operation. */
+export const TIMEOUT = { kind: "duration", min: 1 } as const;
+
+export function oneOf<const Word extends string>(...values: readonly Word[]) {
+  return { kind: "enum", values } as const;
+}

@@ -1,0 +1,25 @@
+/** Validates ACL roles and targets. Users need not exist, because accounts can differ between nodes. */
+import { parsePermission } from "../acl/permission.js";
+import type { Configuration } from "../configuration.js";
+import { type Issues, quoteInput, reportUnknownName } from "./issue.js";
+import { checkId, checkText } from "./options.js";
+
+export function checkAcls(issues: Issues, { aclRoles = [], aclTargets = [] }: Configuration): void {
+  const roles = aclRoles.map(({ id }) => id);
+  for (const { id, permissions } of aclRoles) {
+    checkId(issues, ["acl_roles", id], "role", id);
+    for (const [index, text] of permissions.entries()) {
+      const itemPath = ["acl_roles", id, String(index)];
+      const parsed = parsePermission(text);
+      if (checkText(issues, itemPath, "a permission", text) && "problem" in parsed)
+        issues.error(itemPath, `${quoteInput(text)} ${parsed.problem}`);
+    }
+  }
+  for (const target of aclTargets) {
+    const path = ["acl_targets", target.id];
+    if (!/^[a-z_][a-z0-9_.-]*\$?$/i.test(target.id))
+      issues.keyError(path, `${quoteInput(target.id)} is no name of a user`);
+    for (const [index, role] of target.roles.entries())
+      if (!roles.includes(role)) reportUnknownName(issues, [...path, String(index)], "value", "role", role, roles);
+  }
+}

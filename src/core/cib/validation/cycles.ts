@@ -1,0 +1,107 @@
+/**
+ * Rejects cycles of mandatory ordering or colocation constraints, which cannot be satisfied. The error names the
+ * constraint that closes the cycle. Tags are not expanded.
+ */
+import type { ResourceId } from "../../model/names.js";
+import { INFINITY } from "../../model/score.js";
+import {
+  allResources,
+  type ColocationSetConstraint,
+  type Configuration,
+  type Constraint,
+  type OrderSetConstraint,
+} from "../configuration.js";
+import { adjacentPairs, dependentsIn, firstInOrder, lastInOrder, primariesIn } from "../resource-set.js";
+import type { KnownNames } from "./constraints.js";
+import { type Edge, findCycle } from "./find-cycle.js";
+import type { Issues } from "./issue.js";
+
+export function checkCycles(issues: Issues, configuration: Configuration, known: KnownNames): void {
+  const ordered = findCycle([...structureEdges(configuration), ...configuration.constraints.flatMap(orderEdges)]);
+  if (ordered) issues.keyError(["constraints", ordered.id], cycleMessage("orders", ordered.names));
+  const colocated = findCycle(configuration.constraints.flatMap((each) => colocationEdges(each, known)));
+  if (colocated) issues.keyError(["constraints", colocated.id], cycleMessage("colocations", colocated.names));
+}
+
+function cycleMessage(kind: string, names: readonly string[]): string {
+  const plain = names
+    .filter((name) => !name.endsWith(" set"))
+    .map((name) => name.replace(/ (begin|end)$/, ""))
+    .filter((name, index, all) => name !== all[index - 1]);
+  return `these ${kind} lead in a circle: ${plain.join(" -> ")}`;
+}
+
+/** Implicit ordering: each resource has a `begin` and an `end` vertex, with its members in sequence between them. */
+function structureEdges(configuration: Configuration): Edge[] {
+  return allResources(configuration).flatMap((resource) => {
+    const inner = resource.kind === "group" ? resource.members : resource.kind === "clone" ? [resource.child] : [];
+    const vertices = [begin(resource.id), ...inner.flatMap(({ id }) => [begin(id), end(id)]), end(resource.id)];
+    return vertices.slice(1).map((to, index) => ({ from: vertices[index] ?? to, to }));
+  });
+}
+
+/** A symmetrical ordering of stops is equivalent to the reverse ordering of starts. */
+function orderEdges(constraint: Constraint): readonly Edge[] {
+  if (constraint.kind === "order-set") return orderSetEdges(constraint);
+  if (constraint.kind !== "order" || constraint.orderKind !== "Mandatory") return [];
+  const { id, first, then } = constraint;
+  const actions = `${constraint.firstAction} ${constraint.thenAction}`;
+  if (actions === "start start") return [{ from: end(first), to: begin(then), id }];
+  return actions === "stop stop" && constraint.symmetrical ? [{ from: end(then), to: begin(first), id }] : [];
+}
+
+/** Handles sets of start actions. A barrier vertex between two sets keeps the number of edges linear. */
+function orderSetEdges({ id, orderKind, sets }: OrderSetConstraint): readonly Edge[] {
+  const starting = sets.every(({ action }) => action === undefined || action === "start");
+  if (!starting) return [];
+  const within = sets.flatMap((set) =>
+    set.sequential !== false && (set.kind ?? orderKind) === "Mandatory"
+      ? adjacentPairs(set.members).map(([first, then]) => ({ from: end(first), to: begin(then), id }))
+      : [],
+  );
+  if (orderKind !== "Mandatory") return within;
+  const between = adjacentPairs(sets).flatMap(([set, next], index) => {
+    if (set.requireAll === false) return [];
+    const barrier = `${id} ${index} set`;
+    return [
+      ...lastInOrder(set).map((first) => ({ from: end(first), to: barrier, id })),
+      ...firstInOrder(next).map((then) => ({ from: barrier, to: begin(then), id })),
+    ];
+  });
+  return [...within, ...between];
+}
+
+function begin(id: ResourceId): string {
+  return `${id} begin`;
+}
+
+function end(id: ResourceId): string {
+  return `${id} end`;
+}
+
+function colocationEdges(constraint: Constraint, known: KnownNames): readonly Edge[] {
+  if (constraint.kind === "colocation-set") return colocationSetEdges(constraint, known);
+  if (constraint.kind !== "colocation" || constraint.score < INFINITY) return [];
+  return colocationEdge(constraint.id, constraint.resource, constraint.with, known);
+}
+
+/** A group member or cloned resource is represented by its top-level resource. */
+function colocationEdge(id: string, dependent: ResourceId, primary: ResourceId, known: KnownNames): readonly Edge[] {
+  const [from, to] = [known.topLevel.get(dependent), known.topLevel.get(primary)];
+  return from === undefined || to === undefined || from === to ? [] : [{ from, to, id }];
+}
+
+/** Edges lead from each dependent to its primary, both within a set and between adjacent sets. */
+function colocationSetEdges({ id, score, sets }: ColocationSetConstraint, known: KnownNames): readonly Edge[] {
+  const within = sets.flatMap((set) => {
+    if (set.sequential === false || (set.score ?? score) < INFINITY) return [];
+    return adjacentPairs(set.members).flatMap(([earlier, later]) =>
+      set.ordering === "listed" ? colocationEdge(id, earlier, later, known) : colocationEdge(id, later, earlier, known),
+    );
+  });
+  if (score < INFINITY) return within;
+  const between = adjacentPairs(sets).flatMap(([set, next]) =>
+    dependentsIn(set).flatMap((one) => primariesIn(next).flatMap((other) => colocationEdge(id, one, other, known))),
+  );
+  return [...within, ...between];
+}

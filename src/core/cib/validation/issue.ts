@@ -1,0 +1,64 @@
+/** Validation issues. An error causes a configuration to be refused; a warning does not. */
+import { nearestName } from "../../model/nearest-name.js";
+import type { Path } from "../path.js";
+
+export interface Issue {
+  readonly severity: "error" | "warning";
+  readonly path: Path;
+  /** Whether the issue concerns the key at `path` or its value. */
+  readonly part: "key" | "value";
+  readonly message: string;
+  /** The nearest valid name. */
+  readonly hint?: string;
+  /** The configuration is valid in Pacemaker, but Quorate does not implement the feature (unsupported.ts). */
+  readonly unsupported?: true;
+}
+
+export class Issues {
+  readonly list: Issue[] = [];
+
+  /** Reports an invalid value. */
+  error(path: Path, message: string, hint?: string): void {
+    this.add("error", "value", path, message, hint);
+  }
+
+  /** Reports an invalid key, or something that is missing below it. */
+  keyError(path: Path, message: string, hint?: string): void {
+    this.add("error", "key", path, message, hint);
+  }
+
+  warning(path: Path, message: string): void {
+    this.add("warning", "key", path, message);
+  }
+
+  unsupported(path: Path, message: string, part: Issue["part"] = "key"): void {
+    this.list.push({ severity: "error", path, part, message, unsupported: true });
+  }
+
+  private add(severity: Issue["severity"], part: Issue["part"], path: Path, message: string, hint?: string): void {
+    this.list.push({ severity, path, part, message, ...(hint === undefined ? {} : { hint }) });
+  }
+}
+
+/** Quotes, escapes and truncates user input for use in a message. */
+export function quoteInput(text: string): string {
+  return JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}...` : text);
+}
+
+/** Computing suggestions for thousands of names would stall the daemon, and only the first errors are read. */
+const MAX_HINTS = 100;
+
+/** Reports `unknown KIND "name"`, with the closest known name as a hint. */
+export function reportUnknownName(
+  issues: Issues,
+  path: Path,
+  part: "key" | "value",
+  kind: string,
+  name: string,
+  known: Iterable<string>,
+): void {
+  const message = `unknown ${kind} ${quoteInput(name)}`;
+  const hint = issues.list.length < MAX_HINTS ? nearestName(name, known) : undefined;
+  if (part === "key") issues.keyError(path, message, hint);
+  else issues.error(path, message, hint);
+}

@@ -1,0 +1,193 @@
+/**
+ * Limits on the size, depth and expansion of a configuration and of transient attributes.
+ *
+ * They bound the work of validation and scheduling, and keep revisions and status well below the size of a frame.
+ * They are checked before anything else, in time linear in the input.
+ */
+import { patternSize } from "../../model/pattern.js";
+import { type Configuration, type Constraint, primitivesOf, type Resource, type Values } from "../configuration.js";
+import { type Issue, Issues, quoteInput } from "./issue.js";
+
+const KIB = 1024;
+const MIB = 1024 * KIB;
+
+export const LIMITS = {
+  /** A configuration with its secrets, or any request. */
+  bytes: 4 * MIB,
+  /** Nested objects and lists. A nested rule takes two levels; the protobuf codec fails at 100. */
+  depth: 48,
+  nameLength: 255,
+  /** Linux refuses to start a program with an environment variable above 128 KiB. */
+  valueBytes: 64 * KIB,
+  /** One primitive with all that it inherits, which becomes the environment of its agent. */
+  resourceBytes: 512 * KIB,
+  /** The sum of `resourceBytes` over all instances: a transition carries the parameters in every action. */
+  expandedBytes: 16 * MIB,
+  operations: 100,
+  cloneInstances: 1000,
+  /** Primitives after clones are expanded. */
+  instances: 10_000,
+  /** Resources in one constraint, and pairs in all constraints, after sets, tags and templates are expanded. */
+  constraintMembers: 1000,
+  constraintPairs: 200_000,
+  fencingLevels: 1000,
+  /** The sum of `patternSize` over all patterns. */
+  patternSize: 20_000,
+  /** Transient attributes of one node. */
+  attributes: 5000,
+  attributeBytes: 512 * KIB,
+} as const;
+
+/** Approximates the tags and lengths that an encoding adds to each value. */
+const VALUE_OVERHEAD = 4;
+
+export function utf8Length(text: string): number {
+  let bytes = text.length;
+  for (let index = 0; index < text.length; index++) {
+    const code = text.charCodeAt(index);
+    if (code >= 0x80) bytes += code < 0x800 || (code >= 0xd800 && code < 0xe000) ? 1 : 2;
+  }
+  return bytes;
+}
+
+/** Approximate encoded size in bytes; Infinity if nested too deeply. Stops counting above `LIMITS.bytes`. */
+function sizeOf(value: unknown, depth = 0): number {
+  if (typeof value === "string") return VALUE_OVERHEAD + utf8Length(value.slice(0, LIMITS.bytes));
+  if (typeof value !== "object" || value === null) return VALUE_OVERHEAD;
+  if (depth > LIMITS.depth) return Number.POSITIVE_INFINITY;
+  let bytes = VALUE_OVERHEAD;
+  for (const [key, child] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
+    bytes += (typeof key === "string" ? key.length : 0) + sizeOf(child, depth + 1);
+    if (bytes > LIMITS.bytes) break;
+  }
+  return bytes;
+}
+
+/** Why `value` is too large or too deep, as a sentence about `subject`; undefined if it is neither. */
+export function sizeError(subject: string, value: object): string | undefined {
+  const bytes = sizeOf(value);
+  if (bytes === Number.POSITIVE_INFINITY) return `${subject} is nested too deeply: use at most 16 levels of rules`;
+  return bytes > LIMITS.bytes ? `${subject} is larger than the limit of ${LIMITS.bytes / MIB} MiB` : undefined;
+}
+
+/** The limits that a configuration exceeds. It is unsafe to validate or schedule one that exceeds any. */
+export function limitIssues(configuration: Configuration, nodeCount: number): readonly Issue[] {
+  const issues = new Issues();
+  const tooLarge = sizeError("the configuration", configuration);
+  if (tooLarge) {
+    issues.keyError([], tooLarge);
+    return issues.list;
+  }
+  const check: Check = (path, subject, actual, limit) => {
+    if (actual > limit) issues.keyError(path, `too many ${subject}: ${actual}, and the limit is ${limit}`);
+  };
+  checkResources(check, configuration, nodeCount);
+  checkConstraints(check, configuration);
+  return issues.list;
+}
+
+type Check = (path: readonly string[], subject: string, actual: number, limit: number) => void;
+
+function checkResources(check: Check, configuration: Configuration, nodeCount: number): void {
+  const { resources, templates = [], rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = configuration;
+  const defaultBytes = sizeOf([rscDefaults, rscDefaultSets, opDefaults, opDefaultSets]);
+  const templateBytes = new Map(templates.map((template) => [template.id, sizeOf(template)]));
+  for (const { id, operations } of templates)
+    check(["templates", id], `operations in ${id}`, operations.length, LIMITS.operations);
+  let [instances, expandedBytes] = [0, 0];
+  for (const resource of resources) {
+    const path = ["resources", resource.id];
+    const count = instanceCount(resource, nodeCount);
+    check(path, `instances of ${resource.id} (clone-max)`, count, LIMITS.cloneInstances);
+    const inherited = defaultBytes + parentBytes(resource);
+    for (const primitive of primitivesOf(resource)) {
+      const bytes = sizeOf(primitive) + inherited + (templateBytes.get(primitive.template ?? "") ?? 0);
+      check(path, `bytes in the definition of ${primitive.id}`, bytes, LIMITS.resourceBytes);
+      check(path, `operations in ${primitive.id}`, primitive.operations.length, LIMITS.operations);
+      instances += count;
+      expandedBytes += count * bytes;
+    }
+  }
+  check(["resources"], "resource instances", instances, LIMITS.instances);
+  check(["resources"], "bytes in the definitions of all resource instances", expandedBytes, LIMITS.expandedBytes);
+}
+
+/** The highest instance count that any rule could select. */
+function instanceCount(resource: Resource, nodeCount: number): number {
+  if (resource.kind !== "clone") return 1;
+  const sets = [resource.meta, ...(resource.metaSets ?? []).map(({ values }) => values)];
+  const least = resource.meta["clone-max"] === undefined ? nodeCount : 1;
+  return sets.reduce((most, meta) => Math.max(most, Number.parseInt(meta["clone-max"] ?? "", 10) || 0), least);
+}
+
+function parentBytes(resource: Resource): number {
+  if (resource.kind === "primitive") return 0;
+  const own = sizeOf({ ...resource, child: undefined, members: undefined });
+  return resource.kind === "clone" ? own + parentBytes(resource.child) : own;
+}
+
+function checkConstraints(check: Check, { constraints, resources, tags = [], fencingTopology }: Configuration): void {
+  const expansions = new Map<string, number>();
+  const expand = (ids: readonly string[]) => sum(ids.map((id) => expansions.get(id) ?? 1));
+  for (const { template } of resources.flatMap(primitivesOf))
+    if (template !== undefined) expansions.set(template, (expansions.get(template) ?? 0) + 1);
+  for (const { id, members } of tags) expansions.set(id, expand(members));
+  let pairs = 0;
+  for (const constraint of constraints) {
+    const members = expand(constraintMembers(constraint));
+    check(["constraints", constraint.id], `resources in ${constraint.id}`, members, LIMITS.constraintMembers);
+    // Any two resources of a colocation or order may be related, depending on its score, kind and set options.
+    pairs += constraint.kind.startsWith("location") ? members : (members * (members - 1)) / 2;
+  }
+  check(["constraints"], "pairs of resources in constraints", pairs, LIMITS.constraintPairs);
+  check(["fencing_topology"], "fencing levels", fencingTopology.length, LIMITS.fencingLevels);
+  const patterns = [
+    ...constraints.flatMap((each) =>
+      each.kind === "location-rule" && each.of.kind === "pattern" ? each.of.pattern : [],
+    ),
+    ...fencingTopology.flatMap(({ targetPattern }) => targetPattern ?? []),
+  ];
+  check(
+    ["constraints"],
+    "characters in patterns, counting repetitions",
+    sum(patterns.map(patternSize)),
+    LIMITS.patternSize,
+  );
+}
+
+function constraintMembers(constraint: Constraint): readonly string[] {
+  switch (constraint.kind) {
+    case "location":
+      return [constraint.resource];
+    case "location-rule": {
+      const { of } = constraint;
+      return of.kind === "sets" ? of.sets.flatMap(({ members }) => members) : [of.kind === "resource" ? of.id : ""];
+    }
+    case "colocation":
+      return [constraint.resource, constraint.with];
+    case "order":
+      return [constraint.first, constraint.then];
+    default:
+      return constraint.sets?.flatMap(({ members }) => members) ?? [];
+  }
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, number) => total + number, 0);
+}
+
+/** Why this change to a node's transient attributes is invalid, or undefined. Shrinking is always allowed. */
+export function attributeError(before: Values, set: Values, remove: readonly string[]): string | undefined {
+  const names = [...Object.keys(set), ...remove];
+  if (names.length > LIMITS.attributes) return `at most ${LIMITS.attributes} attributes can be changed at once`;
+  // Names such as fail-count-RESOURCE#OPERATION_INTERVAL contain another name.
+  const invalid = names.find((name) => name.length > 2 * LIMITS.nameLength || name in {} || /^$|\p{Cc}/u.test(name));
+  if (invalid !== undefined) return `${quoteInput(invalid)} is not a valid attribute name`;
+  const long = Object.entries(set).find(([, value]) => utf8Length(value) > LIMITS.valueBytes);
+  if (long) return `the value of ${long[0]} is longer than ${LIMITS.valueBytes} bytes`;
+  const after = { ...before, ...set };
+  const tooMany = Object.keys(after).length > Math.max(LIMITS.attributes, Object.keys(before).length);
+  if (!tooMany && sizeOf(after) <= Math.max(LIMITS.attributeBytes, sizeOf(before))) return undefined;
+  const limit = `${LIMITS.attributes} transient attributes, of ${LIMITS.attributeBytes / KIB} KiB in total`;
+  return `a node can have at most ${limit}: delete some first`;
+}

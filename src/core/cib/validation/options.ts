@@ -1,0 +1,94 @@
+/**
+ * Validates ids, option names and option values.
+ *
+ * Names and values end up in command lines, environment variables and a fence agent's standard input. Control
+ * characters are rejected because they could inject another line or argument.
+ */
+
+import type { Values } from "../configuration.js";
+import { checkValue, findOption, type OptionSpec, optionNames, type ValueKind } from "../options/option.js";
+import type { Path } from "../path.js";
+import { type Issues, quoteInput, reportUnknownName } from "./issue.js";
+import { LIMITS, utf8Length } from "./limits.js";
+import { unsupportedReason } from "./unsupported.js";
+
+/** Ids are restricted to ASCII XML ids, so that every tool can print them unquoted. */
+export function checkId(issues: Issues, path: Path, label: string, id: string): void {
+  if (/^[A-Za-z_][A-Za-z0-9_.-]*$/.test(id) && id.length <= LIMITS.nameLength && !(id in {})) return;
+  const rule = 'begin with a letter and use letters, digits, ".", "_" and "-"';
+  issues.keyError(path, `${label} ${quoteInput(id)} is no name: ${rule}`);
+}
+
+/** Validates a parameter or attribute name. `:` and `#` are allowed, as in `master-db:0` and `#health-disk`. */
+export function checkName(issues: Issues, path: Path, name: string): boolean {
+  if (/^[A-Za-z_#][A-Za-z0-9_.:#-]*$/.test(name) && name.length <= LIMITS.nameLength && !(name in {})) return true;
+  issues.keyError(path, `${quoteInput(name)} is no name: use letters, digits, ".", "_" and "-"`);
+  return false;
+}
+
+export function checkText(issues: Issues, path: Path, label: string, text: string): boolean {
+  if (utf8Length(text) > LIMITS.valueBytes) issues.error(path, `${label} is longer than ${LIMITS.valueBytes} bytes`);
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: this check rejects them
+  else if (/[\0-\x08\x0a-\x1f\x7f]/.test(text))
+    issues.error(path, `${label} is ${quoteInput(text)}, but must be one line without control characters`);
+  else return true;
+  return false;
+}
+
+/** Validates user-defined options, which may have any well-formed name and value. */
+export function checkFreeValues(issues: Issues, path: Path, values: Values): void {
+  for (const [name, value] of Object.entries(values)) {
+    checkName(issues, [...path, name], name);
+    checkText(issues, [...path, name], name, value);
+  }
+}
+
+export function checkOptionValue(issues: Issues, path: Path, name: string, kind: ValueKind, value: string): void {
+  if (!checkText(issues, path, name, value)) return;
+  const problem = checkValue(kind, value);
+  if (problem) issues.error(path, `${name} is ${quoteInput(value)}, but must be ${problem.expected}`, problem.hint);
+}
+
+type OptionScope = Parameters<typeof unsupportedReason>[0];
+
+/** Checks that an option is in `table`, is supported, and has a valid value. */
+export function checkOption(
+  issues: Issues,
+  path: Path,
+  scope: OptionScope,
+  table: readonly OptionSpec[],
+  name: string,
+  values: Values,
+): void {
+  const spec = findOption(table, name);
+  if (!spec) {
+    const label = { property: "property", "resource-meta": "meta attribute", operation: "operation option" } as const;
+    const known = [...table.flatMap(optionNames), ...(scope === "operation" ? ["interval"] : [])];
+    reportUnknownName(
+      issues,
+      path,
+      "key",
+      scope === "fence-device" ? "fence device parameter" : label[scope],
+      name,
+      known,
+    );
+    return;
+  }
+  const value = values[name] ?? "";
+  const reason = unsupportedReason(scope, spec.name, value);
+  if (reason) issues.unsupported(path, reason);
+  else if (name !== spec.name && Object.hasOwn(values, spec.name))
+    issues.keyError(path, `${name} is another name of ${spec.name}, which is set, too`);
+  else checkOptionValue(issues, path, name, spec.value, value);
+  if (spec.noEffect) issues.warning(path, `${name} has no effect: ${spec.noEffect}`);
+}
+
+export function checkOptions(
+  issues: Issues,
+  path: Path,
+  scope: OptionScope,
+  table: readonly OptionSpec[],
+  values: Values,
+): void {
+  for (const name of Object.keys(values)) checkOption(issues, [...path, name], scope, table, name, values);
+}

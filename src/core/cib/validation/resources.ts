@@ -1,0 +1,273 @@
+/**
+ * Validates resources: ids, nesting, options and operations. Agent parameters are validated in src/agents, which has
+ * the agents' metadata.
+ */
+
+import { isValidDuration, MAX_DURATION_DAYS, parseDuration } from "../../model/duration.js";
+import { assertNever } from "../../model/invariant.js";
+import type {
+  AgentName,
+  Clone,
+  Group,
+  OperationConfig,
+  Primitive,
+  Resource,
+  Rule,
+  Template,
+  Values,
+} from "../configuration.js";
+import type { OptionSpec } from "../options/option.js";
+import {
+  CLONE_META,
+  FENCE_DEVICE_PARAMS,
+  OPERATION_NAMES,
+  OPERATION_OPTIONS,
+  PRIMITIVE_META,
+  RESOURCE_META,
+} from "../options/registry.js";
+import { TRACE, TRACE_DIRECTORY, traceError } from "../options/tracing.js";
+import { isSecretName, OBSCURED } from "../passwords.js";
+import type { Path } from "../path.js";
+import type { KnownNames } from "./constraints.js";
+import { type Issues, quoteInput, reportUnknownName } from "./issue.js";
+import { checkFreeValues, checkId, checkName, checkOption, checkOptions, checkText } from "./options.js";
+import { checkValuesOrSets } from "./rules.js";
+
+const OWN_META: Partial<Record<Resource["kind"], readonly OptionSpec[]>> = {
+  primitive: PRIMITIVE_META,
+  clone: CLONE_META,
+};
+
+export function checkResource(issues: Issues, path: Path, resource: Resource, known: KnownNames): void {
+  checkId(issues, path, "resource", resource.id);
+  if (resource.description !== undefined)
+    checkText(issues, [...path, "description"], "description", resource.description);
+  const table = [...RESOURCE_META, ...(OWN_META[resource.kind] ?? [])];
+  checkValuesOrSets(issues, [...path, "meta"], resource.meta, resource.metaSets, (itemPath, values, set) => {
+    checkOptions(issues, itemPath, "resource-meta", table, values);
+    if (resource.kind === "primitive") checkTracing(issues, itemPath, values, resource.agent, set?.rule);
+  });
+  switch (resource.kind) {
+    case "primitive":
+      checkPrimitive(issues, path, resource, known);
+      break;
+    case "group":
+      checkGroup(issues, path, resource, known);
+      break;
+    case "clone":
+      checkParams(issues, path, resource);
+      checkChild(issues, path, resource.child, resource.id, known);
+      break;
+    default:
+      assertNever(resource);
+  }
+}
+
+function checkGroup(issues: Issues, path: Path, group: Group, known: KnownNames): void {
+  checkParams(issues, path, group);
+  if (group.members.length === 0) issues.keyError(path, `group ${group.id} has no members`);
+  for (const member of group.members) checkChild(issues, path, member, group.id, known);
+}
+
+/** Every node can use a fence device wherever it runs, so there is no reason to group or clone one. */
+function checkChild(issues: Issues, path: Path, child: Clone["child"], parent: string, known: KnownNames): void {
+  if (child.kind === "primitive" && child.agent.class === "stonith")
+    issues.keyError(
+      [...path, child.id],
+      `fence device ${child.id} cannot be in ${parent}: any node can use it as it is`,
+    );
+  checkResource(issues, [...path, child.id], child, known);
+}
+
+function checkPrimitive(issues: Issues, path: Path, primitive: Primitive, known: KnownNames): void {
+  const { template } = primitive;
+  if (template !== undefined && !known.templates.includes(template))
+    reportUnknownName(issues, [...path, "template"], "value", "template", template, known.templates);
+  checkBody(issues, path, primitive, known.nodes);
+}
+
+export function checkTemplate(issues: Issues, path: Path, template: Template, nodes: readonly string[]): void {
+  checkId(issues, path, "template", template.id);
+  checkValuesOrSets(issues, [...path, "meta"], template.meta, template.metaSets, (itemPath, values, set) => {
+    checkOptions(issues, itemPath, "resource-meta", [...RESOURCE_META, ...PRIMITIVE_META], values);
+    checkTracing(issues, itemPath, values, template.agent, set?.rule);
+  });
+  checkBody(issues, path, template, nodes);
+}
+
+function checkBody(issues: Issues, path: Path, body: Primitive | Template, nodes: readonly string[]): void {
+  checkAgent(issues, [...path, "agent"], body.agent);
+  if (body.agent.provider === "pacemaker" && body.agent.type === "remote")
+    issues.unsupported(
+      path,
+      `${body.id}: remote nodes (ocf:pacemaker:remote) are not supported yet; remove the resource`,
+    );
+  checkParams(issues, path, body);
+  if (body.agent.class === "stonith") {
+    checkValuesOrSets(issues, [...path, "params"], body.params, body.paramSets, (itemPath, params, set) => {
+      checkFenceDevice(issues, itemPath, params, nodes);
+      if (set?.rule)
+        issues.warning(itemPath, `fencing ignores parameters under a rule: ${Object.keys(params).join(", ")}`);
+    });
+  }
+  checkUtilization(issues, path, body);
+  checkOperations(issues, path, body.operations);
+}
+
+function checkTracing(issues: Issues, path: Path, meta: Values, agent: AgentName, rule: Rule | undefined): void {
+  const { [TRACE]: runs, [TRACE_DIRECTORY]: directory } = meta;
+  if (rule && (runs ?? directory) !== undefined) issues.keyError(path, "tracing cannot hang on a rule");
+  const untraceable = UNTRACEABLE_CLASSES[agent.class];
+  if (runs !== undefined && untraceable) issues.keyError([...path, TRACE], untraceable);
+  const problem = runs === undefined ? undefined : traceError(runs);
+  if (problem) issues.error([...path, TRACE], `${TRACE} is ${quoteInput(runs ?? "")}, but ${problem}`);
+  if (directory !== undefined && !directory.startsWith("/"))
+    issues.error([...path, TRACE_DIRECTORY], `${TRACE_DIRECTORY} is ${quoteInput(directory)}, but must begin with /`);
+}
+
+/** The error messages for agent classes that cannot be traced. */
+const UNTRACEABLE_CLASSES: Partial<Record<AgentName["class"], string>> = {
+  stonith: "a fence device is not traced by the cluster: set its parameter debug_file, if its agent has one",
+  systemd: "a unit of systemd has no agent to be traced: its journal says more (journalctl --unit)",
+};
+
+function checkAgent(issues: Issues, path: Path, agent: AgentName): void {
+  for (const part of [agent.type, ...(agent.provider === undefined ? [] : [agent.provider])]) {
+    // The name becomes part of a file path below the agent directory.
+    if (!/^[A-Za-z0-9_][A-Za-z0-9_.+@-]{0,254}$/.test(part))
+      issues.error(path, `agent ${quoteInput(part)} is no name of an agent`);
+  }
+}
+
+function checkParams(
+  issues: Issues,
+  path: Path,
+  { params, paramSets }: Partial<Pick<Primitive, "params" | "paramSets">>,
+) {
+  checkValuesOrSets(issues, [...path, "params"], params, paramSets, (itemPath, values) => {
+    checkFreeValues(issues, itemPath, values);
+    for (const [name, value] of Object.entries(values)) {
+      if (isSecretName(name) && value === OBSCURED)
+        issues.error([...itemPath, name], `${name} is obscured (${OBSCURED}): write the real one`);
+    }
+  });
+}
+
+/** Validates the utilization of a node or a resource. */
+export function checkUtilization(
+  issues: Issues,
+  path: Path,
+  { utilization, utilizationSets }: Pick<Primitive, "utilization" | "utilizationSets">,
+): void {
+  checkValuesOrSets(issues, [...path, "utilization"], utilization, utilizationSets, (itemPath, values) => {
+    for (const [name, value] of Object.entries(values)) {
+      if (!checkName(issues, [...itemPath, name], name) || /^\d{1,9}$/.test(value)) continue;
+      issues.error([...itemPath, name], `${name} is ${quoteInput(value)}, but must be a whole number`);
+    }
+  });
+}
+
+// ---- fence devices ----
+
+function checkFenceDevice(issues: Issues, path: Path, params: Values, nodes: readonly string[]): void {
+  for (const [name, value] of Object.entries(params)) {
+    if (!name.startsWith("pcmk_")) continue;
+    checkOption(issues, [...path, name], "fence-device", FENCE_DEVICE_PARAMS, name, params);
+    if (name === "pcmk_host_list") checkHosts(issues, [...path, name], name, splitList(value), nodes);
+    if (name === "pcmk_host_map") checkHostMap(issues, [...path, name], name, value, nodes);
+    if (name === "pcmk_delay_base") checkDelay(issues, [...path, name], name, value, nodes);
+    if (name === "pcmk_host_argument") checkArgument(issues, [...path, name], value);
+  }
+}
+
+/** The value becomes the name in a `NAME=VALUE` line on the fence agent's standard input. */
+function checkArgument(issues: Issues, path: Path, value: string): void {
+  if (/^[A-Za-z_][A-Za-z0-9_-]*$/.test(value)) return;
+  issues.error(path, `pcmk_host_argument is ${quoteInput(value)}, but must be the name of a parameter, or none`);
+}
+
+function splitList(text: string): string[] {
+  return text.split(/[\s,;]+/).filter((word) => word !== "");
+}
+
+function checkHosts(
+  issues: Issues,
+  path: Path,
+  param: string,
+  hosts: readonly string[],
+  nodes: readonly string[],
+): void {
+  if (hosts.length === 0) issues.error(path, `${param} names no node`);
+  for (const host of hosts) if (!nodes.includes(host)) reportUnknownName(issues, path, "value", "node", host, nodes);
+}
+
+/** Validates a list of `NODE:PORT` entries, separated by `;` or spaces. */
+function checkHostMap(issues: Issues, path: Path, param: string, text: string, nodes: readonly string[]): boolean {
+  const entries = text.split(/[;\s]+/).filter((entry) => entry !== "");
+  const invalid = entries.find((entry) => !/^[^:]+:.+$/.test(entry));
+  if (invalid !== undefined) {
+    issues.error(path, `${param} has ${quoteInput(invalid)}, but must be NODE:NAME;NODE:NAME...`);
+    return false;
+  }
+  checkHosts(
+    issues,
+    path,
+    param,
+    entries.map((entry) => entry.slice(0, entry.indexOf(":"))),
+    nodes,
+  );
+  return true;
+}
+
+/** Validates either a single duration or a list of `NODE:DURATION` entries. */
+function checkDelay(issues: Issues, path: Path, param: string, text: string, nodes: readonly string[]): void {
+  if (text.includes(":") && !checkHostMap(issues, path, param, text, nodes)) return;
+  const entries = text.includes(":") ? text.split(/[;\s]+/).filter((entry) => entry !== "") : [text];
+  const invalid = entries.find((entry) => parseDuration(entry.slice(entry.indexOf(":") + 1)) === undefined);
+  if (invalid !== undefined) issues.error(path, `${param} is ${quoteInput(invalid)}, but must be a time, such as 5s`);
+}
+
+// ---- operations ----
+
+function checkOperations(issues: Issues, path: Path, operations: readonly OperationConfig[]): void {
+  const paths = operationPaths(path, operations);
+  const seen = new Set<string>();
+  for (const [index, operation] of operations.entries()) {
+    const itemPath = paths[index] ?? path;
+    const identity = `${operation.name} ${operation.interval}`;
+    if (seen.has(identity))
+      issues.keyError(itemPath, `operation ${operation.name} is there twice with the same interval`);
+    seen.add(identity);
+    checkOperation(issues, itemPath, operation);
+  }
+}
+
+/** As in the cluster YAML document, the path has an index only if several operations have the same name. */
+function operationPaths(path: Path, operations: readonly OperationConfig[]): Path[] {
+  const counted = new Map<string, number>();
+  return operations.map(({ name }) => {
+    const number = counted.get(name) ?? 0;
+    counted.set(name, number + 1);
+    const alone = operations.filter((other) => other.name === name).length === 1;
+    return [...path, "op", name, ...(alone ? [] : [String(number)])];
+  });
+}
+
+function checkOperation(issues: Issues, path: Path, operation: OperationConfig): void {
+  const { name, interval, options } = operation;
+  if (!OPERATION_NAMES.includes(name)) reportUnknownName(issues, path, "key", "operation", name, OPERATION_NAMES);
+  else if (!Number.isInteger(interval) || !isValidDuration(interval))
+    issues.error(
+      [...path, "interval"],
+      `interval must be between 0 and ${MAX_DURATION_DAYS} days, in whole milliseconds`,
+    );
+  else if (name !== "monitor" && interval > 0)
+    issues.error([...path, "interval"], `only a monitor can have an interval, not ${name}`);
+  checkOptions(issues, path, "operation", OPERATION_OPTIONS, options);
+  checkValuesOrSets(issues, [...path, "params"], undefined, operation.paramSets, (itemPath, values) =>
+    checkFreeValues(issues, itemPath, values),
+  );
+  checkValuesOrSets(issues, [...path, "meta"], undefined, operation.metaSets, (itemPath, values) =>
+    checkOptions(issues, itemPath, "operation", OPERATION_OPTIONS, values),
+  );
+}

@@ -1,0 +1,96 @@
+/** Validates attribute sets and rules. */
+import { calendarFields, parseTime } from "../../model/iso8601.js";
+import type { AttributeSet, Condition, DateCondition, Rule, Values } from "../configuration.js";
+import type { Path } from "../path.js";
+import { type Issues, quoteInput } from "./issue.js";
+import { checkText } from "./options.js";
+
+/** Validates a group of options. `set` is the attribute set that contains them, if any. */
+export type CheckValues = (path: Path, values: Values, set?: AttributeSet) => void;
+
+/** Calls `check` for the plain values and for each set. A set's path ends in its index. */
+export function checkValuesOrSets(
+  issues: Issues,
+  path: Path,
+  plain: Values | undefined,
+  sets: readonly AttributeSet[] | undefined,
+  check: CheckValues,
+): void {
+  if (plain) check(path, plain);
+  if (sets && Object.keys(plain ?? {}).length > 0)
+    issues.error(path, "has both plain values and sets: move the plain values into a set");
+  for (const [index, set] of (sets ?? []).entries()) {
+    const setPath = [...path, String(index)];
+    if (set.rule) checkRule(issues, [...setPath, "rule"], set.rule);
+    check(setPath, set.values, set);
+  }
+}
+
+export function checkRule(issues: Issues, path: Path, rule: Rule): void {
+  if (rule.conditions.length === 0) issues.error(path, "a rule needs conditions");
+  for (const condition of rule.conditions) checkCondition(issues, path, condition);
+}
+
+function checkCondition(issues: Issues, path: Path, condition: Condition): void {
+  switch (condition.kind) {
+    case "rule":
+      checkRule(issues, path, condition);
+      break;
+    case "attribute": {
+      const { attribute, operation, value } = condition;
+      checkText(issues, path, "attribute", attribute);
+      const compares = operation !== "defined" && operation !== "not_defined";
+      if (compares && value === undefined)
+        issues.error(path, `${quoteInput(attribute)} ${operation} nothing: a value is missing`);
+      break;
+    }
+    case "date":
+      checkDate(issues, path, condition);
+      break;
+    case "resource":
+    case "operation":
+      break;
+  }
+}
+
+const MAX_TIME_LENGTH = 64;
+const DURATION_FIELDS = ["years", "months", "weeks", "days", "hours", "minutes", "seconds"];
+const SPEC_FIELDS = Object.keys(calendarFields(0));
+
+function checkDateFields(
+  issues: Issues,
+  path: Path,
+  fields: Values,
+  known: readonly string[],
+  form: RegExp,
+  example: string,
+): void {
+  for (const [name, text] of Object.entries(fields)) {
+    if (!known.includes(name)) issues.warning(path, `the date field ${quoteInput(name)} has no effect`);
+    else if (!form.test(text.trim())) issues.error(path, `${name} is ${quoteInput(text)}, but must be ${example}`);
+  }
+}
+
+function checkDate(issues: Issues, path: Path, { operation, start, end, duration, spec }: DateCondition): void {
+  for (const [field, text] of Object.entries({ start, end })) {
+    if (text !== undefined && (text.length > MAX_TIME_LENGTH || parseTime(text) === undefined))
+      issues.error(path, `${field} is ${quoteInput(text)}, but must be a time, such as 2026-11-21T09:20:30Z`);
+  }
+  checkDateFields(issues, path, duration ?? {}, DURATION_FIELDS, /^-?\d{1,9}$/, "a whole number of at most 9 digits");
+  checkDateFields(
+    issues,
+    path,
+    spec ?? {},
+    SPEC_FIELDS,
+    /^(?=.)\d{0,4}( ?- ?\d{0,4})?$/,
+    "a number or a range, such as 9-16",
+  );
+  const missing = {
+    gt: start === undefined && "start",
+    lt: end === undefined && "end",
+    in_range: start === undefined && end === undefined && "start",
+    date_spec: spec === undefined && "date_spec",
+  }[operation];
+  if (missing) issues.error(path, `date ${operation} needs ${missing}`);
+  if (duration && start === undefined) issues.error(path, "a duration needs a start");
+}

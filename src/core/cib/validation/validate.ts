@@ -1,0 +1,174 @@
+/**
+ * Validates a configuration against the node list: unknown names, invalid options, duplicate ids and unsatisfiable
+ * constraints. All issues are reported at once, each with a path that the format readers map to a source position.
+ *
+ * No change may introduce an error, but a configuration stored by an older version can have some. Agent parameters are
+ * validated in src/agents, which has the agents' metadata.
+ */
+
+import type { NodeName } from "../../model/names.js";
+import { allResources, type Configuration } from "../configuration.js";
+import { isAgentPropertySet } from "../options/agent-properties.js";
+import { findOption, readOption } from "../options/option.js";
+import {
+  CLUSTER_PROPERTIES,
+  IGNORED_PROPERTIES,
+  INFORMATIONAL_PROPERTIES,
+  NODE_ATTRIBUTES,
+  OPERATION_OPTIONS,
+  RESOURCE_META,
+  usesWatchdogFencing,
+} from "../options/registry.js";
+import type { Path } from "../path.js";
+import { checkAcls } from "./acls.js";
+import { checkAlert } from "./alerts.js";
+import { checkConstraint, checkTags, checkTopology, knownNames } from "./constraints.js";
+import { checkCycles } from "./cycles.js";
+import { type Issue, Issues, reportUnknownName } from "./issue.js";
+import { limitIssues } from "./limits.js";
+import { checkFreeValues, checkId, checkOption, checkOptions, checkOptionValue, checkText } from "./options.js";
+import { resourcesWithPaths } from "./resource-paths.js";
+import { checkResource, checkTemplate, checkUtilization } from "./resources.js";
+import { checkValuesOrSets } from "./rules.js";
+import { checkSelfColocations } from "./self-colocation.js";
+
+export type { Issue } from "./issue.js";
+
+export interface ValidationContext {
+  /** Every node of the cluster. */
+  readonly nodes: readonly NodeName[];
+}
+
+export function validateConfiguration(configuration: Configuration, context: ValidationContext): readonly Issue[] {
+  const exceeded = limitIssues(configuration, context.nodes.length);
+  if (exceeded.length > 0) return exceeded;
+  const issues = new Issues();
+  const known = knownNames(configuration, context.nodes);
+  checkProperties(issues, configuration);
+  checkDefaults(issues, configuration);
+  checkNodes(issues, configuration, context.nodes);
+  for (const template of configuration.templates ?? [])
+    checkTemplate(issues, ["templates", template.id], template, context.nodes);
+  for (const resource of configuration.resources) checkResource(issues, ["resources", resource.id], resource, known);
+  checkTags(issues, configuration, known);
+  for (const constraint of configuration.constraints) checkConstraint(issues, constraint, known);
+  checkSelfColocations(issues, configuration);
+  checkDuplicateIds(issues, configuration);
+  checkCycles(issues, configuration, known);
+  checkTopology(issues, configuration.fencingTopology, known);
+  for (const alert of configuration.alerts ?? []) checkAlert(issues, alert);
+  checkAcls(issues, configuration);
+  warnOfMissingFencing(issues, configuration);
+  return issues.list;
+}
+
+/**
+ * Validates a change. Errors that `before` already had are returned as warnings, so that a stored configuration that an
+ * older version accepted does not block unrelated changes. `beforeContext` differs if the change removes nodes.
+ */
+export function validateChange(
+  before: Configuration,
+  after: Configuration,
+  context: ValidationContext,
+  beforeContext = context,
+): readonly Issue[] {
+  const issues = validateConfiguration(after, context);
+  if (!issues.some(isError)) return issues;
+  const known = new Map<string, number>();
+  for (const key of validateConfiguration(before, beforeContext).filter(isError).map(issueKey))
+    known.set(key, (known.get(key) ?? 0) + 1);
+  return issues.map((issue) => {
+    const count = known.get(issueKey(issue));
+    if (!count) return issue;
+    known.set(issueKey(issue), count - 1);
+    return { ...issue, severity: "warning" };
+  });
+}
+
+export function isError({ severity }: Issue): boolean {
+  return severity === "error";
+}
+
+/** Identifies an issue without list positions, which shift when a neighbour is added or removed. */
+function issueKey({ path, message }: Issue): string {
+  return JSON.stringify([path.filter((key) => !/^\d+$/.test(key)), message]);
+}
+
+function checkProperties(issues: Issues, { properties, propertySets }: Configuration): void {
+  checkValuesOrSets(issues, ["properties"], properties, propertySets, (path, values, set) => {
+    if (set && isAgentPropertySet(set)) {
+      checkId(issues, path, "property set", set.id);
+      checkFreeValues(issues, path, values);
+      return;
+    }
+    for (const [name, value] of Object.entries(values)) {
+      const itemPath = [...path, name];
+      const isIgnored = IGNORED_PROPERTIES.includes(name);
+      if (isIgnored || INFORMATIONAL_PROPERTIES.includes(name)) checkText(issues, itemPath, name, value);
+      else checkOption(issues, itemPath, "property", CLUSTER_PROPERTIES, name, values);
+      if (isIgnored) issues.warning(itemPath, `${name} has no effect: it configures Pacemaker's own daemons`);
+      if (set?.rule && findOption(CLUSTER_PROPERTIES, name)?.ignoresRules)
+        issues.warning(itemPath, `${name} does not take full effect under a rule: set it without one`);
+    }
+  });
+}
+
+function checkDefaults(issues: Issues, configuration: Configuration): void {
+  const { rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = configuration;
+  const defaultable = OPERATION_OPTIONS.filter(({ name }) => name !== "role");
+  checkValuesOrSets(issues, ["rsc_defaults"], rscDefaults, rscDefaultSets, (path, values) =>
+    checkOptions(issues, path, "resource-meta", RESOURCE_META, values),
+  );
+  checkValuesOrSets(issues, ["op_defaults"], opDefaults, opDefaultSets, (path, values) => {
+    checkOptions(issues, path, "operation", defaultable, values);
+    for (const name of ["enabled", "OCF_CHECK_LEVEL"].filter((each) => Object.hasOwn(values, each)))
+      issues.warning([...path, name], `${name} has no effect in op_defaults: set it on the operation`);
+  });
+}
+
+function checkNodes(issues: Issues, { nodes }: Configuration, names: readonly NodeName[]): void {
+  for (const [name, node] of Object.entries(nodes)) {
+    const path = ["nodes", name];
+    if (node.type === "remote") issues.unsupported(path, `${name}: remote nodes are not supported yet`);
+    else if (!names.includes(name)) reportUnknownName(issues, path, "key", "node", name, names);
+    checkValuesOrSets(issues, [...path, "attributes"], node.attributes, node.attributeSets, (itemPath, values) => {
+      checkFreeValues(issues, itemPath, values);
+      for (const [attribute, value] of Object.entries(values)) {
+        const spec = findOption(NODE_ATTRIBUTES, attribute);
+        if (spec) checkOptionValue(issues, [...itemPath, attribute], attribute, spec.value, value);
+      }
+    });
+    checkUtilization(issues, path, node);
+  }
+}
+
+/** Resources, templates, tags, constraints, alerts and roles share one id namespace, as in the CIB. */
+function checkDuplicateIds(issues: Issues, configuration: Configuration): void {
+  const seen = new Set<string>();
+  const all: (readonly [string, Path])[] = [
+    ...resourcesWithPaths(configuration).map(({ resource, path }) => [resource.id, path] as const),
+    ...(configuration.templates ?? []).map(({ id }) => [id, ["templates", id]] as const),
+    ...(configuration.tags ?? []).map(({ id }) => [id, ["tags", id]] as const),
+    ...configuration.constraints.map(({ id }) => [id, ["constraints", id]] as const),
+    ...(configuration.alerts ?? []).map(({ id }) => [id, ["alerts", id]] as const),
+    ...(configuration.aclRoles ?? []).map(({ id }) => [id, ["acl_roles", id]] as const),
+  ];
+  for (const [id, path] of all) {
+    if (seen.has(id)) issues.keyError(path, `the id ${id} is used twice`);
+    seen.add(id);
+  }
+}
+
+/** With fencing enabled and no device, the resources of a lost node are never recovered automatically. */
+function warnOfMissingFencing(issues: Issues, configuration: Configuration): void {
+  const { properties, propertySets = [] } = configuration;
+  const all = Object.assign({}, properties, ...[...propertySets].reverse().map(({ values }) => values));
+  if (!readOption(CLUSTER_PROPERTIES, all, "stonith-enabled")) return;
+  const resources = allResources(configuration);
+  if (resources.length === 0) return;
+  if (resources.some((each) => each.kind === "primitive" && each.agent.class === "stonith")) return;
+  if (usesWatchdogFencing(configuration)) return;
+  const message =
+    "there is no fence device: what runs on a lost node is not recovered until someone confirms it is off";
+  issues.warning(["resources"], message);
+}

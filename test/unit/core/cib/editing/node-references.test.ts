@@ -1,0 +1,73 @@
+/** Finding and removing a configuration's references to a node. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type Configuration, EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
+import {
+  nodeReferences,
+  sharedDevicesForNode,
+  withoutNode,
+} from "../../../../../src/core/cib/editing/node-references.js";
+import { isError, validateChange, validateConfiguration } from "../../../../../src/core/cib/validation/validate.js";
+
+const device = (id: string, params: Record<string, string>) =>
+  ({
+    kind: "primitive",
+    id,
+    agent: { class: "stonith", type: "fence_x" },
+    params,
+    meta: {},
+    operations: [],
+  }) as const;
+
+const CONFIGURATION: Configuration = {
+  ...EMPTY_CONFIGURATION,
+  nodes: { a: { attributes: { rack: "r1", standby: "on" } }, b: { attributes: {} } },
+  resources: [device("f1", { pcmk_host_list: "a,b" }), device("f2", { pcmk_host_map: "ab:1;b:2" })],
+  constraints: [
+    { kind: "location", id: "l-a", resource: "x", node: "a", score: 1 },
+    { kind: "location", id: "l-b", resource: "x", node: "b", score: 1 },
+  ],
+  fencingTopology: [{ target: "a", index: 1, devices: ["f1"] }],
+};
+
+test("a node's attributes, constraints and fencing levels are listed and removed", () => {
+  assert.deepEqual(nodeReferences(CONFIGURATION, "a"), [
+    "attributes of a (rack, standby)",
+    "location l-a",
+    "fencing_topology of a",
+  ]);
+  const without = withoutNode(CONFIGURATION, "a");
+  assert.deepEqual(nodeReferences(without, "a"), []);
+  assert.deepEqual(nodeReferences(without, "b"), ["location l-b", "fence device f1"]);
+  assert.equal(withoutNode(without, "a"), without);
+});
+
+test("shared fence devices that refer to a node are listed", () => {
+  assert.deepEqual(sharedDevicesForNode(CONFIGURATION, "a"), ["f1 (pcmk_host_list)"]);
+  assert.deepEqual(sharedDevicesForNode(CONFIGURATION, "b"), ["f1 (pcmk_host_list)", "f2 (pcmk_host_map)"]);
+});
+
+const FENCED: Configuration = {
+  ...EMPTY_CONFIGURATION,
+  nodes: { a: { attributes: {}, utilization: { cpu: "2" } } },
+  resources: [
+    device("all", { pcmk_host_list: "a,b", pcmk_host_map: "a:1", pcmk_delay_base: "a:1s b:2s" }),
+    device("only-a", { pcmk_host_list: "a" }),
+  ],
+  constraints: [{ kind: "location", id: "l", resource: "only-a", node: "b", score: 1 }],
+};
+
+test("removing a node leaves a valid configuration", () => {
+  const without = withoutNode(FENCED, "a");
+  assert.deepEqual(without.resources, [device("all", { pcmk_host_list: "b", pcmk_delay_base: "b:2s" })]);
+  assert.deepEqual(validateConfiguration(without, { nodes: ["b"] }), []);
+});
+
+test("errors that a configuration already has do not block a change, but the same error elsewhere does", () => {
+  const errorsOf = (change: Partial<Configuration>) =>
+    validateChange(FENCED, { ...FENCED, ...change }, { nodes: ["b"] })
+      .filter(isError)
+      .map(({ path }) => path[1]);
+  assert.deepEqual(errorsOf({ properties: { "batch-limit": "3" } }), []);
+  assert.deepEqual(errorsOf({ resources: [...FENCED.resources, device("new", { pcmk_host_list: "a" })] }), ["new"]);
+});

@@ -1,0 +1,60 @@
+/** Removing and renaming objects, and the references to them. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type Configuration, type Constraint, EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
+import { removeObjects, sectionIds } from "../../../../../src/core/cib/editing/removal.js";
+import { renameObject } from "../../../../../src/core/cib/editing/renaming.js";
+import { API, CONFIGURATION, FENCE, HAPROXY, VIP, WEB } from "../../../tui/cluster-states.js";
+
+const ORDER: Constraint = {
+  kind: "order-set",
+  id: "o",
+  orderKind: "Mandatory",
+  symmetrical: true,
+  sets: [
+    { id: "s1", members: ["fence-lb1", "vip"] },
+    { id: "s2", members: ["api"] },
+  ],
+};
+const BASE: Configuration = {
+  ...CONFIGURATION,
+  constraints: [ORDER, { kind: "location", id: "l", resource: "g-web", node: "lb1", score: 1 }],
+  fencingTopology: [{ target: "lb1", index: 1, devices: ["fence-lb1"] }],
+  tags: [{ id: "t", members: ["vip"] }],
+};
+
+test("members replace a removed group, and empty groups and clones are removed", () => {
+  const { resources, constraints } = removeObjects(BASE, ["g-web"]).configuration;
+  assert.deepEqual(resources, [FENCE, VIP, HAPROXY, CONFIGURATION.resources[2]]);
+  assert.deepEqual(constraints, [ORDER]);
+  const both = removeObjects(BASE, ["vip", "haproxy", "api"]);
+  assert.deepEqual(both.configuration.resources, [FENCE]);
+  assert.deepEqual(both.emptied, ["g-web", "cl-api"]);
+  assert.deepEqual(both.configuration.constraints, []);
+});
+
+test("referring objects are reported: sets shrink, and tags and fencing levels are removed", () => {
+  const { configuration, referring } = removeObjects(BASE, ["vip", "fence-lb1"]);
+  assert.deepEqual(referring, ["order o", "tag t", "fencing_topology of lb1"]);
+  assert.deepEqual(configuration.resources[0], { ...WEB, members: [HAPROXY] });
+  assert.equal(configuration.tags, undefined);
+  assert.deepEqual(configuration.fencingTopology, []);
+  const one = removeObjects(BASE, ["vip"]).configuration.constraints[0];
+  assert.deepEqual(one?.kind === "order-set" && one.sets.map(({ members }) => members), [["fence-lb1"], ["api"]]);
+});
+
+test("property sets and the fencing topology can be removed by their displayed ids", () => {
+  assert.deepEqual(sectionIds(BASE), ["cib-bootstrap-options", "fencing_topology"]);
+  const { configuration } = removeObjects(BASE, sectionIds(BASE));
+  assert.deepEqual([configuration.properties, configuration.fencingTopology], [{}, []]);
+  const sets = [{ id: "a", score: 0, values: { "batch-limit": "1" } }];
+  const left = removeObjects({ ...EMPTY_CONFIGURATION, propertySets: sets }, ["a"]).configuration;
+  assert.deepEqual(left, EMPTY_CONFIGURATION);
+});
+
+test("renaming updates every reference", () => {
+  const after = renameObject(renameObject(BASE, "vip", "address"), "fence-lb1", "fence");
+  assert.doesNotMatch(JSON.stringify(after), /"vip"|"fence-lb1"/);
+  assert.deepEqual(renameObject(renameObject(after, "address", "vip"), "fence", "fence-lb1"), BASE);
+  assert.deepEqual(renameObject(BASE, "api", API.id), BASE);
+});
