@@ -129,7 +129,7 @@ export class Daemon {
     const { epoch, revisions } = store.disk;
     const fields = { incarnation: store.incarnation, epoch, revisions: revisions.length };
     this.logger.info(fields, `quorated ${version} starts`);
-    const file = new MembershipFileSync(configFile, config.layout, loop.state().layout, this.logger);
+    const file = new MembershipFileSync(configFile, config.membership, loop.state().layout, this.logger);
     this.closers.unshift(() => file.close());
     loop.run(this.effectHost({ store, ...links, executor, lifetimes, ipc: commands, witness, watchdog, file }));
   }
@@ -151,7 +151,7 @@ export class Daemon {
 
   private nodeSettings({ incarnation }: StoreProxy, watchdog: WatchdogDevice | undefined): NodeSettings {
     const { config, self, version } = this.settings;
-    const { cluster, tokenMs, layout } = config;
+    const { cluster, tokenMs, membership: layout } = config;
     return {
       ...{ cluster, self, version, layout, incarnation, tokenMs },
       clusterKey: this.settings.clusterKey.toString("hex"),

@@ -7,7 +7,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
 import { formatProblem } from "../formats/common/problem.js";
-import { type QuorateConfig, STANDARD_PLACES } from "../formats/node-config/quorate-config.js";
+import { DEFAULT_PATHS, type QuorateConfig } from "../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../formats/node-config/quorate-yaml.js";
 import { readClusterKey } from "./config/cluster-key.js";
 import { findLocalNode, thisMachine } from "./config/local-node.js";
@@ -19,7 +19,7 @@ import { StateRefused } from "./store/state-refused.js";
 import { setRealtimePriority } from "./system/priority.js";
 import { witnessKey } from "./witness/tls.js";
 
-const DEFAULT_CONFIG = STANDARD_PLACES.configFile;
+const DEFAULT_CONFIG = DEFAULT_PATHS.configFile;
 interface Options {
   readonly config: string;
   readonly check?: boolean;

@@ -11,7 +11,7 @@ import { printCib } from "../../src/formats/cib-xml/printer.js";
 import { readCib } from "../../src/formats/cib-xml/reader.js";
 import { printClusterYaml, readClusterYaml } from "../../src/formats/cluster-yaml/parser.js";
 import { printCrmText, readCrmText } from "../../src/formats/crm/parser.js";
-import { configurationOf, readAll } from "../unit/formats/cib-xml/cib-comparison.js";
+import { configurationShape, readValidCib } from "../unit/formats/cib-xml/cib-comparison.js";
 
 const SUITE = path.join(process.env.SCHEDULER_SUITE ?? path.resolve("..", "shared", "scheduler-suite"), "xml");
 const skip = existsSync(SUITE) ? false : "no ../shared/scheduler-suite";
@@ -26,9 +26,9 @@ test("every file of the public suite", { skip }, () => {
   assert.ok(files.length > 500);
   for (const file of files) {
     const text = readFileSync(path.join(SUITE, file), "utf8");
-    const printed = printCib(readAll(text, file));
-    assert.deepEqual(configurationOf(printed), configurationOf(text), file);
-    assert.deepEqual(readAll(printed), readAll(text, file), file);
+    const printed = printCib(readValidCib(text, file));
+    assert.deepEqual(configurationShape(printed), configurationShape(text), file);
+    assert.deepEqual(readValidCib(printed), readValidCib(text, file), file);
   }
 });
 
@@ -49,7 +49,7 @@ function sorted({ xmlNotes: _, ...whole }: Configuration): Configuration {
 
 test("every configuration of the public suite as YAML and as crm lines", { skip }, () => {
   for (const file of readableFiles()) {
-    const { xmlNotes: _, ...whole } = readAll(readFileSync(path.join(SUITE, file), "utf8"), file);
+    const { xmlNotes: _, ...whole } = readValidCib(readFileSync(path.join(SUITE, file), "utf8"), file);
     const yaml = readClusterYaml(printClusterYaml(whole), file);
     assert.deepEqual([yaml.problems, yaml.configuration], [[], whole], file);
     const crm = readCrmText(printCrmText(whole, {}, { secrets: true }), file);

@@ -16,10 +16,10 @@ import {
   severalInstances,
 } from "../unit/formats/keepalived/classic-setups.js";
 import { holders } from "../unit/formats/keepalived/holders.js";
-import { imported } from "../unit/formats/keepalived/run-import.js";
+import { runImport } from "../unit/formats/keepalived/run-import.js";
 
 function configurationOf({ files, scripts }: ClassicSetup): Configuration {
-  return imported(files, { scripts }).configuration;
+  return runImport(files, { scripts }).configuration;
 }
 
 describe("the classic setups behave as before", { skip: noArticles }, () => {

@@ -14,7 +14,7 @@ import { readMonOptions } from "../../src/cli/crm-mon/options.js";
 import { nodeIdsByName } from "../../src/core/cib/membership-config.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { tableInput } from "../../src/core/scheduler/table-input.js";
-import { printQuestion } from "../../src/formats/cib-xml/print-status.js";
+import { printSchedulerInput } from "../../src/formats/cib-xml/print-status.js";
 import { statusOutput } from "../../src/status/render.js";
 import {
   API,
@@ -155,7 +155,7 @@ function cibOf(state: ClusterState): string {
   const question = { ...tableInput(facts), ...(dc === undefined ? {} : { dc }) };
   // as Debian's Pacemaker would have written it
   const version = { epoch: "4", num_updates: "0", admin_epoch: "0" };
-  return printQuestion(question, { "validate-with": "pacemaker-3.9", crm_feature_set: "3.16.2", ...version });
+  return printSchedulerInput(question, { "validate-with": "pacemaker-3.9", crm_feature_set: "3.16.2", ...version });
 }
 
 function theirs(cib: string, argv: readonly string[]): string {

@@ -8,7 +8,7 @@
  */
 import type { TransitionGraph } from "../../../src/core/scheduler/graph.js";
 import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
-import { readCib, schedulingOf } from "../../../src/formats/cib-xml/reader.js";
+import { readCib, toSchedulerInput } from "../../../src/formats/cib-xml/reader.js";
 import { historyXml } from "./history.js";
 
 export interface ClusterSize {
@@ -20,7 +20,7 @@ export interface ClusterSize {
 
 export function generateCib(size: ClusterSize): string {
   const stopped = readCib(cibAfter(size, { actions: [] }), "generated", { notes: false });
-  return cibAfter(size, runScheduler(schedulingOf(stopped, 0)).graph);
+  return cibAfter(size, runScheduler(toSchedulerInput(stopped, 0)).graph);
 }
 
 function cibAfter({ nodes, resources, constraints }: ClusterSize, executed: TransitionGraph): string {

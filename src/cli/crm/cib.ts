@@ -140,7 +140,7 @@ async function importFile({ words, session }: Call): Promise<number> {
   const name = given ?? (file.split("/").at(-1) ?? "").replace(/\.[^.]*$/, "");
   await checkFree(name, session, false);
   const live = await session.liveState();
-  const reading = { file, method: "replace", askAgents: false, leaveOut: session.options.force } as const;
+  const reading = { file, method: "replace", askAgents: false, dropInvalid: session.options.force } as const;
   const { configuration, warnings } = await readConfiguration(await readText(file), live, reading);
   for (const warning of warnings) session.warn(warning);
   await new Shadow(name).create(configuration, live);

@@ -2,7 +2,7 @@
 
 import { nearestName } from "../../core/model/nearest-name.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { corosyncChange, corosyncText, corosyncValues } from "../../formats/corosync/paths.js";
+import { corosyncValues, parseCorosyncChange, printCorosyncConf } from "../../formats/corosync/paths.js";
 import { ringStatusLines } from "../../status/text/link-lines.js";
 import { quorumToolLines } from "../../status/text/quorum-lines.js";
 import { qdeviceLines } from "../../status/text/witness-lines.js";
@@ -31,7 +31,7 @@ export const COROSYNC: Commands = {
     summary: "Show the nodes and quorum options in corosync.conf format.",
     run: async ({ session }) => {
       const { cluster, layout } = await session.state();
-      session.print(corosyncText(cluster, layout));
+      session.print(printCorosyncConf(cluster, layout));
       return ExitCode.ok;
     },
   },
@@ -53,8 +53,8 @@ export const COROSYNC: Commands = {
     summary: "Set a value on all nodes: quorum.OPTION, nodelist.node.N.quorum_votes or nodelist.node.N.ringN_addr.",
     run: async ({ words, session, line }) => {
       const { layout } = await session.state();
-      const change = corosyncChange(layout, words[0] ?? "", words[1] ?? "");
-      if (change.kind === "refused") throw usageError(change.why);
+      const change = parseCorosyncChange(layout, words[0] ?? "", words[1] ?? "");
+      if (change.kind === "refused") throw usageError(change.reason);
       const said = await session.request(membershipChangeRequest(change.edit, line, session.options.force));
       if (said) session.info(said);
       return ExitCode.ok;

@@ -4,7 +4,7 @@ import { type AttributeSet, allResources, type Values } from "../../core/cib/con
 import { isSecretName, OBSCURED } from "../../core/cib/passwords.js";
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import { confirmation } from "../../core/protocol/client-api.js";
-import { idOf } from "../../formats/cib-xml/ids.js";
+import { makeXmlId } from "../../formats/cib-xml/ids.js";
 import { element, textElement } from "../../formats/xml/element.js";
 import { takePicture } from "../../status/model.js";
 import { noSuchObject } from "../common/command-error.js";
@@ -61,8 +61,8 @@ export async function changeValue(session: Session, change: ValueChange, comment
     return [];
   }
   await session.request(valueRequest({ ...change, id }, withoutSecret(comment, change)));
-  const set = idOf(id, KINDS[kind].set);
-  const option = `'${id}' option: id=${idOf(set, name)}`;
+  const set = makeXmlId(id, KINDS[kind].set);
+  const option = `'${id}' option: id=${makeXmlId(set, name)}`;
   if (value === undefined) return [`Deleted ${option} name=${name}`];
   return [`Set ${option} set=${set} name=${name} value=${isSecretName(name) ? OBSCURED : value}`];
 }

@@ -8,7 +8,7 @@ import { schedulerInput } from "../../client/scheduler-input.js";
 import { EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { questionElement } from "../../formats/cib-xml/print-status.js";
+import { schedulerInputElement } from "../../formats/cib-xml/print-status.js";
 import { printCib } from "../../formats/cib-xml/printer.js";
 import { childOf, type XmlElement } from "../../formats/xml/element.js";
 import { printXml } from "../../formats/xml/printer.js";
@@ -105,7 +105,7 @@ async function run(options: ParsedOptions, session: Session): Promise<Answer | n
 function query(options: ParsedOptions, state: ClusterState): Answer {
   const { version, time, author, configuration } = state.revision;
   // The scheduler input has secrets resolved, so print the stored configuration instead.
-  const cib = questionElement(
+  const cib = schedulerInputElement(
     { ...schedulerInput(state, Date.now()), configuration },
     {
       admin_epoch: String(version.epoch),

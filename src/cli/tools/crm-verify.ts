@@ -102,7 +102,7 @@ async function checkText(text: string, file: string): Promise<Checked> {
 function linesOf(result: ConfigurationResult): Omit<Checked, "text"> {
   if (result.kind === "ok") return { errors: [], warnings: sortedProblems(result.warnings).map(formatProblem) };
   const errors = sortedProblems(result.problems).map(formatProblem);
-  return { errors, warnings: [], ...(result.data ? { isForeign: true } : {}) };
+  return { errors, warnings: [], ...(result.wrongFormat ? { isForeign: true } : {}) };
 }
 
 function save(file: string, text: string): void {

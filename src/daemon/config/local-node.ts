@@ -20,7 +20,7 @@ export function thisMachine(): Machine {
 export function findLocalNode(config: QuorateConfig, machine: Machine): LocalNodeResult {
   if (config.node !== undefined) return { ok: true, name: config.node };
   const short = machine.hostname.split(".")[0];
-  const { nodes } = config.layout;
+  const { nodes } = config.membership;
   const names = sortedKeys(nodes);
   const byName = names.filter((name) => name === machine.hostname || name === short);
   const byAddress = names.filter((name) =>

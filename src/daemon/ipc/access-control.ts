@@ -36,7 +36,7 @@ import { memoize } from "../../core/model/records.js";
 import type { RefusalCode } from "../../core/model/refusal.js";
 import { type ClusterState, confirmation, type Request, type Response } from "../../core/protocol/client-api.js";
 import { configurationElement } from "../../formats/cib-xml/printer.js";
-import { configurationOf } from "../../formats/cib-xml/reader.js";
+import { readConfigurationElement } from "../../formats/cib-xml/reader.js";
 import { childOf, element, type XmlElement } from "../../formats/xml/element.js";
 import type { Caller } from "./peer-credentials.js";
 
@@ -284,7 +284,7 @@ function toCib(configuration: Configuration): XmlElement {
 }
 
 function valuesOutsideCib(configuration: Configuration): ReadonlyMap<string, unknown> {
-  return valuesLostInCib(configuration, configurationOf(configurationElement(configuration, {})));
+  return valuesLostInCib(configuration, readConfigurationElement(configurationElement(configuration, {})));
 }
 
 function checkElements(
@@ -333,7 +333,9 @@ function visibleConfiguration(
   if (seen === cib) return xmlNotes ? written : whole;
   const [all, left] = [cib, seen].map((root) => childOf(root, "configuration"));
   if (!all || !left) return EMPTY_CONFIGURATION;
-  return pruneInvalid(restoreOriginal(configurationOf(left), configurationOf(all), written), { nodes }).configuration;
+  return pruneInvalid(restoreOriginal(readConfigurationElement(left), readConfigurationElement(all), written), {
+    nodes,
+  }).configuration;
 }
 
 function hiddenResources(whole: Configuration, visible: Configuration): ReadonlySet<string> {

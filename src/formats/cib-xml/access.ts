@@ -8,7 +8,7 @@ import type { AclRole, AclTarget, Configuration } from "../../core/cib/configura
 import { defined } from "../common/defined.js";
 import { childrenOf, element, type XmlElement } from "../xml/element.js";
 import type { AttributeReader } from "./attribute-values.js";
-import { idOf } from "./ids.js";
+import { makeXmlId } from "./ids.js";
 import type { CibProblems } from "./problems.js";
 
 const KNOWN = ["acl_role", "acl_target", "acl_permission", "role"];
@@ -19,33 +19,33 @@ export class AccessReader {
     private readonly read: AttributeReader,
   ) {}
 
-  section(section: XmlElement | undefined): Pick<Configuration, "aclRoles" | "aclTargets"> {
+  readSection(section: XmlElement | undefined): Pick<Configuration, "aclRoles" | "aclTargets"> {
     for (const each of section?.children ?? []) {
       const unknown = [each, ...each.children].find(({ tag }) => !KNOWN.includes(tag));
       if (unknown) this.problems.warning(unknown, `<${unknown.tag}> is not supported: it allows nobody anything here`);
     }
-    const aclRoles = childrenOf(section, "acl_role").map((role) => this.role(role));
-    const aclTargets = childrenOf(section, "acl_target").map((target) => this.target(target));
+    const aclRoles = childrenOf(section, "acl_role").map((role) => this.readRole(role));
+    const aclTargets = childrenOf(section, "acl_target").map((target) => this.readTarget(target));
     return defined({
       aclRoles: aclRoles.length > 0 ? aclRoles : undefined,
       aclTargets: aclTargets.length > 0 ? aclTargets : undefined,
     });
   }
 
-  private role(role: XmlElement): AclRole {
+  private readRole(role: XmlElement): AclRole {
     const permissions = childrenOf(role, "acl_permission").map(({ attributes }) => {
-      return `${attributes.kind} ${subjectIn(attributes)}`;
+      return `${attributes.kind} ${readSubject(attributes)}`;
     });
     return { id: this.read.required(role, "id"), permissions };
   }
 
-  private target(target: XmlElement): AclTarget {
+  private readTarget(target: XmlElement): AclTarget {
     const roles = childrenOf(target, "role").map((role) => this.read.required(role, "id"));
     return { id: target.attributes.name ?? this.read.required(target, "id"), roles };
   }
 }
 
-function subjectIn({ reference, "object-type": type, attribute, xpath = "" }: XmlElement["attributes"]): string {
+function readSubject({ reference, "object-type": type, attribute, xpath = "" }: XmlElement["attributes"]): string {
   if (reference !== undefined) return `ref:${reference}`;
   if (type !== undefined) return `type:${type}${attribute === undefined ? "" : ` attribute:${attribute}`}`;
   const short = xpathToSubject(xpath);
@@ -63,7 +63,7 @@ function printRole({ id, permissions }: AclRole): XmlElement {
     { id },
     permissions.map((text, index) => {
       const [kind = "", ...subject] = text.split(" ");
-      const permission = { id: idOf(id, kind, String(index + 1)), kind, ...printSubject(subject.join(" ")) };
+      const permission = { id: makeXmlId(id, kind, String(index + 1)), kind, ...printSubject(subject.join(" ")) };
       return element("acl_permission", permission);
     }),
   );

@@ -9,7 +9,7 @@ import { defined } from "../common/defined.js";
 import { childOf, childrenOf, element, type XmlElement } from "../xml/element.js";
 import type { SetReader } from "./attribute-sets.js";
 import type { AttributeReader } from "./attribute-values.js";
-import { idOf } from "./ids.js";
+import { makeXmlId } from "./ids.js";
 import { printSets } from "./print-attribute-sets.js";
 import type { CibProblems } from "./problems.js";
 
@@ -20,39 +20,39 @@ export class AlertReader {
     private readonly sets: SetReader,
   ) {}
 
-  section(section: XmlElement | undefined): readonly Alert[] {
-    return childrenOf(section, "alert").map((alert) => this.alert(alert));
+  readSection(section: XmlElement | undefined): readonly Alert[] {
+    return childrenOf(section, "alert").map((alert) => this.readAlert(alert));
   }
 
-  private alert(alert: XmlElement): Alert {
+  private readAlert(alert: XmlElement): Alert {
     const selection = childOf(alert, "select");
     const select = ALERT_SUBJECTS.filter((subject) => childOf(selection, `select_${subject}`));
     const names = childrenOf(childOf(selection, "select_attributes"), "attribute");
     return {
       id: this.read.required(alert, "id"),
       path: this.read.required(alert, "path"),
-      ...this.options(alert),
+      ...this.readOptions(alert),
       ...defined({
         select: select.length > 0 ? select : undefined,
         selectAttributes: names.length > 0 ? names.map((each) => this.read.required(each, "name")) : undefined,
       }),
       recipients: childrenOf(alert, "recipient").map((recipient): AlertRecipient => {
         const { id, value = "" } = recipient.attributes;
-        return { value, ...defined({ id }), ...this.options(recipient) };
+        return { value, ...defined({ id }), ...this.readOptions(recipient) };
       }),
     };
   }
 
-  private options(from: XmlElement) {
+  private readOptions(from: XmlElement) {
     return {
-      attributes: this.values(from, "instance_attributes"),
-      meta: this.values(from, "meta_attributes"),
+      attributes: this.readValues(from, "instance_attributes"),
+      meta: this.readValues(from, "meta_attributes"),
       ...defined({ description: from.attributes.description }),
     };
   }
 
-  private values(from: XmlElement, tag: string): Values {
-    const { plain, sets = [] } = this.sets.valuesOrSets(from, tag);
+  private readValues(from: XmlElement, tag: string): Values {
+    const { plain, sets = [] } = this.sets.readValuesOrSets(from, tag);
     if (sets.length === 0) return plain;
     this.problems.warning(
       from,
@@ -67,25 +67,25 @@ export function printAlert(alert: Alert): XmlElement {
   return element("alert", defined({ id, description, path }), [
     ...printOptions(alert, id),
     ...printSelection(alert),
-    ...recipients.map((each, index) => printRecipient(each, idOf(id, "recipient", String(index + 1)))),
+    ...recipients.map((each, index) => printRecipient(each, makeXmlId(id, "recipient", String(index + 1)))),
   ]);
 }
 
-function printRecipient(recipient: AlertRecipient, madeUpId: string): XmlElement {
-  const { id = madeUpId, value, description } = recipient;
+function printRecipient(recipient: AlertRecipient, generatedId: string): XmlElement {
+  const { id = generatedId, value, description } = recipient;
   return element("recipient", defined({ id, description, value }), printOptions(recipient, id));
 }
 
 function printOptions({ attributes, meta }: Alert | AlertRecipient, id: string): readonly XmlElement[] {
   return [
-    ...printSets("instance_attributes", idOf(id, "instance_attributes"), attributes, undefined),
-    ...printSets("meta_attributes", idOf(id, "meta_attributes"), meta, undefined),
+    ...printSets("instance_attributes", makeXmlId(id, "instance_attributes"), attributes, undefined),
+    ...printSets("meta_attributes", makeXmlId(id, "meta_attributes"), meta, undefined),
   ];
 }
 
 function printSelection({ id, select, selectAttributes = [] }: Alert): readonly XmlElement[] {
   if (!select) return [];
-  const names = selectAttributes.map((name) => element("attribute", { id: idOf(id, "select", name), name }));
+  const names = selectAttributes.map((name) => element("attribute", { id: makeXmlId(id, "select", name), name }));
   const subjects = select.map((subject) => element(`select_${subject}`, {}, subject === "attributes" ? names : []));
   return [element("select", {}, subjects)];
 }

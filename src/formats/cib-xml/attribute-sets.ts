@@ -36,60 +36,60 @@ export class SetReader {
     private readonly byId: ReadonlyMap<string, XmlElement>,
   ) {}
 
-  valuesOrSets(parent: XmlElement | undefined, tag: string): ValuesOrSets {
-    const sets = this.sets(parent, tag);
+  readValuesOrSets(parent: XmlElement | undefined, tag: string): ValuesOrSets {
+    const sets = this.readSets(parent, tag);
     const [only] = sets;
     if (!only) return { plain: {} };
     return sets.length === 1 && !only.rule ? { plain: only.values } : { plain: {}, sets };
   }
 
-  sets(parent: XmlElement | undefined, tag: string): readonly AttributeSet[] {
-    return (parent?.children ?? []).filter((child) => child.tag === tag).map((child) => this.set(child));
+  readSets(parent: XmlElement | undefined, tag: string): readonly AttributeSet[] {
+    return (parent?.children ?? []).filter((child) => child.tag === tag).map((child) => this.readSet(child));
   }
 
-  referenced(from: XmlElement): XmlElement {
+  resolve(from: XmlElement): XmlElement {
     const reference = from.attributes["id-ref"];
-    const found = referenced(from, this.byId);
-    if (reference !== undefined && found === from) {
-      this.problems.mistake(from, `id-ref to ${quoted(reference)}, but no <${from.tag}> has this id`, "id-ref");
+    const target = resolveIdRef(from, this.byId);
+    if (reference !== undefined && target === from) {
+      this.problems.error(from, `id-ref to ${quoted(reference)}, but no <${from.tag}> has this id`, "id-ref");
     }
-    return found;
+    return target;
   }
 
-  private set(written: XmlElement): AttributeSet {
-    const set = this.referenced(written);
+  private readSet(original: XmlElement): AttributeSet {
+    const set = this.resolve(original);
     const rule = childOf(set, "rule");
-    const copied = set !== written;
+    const copied = set !== original;
     return {
       id: copied ? "" : (set.attributes.id ?? ""),
       score: this.read.score(set) ?? 0,
-      ...(rule ? { rule: copied ? withoutIds(this.rule(rule)) : this.rule(rule) } : {}),
-      values: this.pairs(set),
+      ...(rule ? { rule: copied ? withoutIds(this.readRule(rule)) : this.readRule(rule) } : {}),
+      values: this.readPairs(set),
     };
   }
 
   /** If a name occurs more than once, the first value wins. */
-  private pairs(set: XmlElement): Values {
+  private readPairs(set: XmlElement): Values {
     const values: Record<string, string> = {};
-    for (const written of set.children) {
-      if (written.tag === "nvpair") this.pair(written, values);
+    for (const original of set.children) {
+      if (original.tag === "nvpair") this.readPair(original, values);
     }
     return values;
   }
 
-  private pair(written: XmlElement, into: Record<string, string>): void {
-    const pair = this.referenced(written);
-    const name = written.attributes.name ?? this.read.required(pair, "name");
-    if (name === "__proto__") this.problems.mistake(pair, "this name is not allowed", "name");
+  private readPair(original: XmlElement, into: Record<string, string>): void {
+    const pair = this.resolve(original);
+    const name = original.attributes.name ?? this.read.required(pair, "name");
+    if (name === "__proto__") this.problems.error(pair, "this name is not allowed", "name");
     else if (!Object.hasOwn(into, name)) into[name] = pair.attributes.value ?? "";
   }
 
-  rule(written: XmlElement): Rule {
-    const rule = this.referenced(written);
-    return rule === written ? this.ownRule(rule) : withoutIds(this.ownRule(rule));
+  readRule(original: XmlElement): Rule {
+    const rule = this.resolve(original);
+    return rule === original ? this.readOwnRule(rule) : withoutIds(this.readOwnRule(rule));
   }
 
-  private ownRule(rule: XmlElement): Rule {
+  private readOwnRule(rule: XmlElement): Rule {
     const from = rule.attributes;
     return {
       kind: "rule",
@@ -100,34 +100,34 @@ export class SetReader {
         scoreAttribute: from["score-attribute"],
         role: this.read.role(rule, "role"),
       }),
-      conditions: rule.children.flatMap((child) => this.condition(child)),
+      conditions: rule.children.flatMap((child) => this.readCondition(child)),
     };
   }
 
-  private condition(element: XmlElement): Condition[] {
+  private readCondition(element: XmlElement): Condition[] {
     switch (element.tag) {
       case "rule":
-        return [this.rule(element)];
+        return [this.readRule(element)];
       case "expression":
-        return [this.attributeCondition(this.referenced(element))];
+        return [this.readAttributeCondition(this.resolve(element))];
       case "date_expression":
-        return [this.dateCondition(this.referenced(element))];
+        return [this.readDateCondition(this.resolve(element))];
       case "rsc_expression":
-        return [this.resourceCondition(this.referenced(element))];
+        return [this.readResourceCondition(this.resolve(element))];
       case "op_expression":
-        return [this.operationCondition(this.referenced(element))];
+        return [this.readOperationCondition(this.resolve(element))];
       default:
         return [];
     }
   }
 
-  private attributeCondition(element: XmlElement): AttributeCondition {
+  private readAttributeCondition(element: XmlElement): AttributeCondition {
     const { id = "", value } = element.attributes;
     return {
       kind: "attribute",
       id,
       attribute: this.read.required(element, "attribute"),
-      operation: this.read.choice(element, "operation", COMPARISONS) ?? this.unreadable(element, "eq"),
+      operation: this.read.choice(element, "operation", COMPARISONS) ?? this.reportInvalidOperation(element, "eq"),
       ...defined({
         type: this.read.choice(element, "type", VALUE_TYPES),
         value,
@@ -136,7 +136,7 @@ export class SetReader {
     };
   }
 
-  private dateCondition(element: XmlElement): DateCondition {
+  private readDateCondition(element: XmlElement): DateCondition {
     const { id = "", start, end } = element.attributes;
     return {
       kind: "date",
@@ -145,26 +145,26 @@ export class SetReader {
       ...defined({
         start,
         end,
-        duration: partsOf(childOf(element, "duration")),
-        spec: partsOf(childOf(element, "date_spec")),
+        duration: readDateParts(childOf(element, "duration")),
+        spec: readDateParts(childOf(element, "date_spec")),
       }),
     };
   }
 
-  private resourceCondition(element: XmlElement): ResourceCondition {
-    const { id = "", class: standard, provider, type } = element.attributes;
-    return { kind: "resource", id, ...defined({ class: standard, provider, type }) };
+  private readResourceCondition(element: XmlElement): ResourceCondition {
+    const { id = "", class: agentClass, provider, type } = element.attributes;
+    return { kind: "resource", id, ...defined({ class: agentClass, provider, type }) };
   }
 
-  private operationCondition(element: XmlElement): OperationCondition {
+  private readOperationCondition(element: XmlElement): OperationCondition {
     const { id = "" } = element.attributes;
     const name = this.read.required(element, "name");
     return { kind: "operation", id, name, ...defined({ interval: this.read.interval(element) }) };
   }
 
-  private unreadable<T>(element: XmlElement, instead: T): T {
-    this.problems.mistake(element, `<${element.tag}> without an operation that is known`, "operation");
-    return instead;
+  private reportInvalidOperation<T>(element: XmlElement, fallback: T): T {
+    this.problems.error(element, `<${element.tag}> without an operation that is known`, "operation");
+    return fallback;
   }
 }
 
@@ -175,13 +175,13 @@ function withoutIds<T extends Condition>(condition: T): T {
 }
 
 /** Returns the target of the element's `id-ref`, or the element itself if there is no target with the same tag. */
-export function referenced(from: XmlElement, byId: ReadonlyMap<string, XmlElement>): XmlElement {
+export function resolveIdRef(from: XmlElement, byId: ReadonlyMap<string, XmlElement>): XmlElement {
   const reference = from.attributes["id-ref"];
-  const found = reference === undefined ? undefined : byId.get(reference);
-  return found?.tag === from.tag ? found : from;
+  const target = reference === undefined ? undefined : byId.get(reference);
+  return target?.tag === from.tag ? target : from;
 }
 
-function partsOf(element: XmlElement | undefined): Values | undefined {
+function readDateParts(element: XmlElement | undefined): Values | undefined {
   if (!element) return undefined;
   const { id: _, ...parts } = element.attributes;
   return parts;

@@ -17,44 +17,44 @@ export class AttributeReader {
   constructor(private readonly problems: CibProblems) {}
 
   /** Reports an error and returns "" if the attribute is missing or empty. */
-  required(from: XmlElement, attribute: string): string {
-    const value = from.attributes[attribute];
+  required(element: XmlElement, attribute: string): string {
+    const value = element.attributes[attribute];
     if (value) return value;
-    this.problems.mistake(from, `<${from.tag}> without ${attribute}`);
+    this.problems.error(element, `<${element.tag}> without ${attribute}`);
     return "";
   }
 
-  score(from: XmlElement, attribute = "score"): Score | undefined {
-    return this.parsed(from, attribute, "score", parseScore);
+  score(element: XmlElement, attribute = "score"): Score | undefined {
+    return this.parse(element, attribute, "score", parseScore);
   }
 
-  boolean(from: XmlElement, attribute: string): boolean | undefined {
-    return this.parsed(from, attribute, "boolean", parseBoolean);
+  boolean(element: XmlElement, attribute: string): boolean | undefined {
+    return this.parse(element, attribute, "boolean", parseBoolean);
   }
 
-  role(from: XmlElement, attribute: string): Role | undefined {
-    return this.parsed(from, attribute, "role", parseRole);
+  role(element: XmlElement, attribute: string): Role | undefined {
+    return this.parse(element, attribute, "role", parseRole);
   }
 
-  interval(from: XmlElement): Millis | undefined {
-    return this.parsed(from, "interval", "duration", parseDuration);
+  interval(element: XmlElement): Millis | undefined {
+    return this.parse(element, "interval", "duration", parseDuration);
   }
 
-  choice<T extends string>(from: XmlElement, attribute: string, words: readonly T[]): T | undefined {
-    return this.parsed(from, attribute, attribute, (text) => words.find((word) => word === text));
+  choice<T extends string>(element: XmlElement, attribute: string, choices: readonly T[]): T | undefined {
+    return this.parse(element, attribute, attribute, (text) => choices.find((choice) => choice === text));
   }
 
-  private parsed<T>(
-    from: XmlElement,
+  private parse<T>(
+    element: XmlElement,
     attribute: string,
-    what: string,
+    typeName: string,
     parse: (text: string) => T | undefined,
   ): T | undefined {
-    const text = from.attributes[attribute];
+    const text = element.attributes[attribute];
     if (text === undefined) return undefined;
     const value = parse(text);
     if (value === undefined) {
-      this.problems.warning(from, `${quoted(text)} is no ${what}: taken as if it were not there`, attribute);
+      this.problems.warning(element, `${quoted(text)} is no ${typeName}: taken as if it were not there`, attribute);
     }
     return value;
   }

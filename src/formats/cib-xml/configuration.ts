@@ -18,23 +18,25 @@ export class ConfigurationReader {
     private readonly byId: ReadonlyMap<string, XmlElement>,
   ) {}
 
-  configuration(section: XmlElement | undefined): Configuration {
-    const properties = this.sets.valuesOrSets(childOf(section, "crm_config"), "cluster_property_set");
-    const rscDefaults = this.sets.valuesOrSets(childOf(section, "rsc_defaults"), "meta_attributes");
-    const opDefaults = this.sets.valuesOrSets(childOf(section, "op_defaults"), "meta_attributes");
+  readConfiguration(section: XmlElement | undefined): Configuration {
+    const properties = this.sets.readValuesOrSets(childOf(section, "crm_config"), "cluster_property_set");
+    const rscDefaults = this.sets.readValuesOrSets(childOf(section, "rsc_defaults"), "meta_attributes");
+    const opDefaults = this.sets.readValuesOrSets(childOf(section, "op_defaults"), "meta_attributes");
     const resources = new ResourceReader(this.problems, this.read, this.sets, this.byId);
-    const { resources: list, templates } = resources.section(childOf(section, "resources"));
-    const tags = childrenOf(childOf(section, "tags"), "tag").map((tag) => this.tag(tag));
-    const alerts = new AlertReader(this.problems, this.read, this.sets).section(childOf(section, "alerts"));
+    const { resources: list, templates } = resources.readSection(childOf(section, "resources"));
+    const tags = childrenOf(childOf(section, "tags"), "tag").map((tag) => this.readTag(tag));
+    const alerts = new AlertReader(this.problems, this.read, this.sets).readSection(childOf(section, "alerts"));
     return {
       properties: properties.plain,
-      nodes: this.nodes(childOf(section, "nodes")),
+      nodes: this.readNodes(childOf(section, "nodes")),
       resources: list,
-      constraints: new ConstraintReader(this.problems, this.read, this.sets).section(childOf(section, "constraints")),
-      fencingTopology: this.fencingTopology(childOf(section, "fencing-topology")),
+      constraints: new ConstraintReader(this.problems, this.read, this.sets).readSection(
+        childOf(section, "constraints"),
+      ),
+      fencingTopology: this.readFencingTopology(childOf(section, "fencing-topology")),
       rscDefaults: rscDefaults.plain,
       opDefaults: opDefaults.plain,
-      ...new AccessReader(this.problems, this.read).section(childOf(section, "acls")),
+      ...new AccessReader(this.problems, this.read).readSection(childOf(section, "acls")),
       ...defined({
         propertySets: properties.sets,
         rscDefaultSets: rscDefaults.sets,
@@ -46,13 +48,13 @@ export class ConfigurationReader {
     };
   }
 
-  private nodes(section: XmlElement | undefined): Configuration["nodes"] {
-    return Object.fromEntries(childrenOf(section, "node").map((node) => [nameOf(node), this.node(node)]));
+  private readNodes(section: XmlElement | undefined): Configuration["nodes"] {
+    return Object.fromEntries(childrenOf(section, "node").map((node) => [readNodeName(node), this.readNode(node)]));
   }
 
-  private node(element: XmlElement): NodeConfig {
-    const attributes = this.sets.valuesOrSets(element, "instance_attributes");
-    const utilization = this.sets.valuesOrSets(element, "utilization");
+  private readNode(element: XmlElement): NodeConfig {
+    const attributes = this.sets.readValuesOrSets(element, "instance_attributes");
+    const utilization = this.sets.readValuesOrSets(element, "utilization");
     const remote = element.attributes.type === "remote";
     return {
       attributes: attributes.plain,
@@ -65,7 +67,7 @@ export class ConfigurationReader {
     };
   }
 
-  private fencingTopology(section: XmlElement | undefined): readonly FencingLevel[] {
+  private readFencingTopology(section: XmlElement | undefined): readonly FencingLevel[] {
     return childrenOf(section, "fencing-level").map((level) => {
       const { id, target, devices = "", ...more } = level.attributes;
       const attribute = more["target-attribute"];
@@ -82,13 +84,13 @@ export class ConfigurationReader {
     });
   }
 
-  private tag(element: XmlElement): Tag {
+  private readTag(element: XmlElement): Tag {
     const members = childrenOf(element, "obj_ref").map((member) => this.read.required(member, "id"));
     return { id: this.read.required(element, "id"), members };
   }
 }
 
 /** In very old configurations, a node has only an id. */
-export function nameOf(node: XmlElement): string {
+export function readNodeName(node: XmlElement): string {
   return node.attributes.uname || node.attributes.id || "";
 }

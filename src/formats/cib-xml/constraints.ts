@@ -13,7 +13,7 @@ import type {
   TicketConstraint,
 } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
-import { endingPin } from "../common/expiring-location.js";
+import { toExpiringLocation } from "../common/expiring-location.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import type { SetReader } from "./attribute-sets.js";
 import type { AttributeReader } from "./attribute-values.js";
@@ -31,18 +31,18 @@ export class ConstraintReader {
     private readonly sets: SetReader,
   ) {}
 
-  section(section: XmlElement | undefined): readonly Constraint[] {
+  readSection(section: XmlElement | undefined): readonly Constraint[] {
     return (section?.children ?? []).flatMap((child): Constraint[] => {
       this.checkLifetime(child);
       switch (child.tag) {
         case "rsc_location":
-          return this.location(child);
+          return this.readLocation(child);
         case "rsc_colocation":
-          return [this.colocation(child)];
+          return [this.readColocation(child)];
         case "rsc_order":
-          return [this.order(child)];
+          return [this.readOrder(child)];
         case "rsc_ticket":
-          return [this.ticket(child)];
+          return [this.readTicket(child)];
         default:
           return [];
       }
@@ -55,17 +55,17 @@ export class ConstraintReader {
     const isPair = element.tag === "rsc_colocation" && !childOf(element, "resource_set");
     const allowed = isPair || element.tag === "rsc_location" ? 1 : 0;
     if (lifetime && childrenOf(lifetime, "rule").length > allowed)
-      this.problems.mistake(
+      this.problems.error(
         lifetime,
         "lifetime is supported only with one rule, on a location or a colocation of two resources",
       );
   }
 
-  private location(element: XmlElement): (LocationConstraint | LocationRuleConstraint)[] {
-    const of = this.subject(element);
+  private readLocation(element: XmlElement): (LocationConstraint | LocationRuleConstraint)[] {
+    const of = this.readSubject(element);
     if (!of) return [];
     const id = this.read.required(element, "id");
-    const rules = childrenOf(element, "rule").map((rule) => this.sets.rule(rule));
+    const rules = childrenOf(element, "rule").map((rule) => this.sets.readRule(rule));
     const lifetime = childOf(childOf(element, "lifetime"), "rule");
     const { node } = element.attributes;
     const score = this.read.score(element);
@@ -76,23 +76,23 @@ export class ConstraintReader {
     if (of.kind === "resource" && node && score !== undefined && rules.length === 0 && !lifetime) {
       return [{ kind: "location", id, resource: of.id, node, score, ...common }];
     }
-    const more = defined({ node, score, lifetime: lifetime && this.sets.rule(lifetime) });
-    const whole: LocationRuleConstraint = { kind: "location-rule", id, of, rules, ...more, ...common };
-    return [endingPin(whole) ?? whole];
+    const more = defined({ node, score, lifetime: lifetime && this.sets.readRule(lifetime) });
+    const constraint: LocationRuleConstraint = { kind: "location-rule", id, of, rules, ...more, ...common };
+    return [toExpiringLocation(constraint) ?? constraint];
   }
 
-  private subject(element: XmlElement): LocationSubject | undefined {
+  private readSubject(element: XmlElement): LocationSubject | undefined {
     const { rsc, "rsc-pattern": pattern } = element.attributes;
     if (rsc !== undefined) return { kind: "resource", id: rsc };
     if (pattern !== undefined) return { kind: "pattern", pattern };
-    const sets = this.resourceSets(element);
+    const sets = this.readResourceSets(element);
     if (sets.length > 0) return { kind: "sets", sets };
-    this.problems.mistake(element, "a location without a resource, a pattern or a set");
+    this.problems.error(element, "a location without a resource, a pattern or a set");
     return undefined;
   }
 
-  private colocation(element: XmlElement): ColocationConstraint | ColocationSetConstraint {
-    const sets = this.resourceSets(element);
+  private readColocation(element: XmlElement): ColocationConstraint | ColocationSetConstraint {
+    const sets = this.readResourceSets(element);
     const common = {
       id: this.read.required(element, "id"),
       score: this.read.score(element) ?? 0,
@@ -111,16 +111,16 @@ export class ConstraintReader {
       ...defined({
         role: this.read.role(element, "rsc-role"),
         withRole: this.read.role(element, "with-rsc-role"),
-        lifetime: lifetime && this.sets.rule(lifetime),
+        lifetime: lifetime && this.sets.readRule(lifetime),
       }),
     };
   }
 
-  private order(element: XmlElement): OrderConstraint | OrderSetConstraint {
+  private readOrder(element: XmlElement): OrderConstraint | OrderSetConstraint {
     const id = this.read.required(element, "id");
-    const orderKind = this.orderKind(element);
+    const orderKind = this.readOrderKind(element);
     const symmetrical = this.read.boolean(element, "symmetrical") ?? orderKind !== "Serialize";
-    const sets = this.resourceSets(element);
+    const sets = this.readResourceSets(element);
     if (sets.length > 0) return { kind: "order-set", id, orderKind, symmetrical, sets };
     const firstAction = this.read.choice(element, "first-action", ORDER_ACTIONS) ?? "start";
     return {
@@ -137,14 +137,14 @@ export class ConstraintReader {
   }
 
   /** Older configurations use a score instead of a kind. A missing or positive score means Mandatory. */
-  private orderKind(element: XmlElement): OrderConstraint["orderKind"] {
+  private readOrderKind(element: XmlElement): OrderConstraint["orderKind"] {
     const kind = this.read.choice(element, "kind", ORDER_KINDS);
     if (kind || element.attributes.kind !== undefined) return kind ?? "Mandatory";
     return (this.read.score(element) ?? 1) > 0 ? "Mandatory" : "Optional";
   }
 
-  private ticket(element: XmlElement): TicketConstraint {
-    const sets = this.resourceSets(element);
+  private readTicket(element: XmlElement): TicketConstraint {
+    const sets = this.readResourceSets(element);
     return {
       kind: "ticket",
       id: this.read.required(element, "id"),
@@ -158,11 +158,11 @@ export class ConstraintReader {
     };
   }
 
-  private resourceSets(element: XmlElement): readonly ResourceSet[] {
-    return childrenOf(element, "resource_set").map((set) => this.resourceSet(this.sets.referenced(set)));
+  private readResourceSets(element: XmlElement): readonly ResourceSet[] {
+    return childrenOf(element, "resource_set").map((set) => this.readResourceSet(this.sets.resolve(set)));
   }
 
-  private resourceSet(element: XmlElement): ResourceSet {
+  private readResourceSet(element: XmlElement): ResourceSet {
     return {
       id: this.read.required(element, "id"),
       members: childrenOf(element, "resource_ref").map((member) => this.read.required(member, "id")),

@@ -4,7 +4,7 @@ import { formatDuration } from "../../core/model/duration.js";
 import { formatScore } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";
-import { idOf } from "./ids.js";
+import { makeXmlId } from "./ids.js";
 
 /** Plain values become one set, or none if there are no values. */
 export function printSets(
@@ -18,19 +18,19 @@ export function printSets(
   return [element(tag, { id }, printPairs(id, plain))];
 }
 
-function printSet(tag: string, set: AttributeSet, madeUpId: string): XmlElement {
-  const id = set.id || madeUpId;
+function printSet(tag: string, set: AttributeSet, generatedId: string): XmlElement {
+  const id = set.id || generatedId;
   const score = set.score === 0 ? undefined : formatScore(set.score);
-  const rule = set.rule ? [printRule(set.rule, idOf(id, "rule"))] : [];
+  const rule = set.rule ? [printRule(set.rule, makeXmlId(id, "rule"))] : [];
   return element(tag, defined({ id, score }), [...rule, ...printPairs(id, set.values)]);
 }
 
 function printPairs(setId: string, values: Values): readonly XmlElement[] {
-  return Object.entries(values).map(([name, value]) => element("nvpair", { id: idOf(setId, name), name, value }));
+  return Object.entries(values).map(([name, value]) => element("nvpair", { id: makeXmlId(setId, name), name, value }));
 }
 
-export function printRule(rule: Rule, madeUpId: string): XmlElement {
-  const id = rule.id || madeUpId;
+export function printRule(rule: Rule, generatedId: string): XmlElement {
+  const id = rule.id || generatedId;
   const attributes = {
     id,
     score: rule.score === undefined ? undefined : formatScore(rule.score),
@@ -39,16 +39,16 @@ export function printRule(rule: Rule, madeUpId: string): XmlElement {
     "boolean-op": rule.boolean,
   };
   const conditions = rule.conditions.map((condition, index) =>
-    printCondition(condition, idOf(id, index === 0 ? "expression" : `expression-${index}`)),
+    printCondition(condition, makeXmlId(id, index === 0 ? "expression" : `expression-${index}`)),
   );
   return element("rule", defined(attributes), conditions);
 }
 
-function printCondition(condition: Condition, madeUpId: string): XmlElement {
-  const id = condition.id || madeUpId;
+function printCondition(condition: Condition, generatedId: string): XmlElement {
+  const id = condition.id || generatedId;
   switch (condition.kind) {
     case "rule":
-      return printRule(condition, madeUpId);
+      return printRule(condition, generatedId);
     case "attribute": {
       const { attribute, operation, type, value, valueSource } = condition;
       return element("expression", defined({ id, attribute, operation, type, value, "value-source": valueSource }));
@@ -56,13 +56,13 @@ function printCondition(condition: Condition, madeUpId: string): XmlElement {
     case "date": {
       const { operation, start, end, duration, spec } = condition;
       return element("date_expression", defined({ id, operation, start, end }), [
-        ...(duration ? [element("duration", { id: idOf(id, "duration"), ...duration })] : []),
-        ...(spec ? [element("date_spec", { id: idOf(id, "date_spec"), ...spec })] : []),
+        ...(duration ? [element("duration", { id: makeXmlId(id, "duration"), ...duration })] : []),
+        ...(spec ? [element("date_spec", { id: makeXmlId(id, "date_spec"), ...spec })] : []),
       ]);
     }
     case "resource": {
-      const { class: standard, provider, type } = condition;
-      return element("rsc_expression", defined({ id, class: standard, provider, type }));
+      const { class: agentClass, provider, type } = condition;
+      return element("rsc_expression", defined({ id, class: agentClass, provider, type }));
     }
     case "operation": {
       const interval = condition.interval === undefined ? undefined : formatDuration(condition.interval);

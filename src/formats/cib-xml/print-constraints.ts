@@ -10,14 +10,16 @@ import type {
 import { formatScore } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";
-import { idOf } from "./ids.js";
+import { makeXmlId } from "./ids.js";
 import { printRule } from "./print-attribute-sets.js";
 
 export function printConstraint(constraint: Constraint): XmlElement {
   const { kind, id } = constraint;
   switch (kind) {
     case "location":
-      return constraint.until === undefined ? printLocation(constraint) : printPin(constraint, constraint.until);
+      return constraint.until === undefined
+        ? printLocation(constraint)
+        : printExpiringLocation(constraint, constraint.until);
     case "location-rule":
       return printLocationRule(constraint);
     case "colocation": {
@@ -62,7 +64,10 @@ function printLocation({ id, resource, node, score, role, discovery }: LocationC
 }
 
 /** A constraint with an expiry time is printed as a date rule, as crm_resource does. */
-function printPin({ id, resource, node, score, role, discovery }: LocationConstraint, until: string): XmlElement {
+function printExpiringLocation(
+  { id, resource, node, score, role, discovery }: LocationConstraint,
+  until: string,
+): XmlElement {
   const rule: Rule = {
     kind: "rule",
     id: "",
@@ -75,7 +80,7 @@ function printPin({ id, resource, node, score, role, discovery }: LocationConstr
     ],
   };
   const attributes = defined({ id, rsc: resource, "resource-discovery": discovery });
-  return element("rsc_location", attributes, [printRule(rule, idOf(id, "rule"))]);
+  return element("rsc_location", attributes, [printRule(rule, makeXmlId(id, "rule"))]);
 }
 
 function printLocationRule(constraint: LocationRuleConstraint): XmlElement {
@@ -91,20 +96,20 @@ function printLocationRule(constraint: LocationRuleConstraint): XmlElement {
   };
   return element("rsc_location", defined(attributes), [
     ...(of.kind === "sets" ? printResourceSets(id, of.sets) : []),
-    ...rules.map((rule, index) => printRule(rule, idOf(id, index === 0 ? "rule" : `rule-${index}`))),
+    ...rules.map((rule, index) => printRule(rule, makeXmlId(id, index === 0 ? "rule" : `rule-${index}`))),
     ...printLifetime(id, lifetime),
   ]);
 }
 
 function printLifetime(id: string, rule: Rule | undefined): readonly XmlElement[] {
-  return rule ? [element("lifetime", {}, [printRule(rule, idOf(id, "lifetime"))])] : [];
+  return rule ? [element("lifetime", {}, [printRule(rule, makeXmlId(id, "lifetime"))])] : [];
 }
 
 /** Sets from crm text or YAML may have no id, so one is derived from `id`, the constraint's id. */
 function printResourceSets(id: string, sets: readonly ResourceSet[]): readonly XmlElement[] {
   return sets.map((set, index) => {
     const attributes = {
-      id: set.id || idOf(id, String(index)),
+      id: set.id || makeXmlId(id, String(index)),
       sequential: booleanText(set.sequential),
       "require-all": booleanText(set.requireAll),
       ordering: set.ordering,

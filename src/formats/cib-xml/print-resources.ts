@@ -4,7 +4,7 @@ import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attribute
 import { formatDuration } from "../../core/model/duration.js";
 import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";
-import { idOf } from "./ids.js";
+import { makeXmlId } from "./ids.js";
 import { printSets } from "./print-attribute-sets.js";
 
 export function printResource(resource: Resource): XmlElement {
@@ -25,7 +25,7 @@ export function printPrimitive(primitive: Primitive | Template): XmlElement {
   const agent = template === undefined ? defined({ class: standard, provider, type }) : { template };
   return element(kind, { id, ...agent, ...defined({ description }) }, [
     ...printOptions(primitive),
-    ...printSets("utilization", idOf(id, "utilization"), primitive.utilization, primitive.utilizationSets),
+    ...printSets("utilization", makeXmlId(id, "utilization"), primitive.utilization, primitive.utilizationSets),
     ...printOperations(primitive),
   ]);
 }
@@ -34,8 +34,8 @@ type WithOptions = Pick<Group, "id" | "params" | "paramSets" | "meta" | "metaSet
 
 function printOptions({ id, params, paramSets, meta, metaSets }: WithOptions): readonly XmlElement[] {
   return [
-    ...printSets("instance_attributes", idOf(id, "instance_attributes"), params, paramSets),
-    ...printSets("meta_attributes", idOf(id, "meta_attributes"), meta, metaSets),
+    ...printSets("instance_attributes", makeXmlId(id, "instance_attributes"), params, paramSets),
+    ...printSets("meta_attributes", makeXmlId(id, "meta_attributes"), meta, metaSets),
   ];
 }
 
@@ -53,15 +53,15 @@ function printOperations({ id, operations }: Primitive | Template): readonly Xml
 function printOperation(resource: string, operation: OperationConfig): XmlElement {
   const { name, options, paramSets, metaSets } = operation;
   const interval = formatDuration(operation.interval);
-  const id = operation.id ?? idOf(resource, name, interval);
+  const id = operation.id ?? makeXmlId(resource, name, interval);
   const entries = Object.entries(options);
   const attributes = Object.fromEntries(entries.filter(([option]) => OPERATION_ATTRIBUTES.has(option)));
   const params = Object.fromEntries(entries.filter(([option]) => !OPERATION_ATTRIBUTES.has(option)));
-  const setId = idOf(id, "instance_attributes");
+  const setId = makeXmlId(id, "instance_attributes");
   return element("op", { id, name, interval, ...attributes }, [
     ...printSets("instance_attributes", setId, params, undefined),
     ...(paramSets ? printSets("instance_attributes", setId, undefined, paramSets) : []),
-    ...printSets("meta_attributes", idOf(id, "meta_attributes"), undefined, metaSets),
+    ...printSets("meta_attributes", makeXmlId(id, "meta_attributes"), undefined, metaSets),
   ]);
 }
 

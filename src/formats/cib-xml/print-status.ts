@@ -11,31 +11,34 @@ import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { printXml } from "../xml/printer.js";
 import { configurationElement } from "./printer.js";
-import { withNotes } from "./xml-notes.js";
+import { applyNotes } from "./xml-notes.js";
 
-export function printQuestion(input: ScheduleInput, attributes: Values): string {
-  return printXml(questionElement(input, attributes));
+export function printSchedulerInput(input: ScheduleInput, attributes: Values): string {
+  return printXml(schedulerInputElement(input, attributes));
 }
 
 /** `attributes` are added to the `<cib>` element. */
-export function questionElement(input: ScheduleInput, attributes: Values): XmlElement {
+export function schedulerInputElement(input: ScheduleInput, attributes: Values): XmlElement {
   const { configuration, nodes, states, tickets, quorate, dc } = input;
   const nodeIds = Object.fromEntries(nodes.map(({ name, id }) => [name, id]));
-  const section = withNotes(configurationElement(configuration, { nodeIds }), configuration.xmlNotes ?? []);
-  const facts = {
+  const section = applyNotes(configurationElement(configuration, { nodeIds }), configuration.xmlNotes ?? []);
+  const cibAttributes = {
     "validate-with": SCHEMA,
     ...attributes,
     "have-quorum": quorate ? "1" : "0",
     ...(dc === undefined ? {} : { "dc-uuid": nodeIds[dc] ?? dc }),
   };
-  return element("cib", facts, [section, statusElement(states, tickets)]);
+  return element("cib", cibAttributes, [section, statusElement(states, tickets)]);
 }
 
 const SCHEMA = "pacemaker-3.10";
 
 function statusElement(states: readonly NodeStateInput[], tickets: ScheduleInput["tickets"]): XmlElement {
-  const held = Object.entries(tickets).map(([name, ticket]) => printTicket(name, ticket));
-  return element("status", {}, [...states.map(printState), ...(held.length > 0 ? [element("tickets", {}, held)] : [])]);
+  const ticketElements = Object.entries(tickets).map(([name, ticket]) => printTicket(name, ticket));
+  return element("status", {}, [
+    ...states.map(printState),
+    ...(ticketElements.length > 0 ? [element("tickets", {}, ticketElements)] : []),
+  ]);
 }
 
 function printTicket(id: string, { granted, standby, lastGranted, attributes }: TicketState): XmlElement {
@@ -86,7 +89,7 @@ function printHistory({ resource, agent, shutdownLock, operations }: ResourceHis
 
 function printOperation(operation: OperationHistory): XmlElement {
   const { id, key, rc, status, callId, interval, exitReason } = operation;
-  const transitionKey = keyText(operation);
+  const transitionKey = formatTransitionKey(operation);
   const magic = transitionKey === undefined ? undefined : `${status}:${rc};${transitionKey}`;
   return element("lrm_rsc_op", {
     id,
@@ -112,9 +115,9 @@ function printOperation(operation: OperationHistory): XmlElement {
       migrate_target: operation.migrateTarget,
       "op-digest": operation.digest,
       "op-restart-digest": operation.restartDigest,
-      "op-force-restart": listText(operation.restartNames),
+      "op-force-restart": formatNameList(operation.restartNames),
       "op-secure-digest": operation.secureDigest,
-      "op-secure-params": listText(operation.secureNames),
+      "op-secure-params": formatNameList(operation.secureNames),
     }),
   });
 }
@@ -122,13 +125,18 @@ function printOperation(operation: OperationHistory): XmlElement {
 /**
  * Unknown action and transition ids are printed as -1. Readers ignore a key without an owner, so one is always printed.
  */
-function keyText({ actionId, transitionId, expectedRc, transitionOwner }: OperationHistory): string | undefined {
+function formatTransitionKey({
+  actionId,
+  transitionId,
+  expectedRc,
+  transitionOwner,
+}: OperationHistory): string | undefined {
   if (actionId === undefined && transitionId === undefined && expectedRc === undefined) return undefined;
-  return `${actionId ?? -1}:${transitionId ?? -1}:${expectedRc ?? 0}:${transitionOwner ?? NOBODY}`;
+  return `${actionId ?? -1}:${transitionId ?? -1}:${expectedRc ?? 0}:${transitionOwner ?? UNKNOWN_OWNER}`;
 }
 
-const NOBODY = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
+const UNKNOWN_OWNER = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
 
-function listText(names: readonly string[] | undefined): string | undefined {
+function formatNameList(names: readonly string[] | undefined): string | undefined {
   return names && ` ${names.join(" ")} `;
 }

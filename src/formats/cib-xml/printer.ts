@@ -12,11 +12,11 @@ import { element, type XmlElement } from "../xml/element.js";
 import { printXml } from "../xml/printer.js";
 import { printAccess } from "./access.js";
 import { printAlert } from "./alerts.js";
-import { idOf } from "./ids.js";
+import { makeXmlId } from "./ids.js";
 import { printSets } from "./print-attribute-sets.js";
 import { printConstraint } from "./print-constraints.js";
 import { printPrimitive, printResource } from "./print-resources.js";
-import { withNotes } from "./xml-notes.js";
+import { applyNotes } from "./xml-notes.js";
 
 export interface PrintContext {
   /** Numeric ids of the cluster nodes. A node that is not listed uses its name as its id. */
@@ -29,7 +29,7 @@ export const SCHEMA = "pacemaker-3.10";
 
 /** Prints a complete CIB with an empty status section. */
 export function printCib(configuration: Configuration, context: PrintContext = {}): string {
-  const section = withNotes(configurationElement(configuration, context), configuration.xmlNotes ?? []);
+  const section = applyNotes(configurationElement(configuration, context), configuration.xmlNotes ?? []);
   const { epoch, number } = context.version ?? { epoch: 1, number: 0 };
   const versions = {
     admin_epoch: "0",
@@ -63,19 +63,19 @@ export function configurationElement(configuration: Configuration, context: Prin
 
 /** Includes the cluster nodes that have no configured attributes. */
 function printNodes({ nodes }: Configuration, { nodeIds = {} }: PrintContext): readonly XmlElement[] {
-  const unmentioned = Object.keys(nodeIds).filter((name) => !Object.hasOwn(nodes, name));
+  const unconfigured = Object.keys(nodeIds).filter((name) => !Object.hasOwn(nodes, name));
   return [
     ...Object.entries(nodes).map(([name, node]) => printNode(name, node, nodeIds[name])),
-    ...unmentioned.map((name) => printNode(name, { attributes: {} }, nodeIds[name])),
+    ...unconfigured.map((name) => printNode(name, { attributes: {} }, nodeIds[name])),
   ];
 }
 
 function printNode(name: NodeName, node: NodeConfig, number: number | string | undefined): XmlElement {
   const id = number === undefined ? name : String(number);
-  const setId = idOf("nodes", name);
+  const setId = makeXmlId("nodes", name);
   return element("node", defined({ id, uname: name, type: node.type }), [
     ...printSets("instance_attributes", setId, node.attributes, node.attributeSets),
-    ...printSets("utilization", idOf(setId, "utilization"), node.utilization, node.utilizationSets),
+    ...printSets("utilization", makeXmlId(setId, "utilization"), node.utilization, node.utilizationSets),
   ]);
 }
 
@@ -89,9 +89,9 @@ function printTag({ id, members }: Tag): XmlElement {
 
 function printLevel(level: FencingLevel): XmlElement {
   const { target, targetPattern, targetAttribute, index } = level;
-  const who = targetAttribute?.name ?? targetPattern ?? target;
+  const targetName = targetAttribute?.name ?? targetPattern ?? target;
   const attributes = {
-    id: level.id ?? idOf("fl", who, String(index)),
+    id: level.id ?? makeXmlId("fl", targetName, String(index)),
     target: target || undefined,
     "target-pattern": targetPattern,
     "target-attribute": targetAttribute?.name,

@@ -6,47 +6,47 @@ import { type Position, type Problem, problemList, sortedProblems } from "../com
 import { LineTable, type XmlElement } from "../xml/element.js";
 
 export class CibProblems {
-  private readonly mistakes;
-  private readonly oddities;
+  private readonly errorList;
+  private readonly warningList;
   private table: LineTable | undefined;
 
   constructor(
     private readonly text: string,
     file: string,
   ) {
-    this.mistakes = problemList(file);
-    this.oddities = problemList(file);
+    this.errorList = problemList(file);
+    this.warningList = problemList(file);
   }
 
-  get list(): readonly Problem[] {
-    return sortedProblems(this.mistakes.problems);
+  get errors(): readonly Problem[] {
+    return sortedProblems(this.errorList.problems);
   }
 
   get warnings(): readonly Problem[] {
-    return sortedProblems(this.oddities.problems);
+    return sortedProblems(this.warningList.problems);
   }
 
-  mistake(at: XmlElement, message: string, attribute?: string): void {
-    this.mistakes.report(this.place(at, attribute), message);
+  error(at: XmlElement, message: string, attribute?: string): void {
+    this.errorList.report(this.position(at, attribute), message);
   }
 
-  mistakeAt(offset: number, message: string): void {
-    this.mistakes.report(this.position(offset), message);
+  errorAt(offset: number, message: string): void {
+    this.errorList.report(this.positionAt(offset), message);
   }
 
   warning(at: XmlElement, message: string, attribute?: string): void {
-    this.oddities.report(this.place(at, attribute), message);
+    this.warningList.report(this.position(at, attribute), message);
   }
 
   /** The position of the attribute if it is given and exists, and otherwise of the start tag. */
-  place(at: XmlElement, attribute?: string): Position {
-    if (attribute === undefined) return this.position(at.offset);
+  position(at: XmlElement, attribute?: string): Position {
+    if (attribute === undefined) return this.positionAt(at.offset);
     const end = this.text.indexOf(">", at.offset);
     const name = this.text.slice(at.offset, end).search(new RegExp(`[\\s"']${attribute}\\s*=`));
-    return this.position(name < 0 ? at.offset : at.offset + name + 1);
+    return this.positionAt(name < 0 ? at.offset : at.offset + name + 1);
   }
 
-  private position(offset: number): Position {
+  private positionAt(offset: number): Position {
     this.table ??= new LineTable(this.text);
     return this.table.position(Math.max(0, offset));
   }

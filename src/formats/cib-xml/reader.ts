@@ -12,19 +12,19 @@ import { parseTime } from "../../core/model/iso8601.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { NodeStateInput, ScheduleInput, TicketState } from "../../core/scheduler/input.js";
 import type { Problem, Report } from "../common/problem.js";
-import type { Places } from "../common/source-map.js";
+import type { SourceMap } from "../common/source-map.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import { readXml } from "../xml/reader.js";
-import { referenced, SetReader } from "./attribute-sets.js";
+import { resolveIdRef, SetReader } from "./attribute-sets.js";
 import { AttributeReader } from "./attribute-values.js";
-import { ConfigurationReader, nameOf } from "./configuration.js";
+import { ConfigurationReader, readNodeName } from "./configuration.js";
 import { configurationElement } from "./printer.js";
 import { CibProblems } from "./problems.js";
-import { checkedIds } from "./schema.js";
-import { notePlaces } from "./source-positions.js";
+import { checkStructure } from "./schema.js";
+import { recordPositions } from "./source-positions.js";
 import { type Histories, historyCollector, readNodeStates, readTickets } from "./status.js";
-import { upgraded } from "./upgrade.js";
-import { learnNotes } from "./xml-notes.js";
+import { upgradeCib } from "./upgrade.js";
+import { computeNotes } from "./xml-notes.js";
 
 export interface CibDocument {
   /** If there are errors, the other fields are empty. `problemKind` is `data` if the text is not XML or not a CIB. */
@@ -46,9 +46,9 @@ export interface CibDocument {
   readonly executionDate?: number;
 }
 
-export interface CibReading {
+export interface ReadCibOptions {
   /** Receives the source position of each configuration path. */
-  readonly places?: Places;
+  readonly sourceMap?: SourceMap;
   /** Whether to record XML notes (default: true). They are needed only to print the configuration as XML again. */
   readonly notes?: boolean;
   /** If given, bundles are reported here and skipped. Otherwise a CIB that contains one is refused. */
@@ -58,30 +58,30 @@ export interface CibReading {
 export function readCib(
   text: string,
   fileName: string,
-  { places, notes = true, reportBundle }: CibReading = {},
+  { sourceMap, notes = true, reportBundle }: ReadCibOptions = {},
 ): CibDocument {
   const problems = new CibProblems(text, fileName);
   const histories: Histories = new Map();
   const root = readRoot(text, histories, problems);
-  if (!root) return { ...NOTHING, problems: problems.list, problemKind: "data" };
-  const cib = upgraded(root);
+  if (!root) return { ...EMPTY_DOCUMENT, problems: problems.errors, problemKind: "data" };
+  const cib = upgradeCib(root);
   const section = childOf(cib, "configuration");
-  if (places && section) notePlaces(section, places, problems);
+  if (sourceMap && section) recordPositions(section, sourceMap, problems);
   const bundles = childrenOf(childOf(section, "resources"), "bundle");
   for (const bundle of bundles) {
     const message = bundleRefusal(bundle.attributes.id ?? "");
-    if (reportBundle) reportBundle(problems.place(bundle), message);
-    else problems.mistake(bundle, message);
+    if (reportBundle) reportBundle(problems.position(bundle), message);
+    else problems.error(bundle, message);
   }
   // Notes preserve whatever the model omits, so they would write a skipped bundle back.
   const document = readDocument(cib, histories, problems, notes && bundles.length === 0);
-  const { list, warnings } = problems;
-  if (list.length > 0) return { ...NOTHING, problems: list, problemKind: "configuration", warnings };
+  const { errors, warnings } = problems;
+  if (errors.length > 0) return { ...EMPTY_DOCUMENT, problems: errors, problemKind: "configuration", warnings };
   return { ...document, problems: [], warnings };
 }
 
 /** `now` is the time at which rules are evaluated, in milliseconds since the Unix epoch. */
-export function schedulingOf(document: CibDocument, now: number): ScheduleInput {
+export function toSchedulerInput(document: CibDocument, now: number): ScheduleInput {
   const { attributes, configuration, nodes, states, tickets, quorate, dc, haveWatchdog } = document;
   return {
     configuration,
@@ -97,7 +97,7 @@ export function schedulingOf(document: CibDocument, now: number): ScheduleInput 
   };
 }
 
-const NOTHING: CibDocument = {
+const EMPTY_DOCUMENT: CibDocument = {
   problems: [],
   warnings: [],
   attributes: {},
@@ -120,67 +120,67 @@ const NOTHING: CibDocument = {
 function readRoot(text: string, histories: Histories, problems: CibProblems): XmlElement | undefined {
   const result = readXml(text, { consume: historyCollector(histories) });
   if (result.kind === "error") {
-    problems.mistakeAt(result.offset, result.message);
+    problems.errorAt(result.offset, result.message);
     return undefined;
   }
   if (result.root.tag === "cib") return result.root;
-  problems.mistake(result.root, `<${result.root.tag}> is no CIB: <cib> is expected`);
+  problems.error(result.root, `<${result.root.tag}> is no CIB: <cib> is expected`);
   return undefined;
 }
 
 /** Converts a `<configuration>` element that was built in memory. Errors are not reported, so validate the result. */
-export function configurationOf(section: XmlElement): Configuration {
+export function readConfigurationElement(section: XmlElement): Configuration {
   return readSection(section, new CibProblems("", "")).configuration;
 }
 
 function readSection(section: XmlElement | undefined, problems: CibProblems) {
   const read = new AttributeReader(problems);
-  const byId = section ? checkedIds(section, problems) : new Map<string, XmlElement>();
+  const byId = section ? checkStructure(section, problems) : new Map<string, XmlElement>();
   const sets = new SetReader(problems, read, byId);
-  return { byId, configuration: new ConfigurationReader(problems, read, sets, byId).configuration(section) };
+  return { byId, configuration: new ConfigurationReader(problems, read, sets, byId).readConfiguration(section) };
 }
 
 function readDocument(cib: XmlElement, histories: Histories, problems: CibProblems, notes: boolean): CibDocument {
   const section = childOf(cib, "configuration");
-  if (!section) problems.mistake(cib, "a CIB without <configuration>");
+  if (!section) problems.error(cib, "a CIB without <configuration>");
   const { byId, configuration } = readSection(section, problems);
   const status = childOf(cib, "status");
   const nodes = childrenOf(childOf(section, "nodes"), "node");
-  const nameOfId = new Map(nodes.map((node) => [node.attributes.id ?? "", nameOf(node)]));
-  const states = readNodeStates(status, nameOfId, histories);
+  const nameById = new Map(nodes.map((node) => [node.attributes.id ?? "", readNodeName(node)]));
+  const states = readNodeStates(status, nameById, histories);
   const xmlNotes =
     notes && section
-      ? learnNotes(section, configurationElement(configuration, {}), (from) => referenced(from, byId))
+      ? computeNotes(section, configurationElement(configuration, {}), (from) => resolveIdRef(from, byId))
       : [];
-  const dc = dcOf(cib, nameOfId, states);
+  const dc = findDc(cib, nameById, states);
   const executionDate = readDate(cib.attributes["execution-date"]);
   return {
-    ...NOTHING,
+    ...EMPTY_DOCUMENT,
     attributes: cib.attributes,
     configuration: xmlNotes.length > 0 ? { ...configuration, xmlNotes } : configuration,
     nodes: nodes
       .filter((node) => ["member", "normal", undefined].includes(node.attributes.type))
-      .map((node) => ({ name: nameOf(node), id: node.attributes.id ?? "" })),
+      .map((node) => ({ name: readNodeName(node), id: node.attributes.id ?? "" })),
     states,
     tickets: readTickets(childOf(status, "tickets")),
     quorate: parseBoolean(cib.attributes["have-quorum"] ?? "") ?? false,
-    haveWatchdog: parseBoolean(propertyOf(configuration, "have-watchdog") ?? "") ?? false,
+    haveWatchdog: parseBoolean(findProperty(configuration, "have-watchdog") ?? "") ?? false,
     ...(dc === undefined ? {} : { dc }),
     ...(executionDate === undefined ? {} : { executionDate }),
   };
 }
 
-function dcOf(
+function findDc(
   cib: XmlElement,
-  nameOfId: ReadonlyMap<string, NodeName>,
+  nameById: ReadonlyMap<string, NodeName>,
   states: readonly NodeStateInput[],
 ): NodeName | undefined {
   const id = cib.attributes["dc-uuid"];
   if (id === undefined) return undefined;
-  return nameOfId.get(id) ?? states.find((state) => state.id === id)?.name;
+  return nameById.get(id) ?? states.find((state) => state.id === id)?.name;
 }
 
-function propertyOf(configuration: Configuration, name: string): string | undefined {
+function findProperty(configuration: Configuration, name: string): string | undefined {
   const sets = configuration.propertySets?.map((set) => set.values) ?? [configuration.properties];
   return sets.find((values) => values[name] !== undefined)?.[name];
 }

@@ -31,37 +31,37 @@ export class ResourceReader {
     private readonly byId: ReadonlyMap<string, XmlElement>,
   ) {}
 
-  section(section: XmlElement | undefined): ResourcesSection {
+  readSection(section: XmlElement | undefined): ResourcesSection {
     const resources: Resource[] = [];
     const templates: Template[] = [];
     for (const child of section?.children ?? []) {
-      if (child.tag === "template") templates.push(this.template(child));
-      else resources.push(...this.resource(child, ["primitive", "group", "clone"]));
+      if (child.tag === "template") templates.push(this.readTemplate(child));
+      else resources.push(...this.readResource(child, ["primitive", "group", "clone"]));
     }
     return { resources, templates };
   }
 
-  private resource(element: XmlElement, kinds: readonly Resource["kind"][]): Resource[] {
+  private readResource(element: XmlElement, kinds: readonly Resource["kind"][]): Resource[] {
     const kind = kinds.find((word) => word === element.tag);
     switch (kind) {
       case "primitive":
-        return [this.primitive(element)];
+        return [this.readPrimitive(element)];
       case "group":
-        return [this.group(element)];
+        return [this.readGroup(element)];
       case "clone":
-        return this.clone(element);
+        return this.readClone(element);
       case undefined:
         return [];
     }
   }
 
-  private primitive(element: XmlElement): Primitive {
-    const utilization = this.sets.valuesOrSets(element, "utilization");
+  private readPrimitive(element: XmlElement): Primitive {
+    const utilization = this.sets.readValuesOrSets(element, "utilization");
     return {
       kind: "primitive",
-      ...this.options(element),
-      agent: this.agent(element),
-      operations: childrenOf(element, "operations").flatMap((operations) => this.operations(operations)),
+      ...this.readOptions(element),
+      agent: this.readAgent(element),
+      operations: childrenOf(element, "operations").flatMap((operations) => this.readOperations(operations)),
       ...defined({
         template: element.attributes.template,
         utilization: Object.keys(utilization.plain).length > 0 ? utilization.plain : undefined,
@@ -70,15 +70,15 @@ export class ResourceReader {
     };
   }
 
-  private template(element: XmlElement): Template {
-    const { template: _, ...body } = this.primitive(element);
+  private readTemplate(element: XmlElement): Template {
+    const { template: _, ...body } = this.readPrimitive(element);
     return { ...body, kind: "template" };
   }
 
   /** The fields that all resource types share. */
-  private options(element: XmlElement) {
-    const params = this.sets.valuesOrSets(element, "instance_attributes");
-    const meta = this.sets.valuesOrSets(element, "meta_attributes");
+  private readOptions(element: XmlElement) {
+    const params = this.sets.readValuesOrSets(element, "instance_attributes");
+    const meta = this.sets.readValuesOrSets(element, "meta_attributes");
     return {
       id: this.read.required(element, "id"),
       params: params.plain,
@@ -87,35 +87,35 @@ export class ResourceReader {
     };
   }
 
-  private agent(element: XmlElement): AgentName {
-    const named = element.attributes.template;
-    const template = named === undefined ? undefined : this.byId.get(named);
-    if (named !== undefined && template?.tag !== "template") {
-      this.problems.mistake(element, `no template has the id ${quoted(named)}`, "template");
+  private readAgent(element: XmlElement): AgentName {
+    const templateId = element.attributes.template;
+    const template = templateId === undefined ? undefined : this.byId.get(templateId);
+    if (templateId !== undefined && template?.tag !== "template") {
+      this.problems.error(element, `no template has the id ${quoted(templateId)}`, "template");
       return { class: "ocf", type: "" };
     }
-    return this.ownAgent(template ?? element);
+    return this.readOwnAgent(template ?? element);
   }
 
-  private ownAgent(element: XmlElement): AgentName {
-    const { class: standard = "", provider } = element.attributes;
-    const known = CLASSES.find((word) => word === standard);
-    if (!known) this.problems.mistake(element, `agents of the class ${quoted(standard)} are not known`, "class");
+  private readOwnAgent(element: XmlElement): AgentName {
+    const { class: agentClass = "", provider } = element.attributes;
+    const known = CLASSES.find((word) => word === agentClass);
+    if (!known) this.problems.error(element, `agents of the class ${quoted(agentClass)} are not known`, "class");
     return { class: known ?? "ocf", ...defined({ provider }), type: this.read.required(element, "type") };
   }
 
-  private operations(written: XmlElement): OperationConfig[] {
-    const operations = this.sets.referenced(written);
+  private readOperations(original: XmlElement): OperationConfig[] {
+    const operations = this.sets.resolve(original);
     return childrenOf(operations, "op").map((child) =>
-      this.operation(child, operations === written ? child.attributes.id : undefined),
+      this.readOperation(child, operations === original ? child.attributes.id : undefined),
     );
   }
 
   /** If `OCF_CHECK_LEVEL` is the only instance attribute, it is stored with the operation's options. */
-  private operation(element: XmlElement, id: string | undefined): OperationConfig {
+  private readOperation(element: XmlElement, id: string | undefined): OperationConfig {
     const { id: _id, name: _name, interval: _interval, ...attributes } = element.attributes;
-    const params = this.sets.sets(element, "instance_attributes");
-    const meta = this.sets.sets(element, "meta_attributes");
+    const params = this.sets.readSets(element, "instance_attributes");
+    const meta = this.sets.readSets(element, "meta_attributes");
     const [only] = params;
     const plain = only && params.length === 1 && !only.rule && Object.keys(only.values).join() === "OCF_CHECK_LEVEL";
     return {
@@ -130,24 +130,24 @@ export class ResourceReader {
     };
   }
 
-  private group(element: XmlElement): Group {
-    const members = childrenOf(element, "primitive").map((child) => this.primitive(child));
-    if (members.length === 0) this.problems.mistake(element, "a group without primitives");
-    return { kind: "group", ...this.shared(element), members };
+  private readGroup(element: XmlElement): Group {
+    const members = childrenOf(element, "primitive").map((child) => this.readPrimitive(child));
+    if (members.length === 0) this.problems.error(element, "a group without primitives");
+    return { kind: "group", ...this.readCollectiveOptions(element), members };
   }
 
-  private clone(element: XmlElement): Clone[] {
+  private readClone(element: XmlElement): Clone[] {
     const inner = element.children.filter((child) => child.tag === "primitive" || child.tag === "group");
-    const [copied, second] = inner.flatMap((child) => this.resource(child, ["primitive", "group"]));
-    if (second) this.problems.mistake(element, "a clone of more than one resource");
-    if (!copied) this.problems.mistake(element, "a clone without a resource");
-    if (copied?.kind !== "primitive" && copied?.kind !== "group") return [];
-    return [{ kind: "clone", ...this.shared(element), child: copied }];
+    const [cloned, second] = inner.flatMap((child) => this.readResource(child, ["primitive", "group"]));
+    if (second) this.problems.error(element, "a clone of more than one resource");
+    if (!cloned) this.problems.error(element, "a clone without a resource");
+    if (cloned?.kind !== "primitive" && cloned?.kind !== "group") return [];
+    return [{ kind: "clone", ...this.readCollectiveOptions(element), child: cloned }];
   }
 
   /** The fields of a group or clone. `params` is set only if there are any. */
-  private shared(element: XmlElement) {
-    const { params, ...options } = this.options(element);
+  private readCollectiveOptions(element: XmlElement) {
+    const { params, ...options } = this.readOptions(element);
     return { ...options, ...(Object.keys(params).length > 0 ? { params } : {}) };
   }
 }

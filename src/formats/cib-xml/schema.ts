@@ -56,10 +56,10 @@ const CHILDREN: Readonly<Record<string, readonly string[]>> = {
 const OPAQUE: ReadonlySet<string> = new Set(["acls", "bundle"]);
 
 /** Exempt from the uniqueness check: node ids have their own namespace, and a reference's id names its target. */
-const FOREIGN_IDS: ReadonlySet<string> = new Set(["node", "resource_ref", "obj_ref"]);
+const NON_UNIQUE_ID_TAGS: ReadonlySet<string> = new Set(["node", "resource_ref", "obj_ref"]);
 
 /** Checks the configuration and returns its elements by id. */
-export function checkedIds(configuration: XmlElement, problems: CibProblems): ReadonlyMap<string, XmlElement> {
+export function checkStructure(configuration: XmlElement, problems: CibProblems): ReadonlyMap<string, XmlElement> {
   const byId = new Map<string, XmlElement>();
   checkElement(configuration, byId, problems);
   checkReferences(configuration, byId, problems);
@@ -68,24 +68,24 @@ export function checkedIds(configuration: XmlElement, problems: CibProblems): Re
 
 function checkElement(element: XmlElement, byId: Map<string, XmlElement>, problems: CibProblems): void {
   const { id } = element.attributes;
-  if (id !== undefined && !FOREIGN_IDS.has(element.tag)) {
-    if (byId.has(id)) problems.mistake(element, `the id ${quoted(id)} a second time`, "id");
+  if (id !== undefined && !NON_UNIQUE_ID_TAGS.has(element.tag)) {
+    if (byId.has(id)) problems.error(element, `the id ${quoted(id)} a second time`, "id");
     else byId.set(id, element);
   }
   if (OPAQUE.has(element.tag)) return;
   const allowed = CHILDREN[element.tag] ?? [];
   for (const child of element.children) {
     if (allowed.includes(child.tag)) checkElement(child, byId, problems);
-    else problems.mistake(child, `<${child.tag}> is not known in <${element.tag}>`);
+    else problems.error(child, `<${child.tag}> is not known in <${element.tag}>`);
   }
 }
 
-const REFERRING = ["rsc", "with-rsc", "first", "then"] as const;
+const RESOURCE_ATTRIBUTES = ["rsc", "with-rsc", "first", "then"] as const;
 
 function checkReferences(element: XmlElement, byId: ReadonlyMap<string, XmlElement>, problems: CibProblems): void {
   const constraints = element.children.find((child) => child.tag === "constraints");
   for (const constraint of constraints?.children ?? []) {
-    for (const attribute of REFERRING) {
+    for (const attribute of RESOURCE_ATTRIBUTES) {
       const name = constraint.attributes[attribute];
       if (name !== undefined) checkReference(constraint, attribute, name, byId, problems);
     }

@@ -23,25 +23,25 @@ export function historyCollector(histories: Histories): ElementConsumer {
 
 export function readNodeStates(
   status: XmlElement | undefined,
-  nameOfId: ReadonlyMap<string, NodeName>,
+  nameById: ReadonlyMap<string, NodeName>,
   histories: Histories,
 ): readonly NodeStateInput[] {
-  return childrenOf(status, "node_state").map((state) => readNodeState(state, nameOfId, histories));
+  return childrenOf(status, "node_state").map((state) => readNodeState(state, nameById, histories));
 }
 
 function readNodeState(
   element: XmlElement,
-  nameOfId: ReadonlyMap<string, NodeName>,
+  nameById: ReadonlyMap<string, NodeName>,
   histories: Histories,
 ): NodeStateInput {
   const { id = "", uname, in_ccm, crmd, join, expected } = element.attributes;
   return {
-    name: uname || nameOfId.get(id) || id,
+    name: uname || nameById.get(id) || id,
     id: id || (uname ?? ""),
     ...defined({
       remote: parseBoolean(element.attributes.remote_node ?? "") || undefined,
-      inCluster: sinceWhen(in_ccm),
-      peerOnline: crmd === "online" ? true : crmd === "offline" ? false : sinceWhen(crmd),
+      inCluster: parseFlagOrTime(in_ccm),
+      peerOnline: crmd === "online" ? true : crmd === "offline" ? false : parseFlagOrTime(crmd),
       join: (["down", "pending", "member", "banned"] as const).find((word) => word === join),
       expected: (["down", "member"] as const).find((word) => word === expected),
     }),
@@ -52,18 +52,18 @@ function readNodeState(
 }
 
 /** The value is a boolean or, in newer CIBs, the Unix time since which it has been true (0 for false). */
-function sinceWhen(text: string | undefined): boolean | number | undefined {
+function parseFlagOrTime(text: string | undefined): boolean | number | undefined {
   const number = optionalInteger(text);
   return number !== undefined && number !== 1 ? number : parseBoolean(text ?? "");
 }
 
 /** Transient attributes last until the node restarts. */
 function transientValues(state: XmlElement, tag: "instance_attributes" | "utilization"): Values {
-  return pairsOf(childrenOf(state, "transient_attributes").flatMap((all) => childrenOf(all, tag)));
+  return readPairs(childrenOf(state, "transient_attributes").flatMap((all) => childrenOf(all, tag)));
 }
 
 /** If a name occurs more than once, the first value wins. */
-function pairsOf(sets: readonly XmlElement[]): Values {
+function readPairs(sets: readonly XmlElement[]): Values {
   const values: Record<string, string> = {};
   for (const pair of sets.flatMap((set) => childrenOf(set, "nvpair"))) {
     const { name, value = "" } = pair.attributes;
@@ -108,9 +108,9 @@ function readOperation({ attributes: from }: XmlElement): OperationHistory {
     migrateTarget: from.migrate_target,
     digest: from["op-digest"],
     restartDigest: from["op-restart-digest"],
-    restartNames: words(from["op-force-restart"]),
+    restartNames: splitWords(from["op-force-restart"]),
     secureDigest: from["op-secure-digest"],
-    secureNames: words(from["op-secure-params"]),
+    secureNames: splitWords(from["op-secure-params"]),
     featureSet: from.crm_feature_set,
     onNode: from.on_node,
   };
@@ -125,14 +125,14 @@ function readMagic(attributes: Values) {
   return { status: optionalInteger(status), rc: optionalInteger(rc), key };
 }
 
-function words(text: string | undefined): readonly string[] | undefined {
+function splitWords(text: string | undefined): readonly string[] | undefined {
   return text?.split(/\s+/).filter((word) => word !== "");
 }
 
 /** Reads `<ticket_state>` elements and the `granted-ticket-NAME` attributes that older versions used. */
 export function readTickets(section: XmlElement | undefined): Readonly<Record<string, TicketState>> {
   const tickets: Record<string, TicketState> = {};
-  const legacy = pairsOf(childrenOf(section, "instance_attributes"));
+  const legacy = readPairs(childrenOf(section, "instance_attributes"));
   for (const [name, parts] of Object.entries(legacyTickets(legacy))) tickets[name] = ticketState(parts);
   for (const { attributes } of childrenOf(section, "ticket_state")) {
     const { id, ...parts } = attributes;
@@ -143,9 +143,9 @@ export function readTickets(section: XmlElement | undefined): Readonly<Record<st
 
 function legacyTickets(values: Values): Readonly<Record<string, Record<string, string>>> {
   const tickets: Record<string, Record<string, string>> = {};
-  for (const [written, value] of Object.entries(values)) {
+  for (const [attribute, value] of Object.entries(values)) {
     const [, part = "", name = ""] =
-      /^(.*?)-ticket-(.+)$/.exec(written) ?? /^(last-granted|standby)-(.+)$/.exec(written) ?? [];
+      /^(.*?)-ticket-(.+)$/.exec(attribute) ?? /^(last-granted|standby)-(.+)$/.exec(attribute) ?? [];
     if (!name || name === "__proto__") continue;
     tickets[name] ??= {};
     (tickets[name] as Record<string, string>)[part] = value;

@@ -10,61 +10,61 @@ import type { Values } from "../../core/cib/configuration.js";
 import { parseScore } from "../../core/model/score.js";
 import { childOf, childrenOf, element, type XmlElement } from "../xml/element.js";
 
-export function upgraded(cib: XmlElement): XmlElement {
+export function upgradeCib(cib: XmlElement): XmlElement {
   const [major = 3] =
     /^pacemaker-(\d+)/
       .exec(cib.attributes["validate-with"] ?? "")
       ?.slice(1)
       .map(Number) ?? [];
-  const upgrade = (from: XmlElement): XmlElement => withoutMaster(major < 3 ? withoutVersion2(from) : from);
-  return changedChildren(cib, (child) => (child.tag === "configuration" ? changedThroughout(child, upgrade) : child));
+  const upgrade = (from: XmlElement): XmlElement => upgradeMaster(major < 3 ? upgradeToVersion3(from) : from);
+  return mapChildren(cib, (child) => (child.tag === "configuration" ? mapTree(child, upgrade) : child));
 }
 
-function changedChildren(parent: XmlElement, change: (child: XmlElement) => XmlElement): XmlElement {
+function mapChildren(parent: XmlElement, change: (child: XmlElement) => XmlElement): XmlElement {
   const children = parent.children.map(change);
   return children.every((child, index) => child === parent.children[index]) ? parent : { ...parent, children };
 }
 
 /** Applies `change` to every element, children first. */
-function changedThroughout(from: XmlElement, change: (element: XmlElement) => XmlElement): XmlElement {
+function mapTree(from: XmlElement, change: (element: XmlElement) => XmlElement): XmlElement {
   if (from.children.length === 0) return change(from);
-  return change(changedChildren(from, (child) => changedThroughout(child, change)));
+  return change(mapChildren(from, (child) => mapTree(child, change)));
 }
 
 // ---- before 4.0 ----
 
-const PROMOTION_WORDS: Readonly<Record<string, string>> = {
+const PROMOTION_OPTIONS: Readonly<Record<string, string>> = {
   "master-max": "promoted-max",
   "master-node-max": "promoted-node-max",
 };
 
-function withoutMaster(from: XmlElement): XmlElement {
+function upgradeMaster(from: XmlElement): XmlElement {
   if (from.tag !== "master") return from;
   const { id = "" } = from.attributes;
   const renamed = from.children.map((child) =>
-    child.tag === "meta_attributes" ? withRenamed(child, PROMOTION_WORDS) : child,
+    child.tag === "meta_attributes" ? renamePairs(child, PROMOTION_OPTIONS) : child,
   );
   const promotable = pair(`${id}-meta_attributes-promotable`, "promotable", "true");
   return {
     ...from,
     tag: "clone",
-    children: withPairs(renamed, "meta_attributes", `${id}-meta_attributes`, [promotable]),
+    children: addPairs(renamed, "meta_attributes", `${id}-meta_attributes`, [promotable]),
   };
 }
 
 // ---- before 3.0 ----
 
-function withoutVersion2(from: XmlElement): XmlElement {
+function upgradeToVersion3(from: XmlElement): XmlElement {
   switch (from.tag) {
     case "configuration":
-      return withDefaultsMoved(from);
+      return moveDefaults(from);
     case "rsc_order":
-      return withOrderKind(from);
+      return upgradeOrderScore(from);
     case "op":
-      return withOptionsMoved(from);
+      return moveOperationOptions(from);
     case "primitive":
     case "template":
-      return withRequirementMoved(from);
+      return moveRequires(from);
     default:
       return from;
   }
@@ -93,42 +93,42 @@ const HYPHENATED: ReadonlySet<string> = new Set([
   ...["start-failure-is-fatal", "transition-idle-timeout", "default-resource-failure-stickiness"],
 ]);
 
-function propertyName(written: string): string {
-  const hyphenated = written.replaceAll("_", "-");
-  const name = HYPHENATED.has(hyphenated) ? hyphenated : written;
+function propertyName(original: string): string {
+  const hyphenated = original.replaceAll("_", "-");
+  const name = HYPHENATED.has(hyphenated) ? hyphenated : original;
   return Object.hasOwn(PROPERTIES, name) ? (PROPERTIES[name] as string) : name;
 }
 
-function withDefaultsMoved(configuration: XmlElement): XmlElement {
+function moveDefaults(configuration: XmlElement): XmlElement {
   const moved: Record<"rsc_defaults" | "op_defaults", XmlElement[]> = { rsc_defaults: [], op_defaults: [] };
   const properties = (set: XmlElement): XmlElement =>
-    changedPairs(set, (property) => {
+    mapPairs(set, (property) => {
       const name = propertyName(property.attributes.name ?? "");
       const target = Object.hasOwn(DEFAULTS, name) ? DEFAULTS[name] : undefined;
       if (!target) return [withName(property, name)];
       moved[target[0]].push(withName(property, target[1]));
       return [];
     });
-  const changed = changedChildren(configuration, (section) =>
-    section.tag === "crm_config" ? changedChildren(section, properties) : section,
+  const changed = mapChildren(configuration, (section) =>
+    section.tag === "crm_config" ? mapChildren(section, properties) : section,
   );
   return (["rsc_defaults", "op_defaults"] as const).reduce(
-    (result, tag) => withDefaults(result, tag, moved[tag]),
+    (result, tag) => addDefaults(result, tag, moved[tag]),
     changed,
   );
 }
 
 /** Adds the pairs to a defaults section. Existing defaults take precedence. */
-function withDefaults(configuration: XmlElement, tag: string, pairs: readonly XmlElement[]): XmlElement {
+function addDefaults(configuration: XmlElement, tag: string, pairs: readonly XmlElement[]): XmlElement {
   if (pairs.length === 0) return configuration;
   const section = childOf(configuration, tag);
-  const children = withPairs(section?.children ?? [], "meta_attributes", `${tag}-upgraded`, pairs);
+  const children = addPairs(section?.children ?? [], "meta_attributes", `${tag}-upgraded`, pairs);
   const changed = section ? { ...section, children } : element(tag, {}, children, configuration.offset);
   const others = configuration.children.map((child) => (child === section ? changed : child));
   return { ...configuration, children: section ? others : [...others, changed] };
 }
 
-function withOrderKind(order: XmlElement): XmlElement {
+function upgradeOrderScore(order: XmlElement): XmlElement {
   const { score, kind, ...attributes } = order.attributes;
   if (score === undefined) return order;
   const derived = (parseScore(score) ?? 0) > 0 ? "Mandatory" : "Optional";
@@ -141,11 +141,11 @@ const OPTIONS: ReadonlySet<string> = new Set([
   ...["interval-origin"],
 ]);
 
-function withOptionsMoved(operation: XmlElement): XmlElement {
+function moveOperationOptions(operation: XmlElement): XmlElement {
   const options: Record<string, string> = {};
-  const changed = changedChildren(operation, (child) => {
+  const changed = mapChildren(operation, (child) => {
     if (child.tag !== "instance_attributes") return child;
-    return changedPairs(child, (from) => {
+    return mapPairs(child, (from) => {
       const { name = "", value } = from.attributes;
       if (!OPTIONS.has(name) || value === undefined || childOf(child, "rule")) return [from];
       options[name.replace("_", "-")] = value;
@@ -158,24 +158,24 @@ function withOptionsMoved(operation: XmlElement): XmlElement {
 }
 
 /** Moves `requires` from the start operation to the resource's meta-attributes. */
-function withRequirementMoved(resource: XmlElement): XmlElement {
+function moveRequires(resource: XmlElement): XmlElement {
   const { id = "" } = resource.attributes;
-  const needs = childrenOf(resource, "operations")
+  const requires = childrenOf(resource, "operations")
     .flatMap((operations) => operations.children)
     .flatMap(({ attributes }) => (attributes.name === "start" ? [attributes.requires ?? attributes.prereq] : []))
     .find((word) => word !== undefined);
-  const changed = changedChildren(resource, (child) =>
-    child.tag === "operations" ? changedChildren(child, withoutRequirement) : child,
+  const changed = mapChildren(resource, (child) =>
+    child.tag === "operations" ? mapChildren(child, removeRequires) : child,
   );
-  if (needs === undefined) return changed;
-  const requirement = pair(`${id}-meta_attributes-requires`, "requires", needs);
+  if (requires === undefined) return changed;
+  const requirement = pair(`${id}-meta_attributes-requires`, "requires", requires);
   return {
     ...changed,
-    children: withPairs(changed.children, "meta_attributes", `${id}-meta_attributes`, [requirement]),
+    children: addPairs(changed.children, "meta_attributes", `${id}-meta_attributes`, [requirement]),
   };
 }
 
-function withoutRequirement(operation: XmlElement): XmlElement {
+function removeRequires(operation: XmlElement): XmlElement {
   const { requires, prereq, ...attributes } = operation.attributes;
   return requires === undefined && prereq === undefined ? operation : { ...operation, attributes };
 }
@@ -190,13 +190,11 @@ function withName(from: XmlElement, name: string): XmlElement {
   return from.attributes.name === name ? from : { ...from, attributes: { ...from.attributes, name } };
 }
 
-function withRenamed(set: XmlElement, words: Values): XmlElement {
-  return changedChildren(set, (from) =>
-    withName(from, words[from.attributes.name ?? ""] ?? from.attributes.name ?? ""),
-  );
+function renamePairs(set: XmlElement, newNames: Values): XmlElement {
+  return mapChildren(set, (from) => withName(from, newNames[from.attributes.name ?? ""] ?? from.attributes.name ?? ""));
 }
 
-function changedPairs(set: XmlElement, change: (from: XmlElement) => readonly XmlElement[]): XmlElement {
+function mapPairs(set: XmlElement, change: (from: XmlElement) => readonly XmlElement[]): XmlElement {
   const children = set.children.flatMap((child) => (child.tag === "nvpair" ? change(child) : [child]));
   const same =
     children.length === set.children.length && children.every((child, index) => child === set.children[index]);
@@ -204,7 +202,7 @@ function changedPairs(set: XmlElement, change: (from: XmlElement) => readonly Xm
 }
 
 /** Adds the missing pairs to the first set without a rule, or to a new set if there is none. */
-function withPairs(
+function addPairs(
   children: readonly XmlElement[],
   tag: string,
   newId: string,

@@ -15,52 +15,52 @@ import type { Path } from "../../core/cib/path.js";
 import { defined } from "../common/defined.js";
 import type { YamlFields } from "../common/yaml-fields.js";
 import type { YamlEntry, YamlItem } from "../common/yaml-item.js";
-import { sections, type Tree } from "../common/yaml-printer.js";
+import { mappingTree, type YamlTree } from "../common/yaml-printer.js";
 import { valuesTree } from "./print-options.js";
 
 const OPTION_KEYS = ["description", "attributes", "meta"] as const;
 const KEYS = ["path", "select", "select-attributes", "recipients", ...OPTION_KEYS] as const;
 
 export function readAlert(fields: YamlFields, { key: id, value }: YamlEntry, path: Path): Alert {
-  const found = fields.record(value, `alert ${id}`, path, KEYS);
+  const record = fields.record(value, `alert ${id}`, path, KEYS);
   const select = fields
-    .list(found.select, "select", [...path, "select"])
+    .list(record.select, "select", [...path, "select"])
     .flatMap(([each]) => fields.choice(each, "select", ALERT_SUBJECTS) ?? []);
-  const names = found["select-attributes"];
-  const recipients = fields.list(found.recipients, "recipients", [...path, "recipients"]);
+  const names = record["select-attributes"];
+  const recipients = fields.list(record.recipients, "recipients", [...path, "recipients"]);
   return {
     id,
-    path: fields.needed(value, found.path, "path") ?? "",
-    ...readOptions(fields, found, path),
+    path: fields.required(value, record.path, "path") ?? "",
+    ...readOptions(fields, record, path),
     ...defined({
-      select: found.select && select,
+      select: record.select && select,
       selectAttributes: names && fields.texts(names, "select-attributes", [...path, "select"]),
     }),
-    recipients: recipients.map(([each, place]) => readRecipient(fields, each, place)),
+    recipients: recipients.map(([each, itemPath]) => readRecipient(fields, each, itemPath)),
   };
 }
 
 function readRecipient(fields: YamlFields, item: YamlItem, path: Path): AlertRecipient {
   if (item.kind !== "mapping") return { value: fields.text(item, "a recipient") ?? "", attributes: {}, meta: {} };
-  const found = fields.record(item, "a recipient", path, ["id", "value", ...OPTION_KEYS]);
-  const value = fields.needed(item, found.value, "value") ?? "";
-  return { value, ...readOptions(fields, found, path), ...defined({ id: fields.text(found.id, "id") }) };
+  const record = fields.record(item, "a recipient", path, ["id", "value", ...OPTION_KEYS]);
+  const value = fields.required(item, record.value, "value") ?? "";
+  return { value, ...readOptions(fields, record, path), ...defined({ id: fields.text(record.id, "id") }) };
 }
 
 function readOptions(
   fields: YamlFields,
-  found: { readonly [K in (typeof OPTION_KEYS)[number]]?: YamlItem },
+  record: { readonly [K in (typeof OPTION_KEYS)[number]]?: YamlItem },
   path: Path,
 ): Pick<Alert, (typeof OPTION_KEYS)[number]> {
   return {
-    attributes: fields.values(found.attributes, "attributes", [...path, "attributes"]),
-    meta: fields.values(found.meta, "meta", [...path, "meta"]),
-    ...defined({ description: fields.text(found.description, "description") }),
+    attributes: fields.values(record.attributes, "attributes", [...path, "attributes"]),
+    meta: fields.values(record.meta, "meta", [...path, "meta"]),
+    ...defined({ description: fields.text(record.description, "description") }),
   };
 }
 
-export function alertTree({ path, select, selectAttributes, recipients, ...options }: Alert): Tree {
-  return sections({
+export function alertTree({ path, select, selectAttributes, recipients, ...options }: Alert): YamlTree {
+  return mappingTree({
     path,
     ...optionTrees(options),
     select,
@@ -69,9 +69,9 @@ export function alertTree({ path, select, selectAttributes, recipients, ...optio
   });
 }
 
-function recipientTree({ id, value, ...options }: AlertRecipient): Tree {
-  const more = sections({ id, ...optionTrees(options) });
-  return more.size === 0 ? value : new Map([["value", value], ...more]);
+function recipientTree({ id, value, ...options }: AlertRecipient): YamlTree {
+  const optional = mappingTree({ id, ...optionTrees(options) });
+  return optional.size === 0 ? value : new Map([["value", value], ...optional]);
 }
 
 function optionTrees({ description, attributes, meta }: Pick<Alert, (typeof OPTION_KEYS)[number]>) {

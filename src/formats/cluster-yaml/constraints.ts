@@ -33,101 +33,101 @@ export class YamlConstraints {
     private readonly options: OptionsReader,
   ) {}
 
-  constraint({ key: id, at, value: item }: YamlEntry, path: Path): Constraint | undefined {
+  readConstraint({ key: id, at, value: item }: YamlEntry, path: Path): Constraint | undefined {
     if (item.kind === "mapping") {
       const keys = item.entries.map(({ key }) => key);
-      if (keys.includes("location")) return this.location(id, item, path);
-      if (keys.includes("colocation")) return this.colocation(id, item, path);
-      if (keys.includes("order")) return this.order(id, item, path);
-      if (keys.includes("ticket")) return this.ticket(id, item, path);
+      if (keys.includes("location")) return this.readLocation(id, item, path);
+      if (keys.includes("colocation")) return this.readColocation(id, item, path);
+      if (keys.includes("order")) return this.readOrder(id, item, path);
+      if (keys.includes("ticket")) return this.readTicket(id, item, path);
     }
     this.fields.report(at, `constraint ${id} must be a mapping with location, colocation, order or ticket`);
     return undefined;
   }
 
-  private location(id: string, item: YamlMapping, path: Path): Constraint | undefined {
+  private readLocation(id: string, item: YamlMapping, path: Path): Constraint | undefined {
     const { fields } = this;
     const keys = ["location", "node", "score", "role", "until", "discovery", "rules", "lifetime"] as const;
-    const found = fields.record(item, `location ${id}`, path, keys);
-    const of = found.location && this.subject(found.location, [...path, "location"]);
+    const record = fields.record(item, `location ${id}`, path, keys);
+    const of = record.location && this.readSubject(record.location, [...path, "location"]);
     const optional = defined({
-      role: fields.role(found.role, "role"),
-      discovery: fields.choice(found.discovery, "discovery", DISCOVERIES),
+      role: fields.role(record.role, "role"),
+      discovery: fields.choice(record.discovery, "discovery", DISCOVERIES),
     });
-    const plain = of?.kind === "resource" && !found.rules && !found.lifetime;
-    if (plain || found.until) {
-      const node = fields.needed(item, found.node, "node");
-      const score = this.neededScore(item, found.score);
-      const until = fields.text(found.until, "until");
+    const plain = of?.kind === "resource" && !record.rules && !record.lifetime;
+    if (plain || record.until) {
+      const node = fields.required(item, record.node, "node");
+      const score = this.readRequiredScore(item, record.score);
+      const until = fields.text(record.until, "until");
       if (of?.kind !== "resource" || node === undefined || score === undefined) return undefined;
       return { kind: "location", id, resource: of.id, node, score, ...optional, ...defined({ until }) };
     }
-    const rules = fields.list(found.rules, "rules", [...path, "rules"]);
+    const rules = fields.list(record.rules, "rules", [...path, "rules"]);
     const more = defined({
-      node: fields.text(found.node, "node"),
-      score: fields.score(found.score),
-      lifetime: found.lifetime && this.options.rule(found.lifetime, [...path, "lifetime"]),
+      node: fields.text(record.node, "node"),
+      score: fields.score(record.score),
+      lifetime: record.lifetime && this.options.readRule(record.lifetime, [...path, "lifetime"]),
     });
     if (!of) return undefined;
     return {
       kind: "location-rule",
       id,
       of,
-      rules: rules.map(([rule, place]) => this.options.rule(rule, place)),
+      rules: rules.map(([rule, itemPath]) => this.options.readRule(rule, itemPath)),
       ...more,
       ...optional,
     };
   }
 
   /** A resource id, `{ pattern: REGEX }` or `{ sets: [...] }`. */
-  private subject(item: YamlItem, path: Path): LocationSubject | undefined {
+  private readSubject(item: YamlItem, path: Path): LocationSubject | undefined {
     if (item.kind !== "mapping") {
       const id = readText(item, "location", this.fields.report);
       return id === undefined ? undefined : { kind: "resource", id };
     }
-    const found = this.fields.record(item, "location", path, ["pattern", "sets"]);
-    if (found.sets) return { kind: "sets", sets: this.sets(found.sets, path) };
-    const pattern = this.fields.needed(item, found.pattern, "pattern");
+    const record = this.fields.record(item, "location", path, ["pattern", "sets"]);
+    if (record.sets) return { kind: "sets", sets: this.readSets(record.sets, path) };
+    const pattern = this.fields.required(item, record.pattern, "pattern");
     return pattern === undefined ? undefined : { kind: "pattern", pattern };
   }
 
-  private colocation(id: string, item: YamlMapping, path: Path): Constraint | undefined {
+  private readColocation(id: string, item: YamlMapping, path: Path): Constraint | undefined {
     const { fields } = this;
     const keys = [
       ...(["colocation", "with", "score", "role", "with-role", "node-attribute", "influence", "lifetime"] as const),
     ];
-    const found = fields.record(item, `colocation ${id}`, path, keys);
-    const sets = found.colocation && this.setsOf(found.colocation, "colocation", path);
-    const score = this.neededScore(item, found.score);
+    const record = fields.record(item, `colocation ${id}`, path, keys);
+    const sets = record.colocation && this.readSetsMapping(record.colocation, "colocation", path);
+    const score = this.readRequiredScore(item, record.score);
     const common = defined({
-      nodeAttribute: fields.text(found["node-attribute"], "node-attribute"),
-      influence: fields.flag(found.influence, "influence"),
+      nodeAttribute: fields.text(record["node-attribute"], "node-attribute"),
+      influence: fields.flag(record.influence, "influence"),
     });
     if (sets) return score === undefined ? undefined : { kind: "colocation-set", id, score, sets, ...common };
-    const resource = fields.needed(item, found.colocation, "colocation");
-    const primary = fields.needed(item, found.with, "with");
+    const resource = fields.required(item, record.colocation, "colocation");
+    const primary = fields.required(item, record.with, "with");
     const optional = defined({
-      role: fields.role(found.role, "role"),
-      withRole: fields.role(found["with-role"], "with-role"),
-      lifetime: found.lifetime && this.options.rule(found.lifetime, [...path, "lifetime"]),
+      role: fields.role(record.role, "role"),
+      withRole: fields.role(record["with-role"], "with-role"),
+      lifetime: record.lifetime && this.options.readRule(record.lifetime, [...path, "lifetime"]),
     });
     if (resource === undefined || primary === undefined || score === undefined) return undefined;
     return { kind: "colocation", id, score, resource, with: primary, ...optional, ...common };
   }
 
-  private order(id: string, item: YamlMapping, path: Path): Constraint | undefined {
+  private readOrder(id: string, item: YamlMapping, path: Path): Constraint | undefined {
     const { fields } = this;
-    const found = fields.record(item, `order ${id}`, path, ["order", "kind", "symmetrical", "require-all"]);
-    const orderKind = fields.choice(found.kind, "kind", ORDER_KINDS) ?? "Mandatory";
-    const symmetrical = fields.flag(found.symmetrical, "symmetrical") ?? orderKind !== "Serialize";
-    const sets = found.order && this.setsOf(found.order, "order", path);
+    const record = fields.record(item, `order ${id}`, path, ["order", "kind", "symmetrical", "require-all"]);
+    const orderKind = fields.choice(record.kind, "kind", ORDER_KINDS) ?? "Mandatory";
+    const symmetrical = fields.flag(record.symmetrical, "symmetrical") ?? orderKind !== "Serialize";
+    const sets = record.order && this.readSetsMapping(record.order, "order", path);
     if (sets) return { kind: "order-set", id, orderKind, symmetrical, sets };
-    const ends = this.orderEnds(found.order, path);
-    const requireAll = fields.flag(found["require-all"], "require-all");
+    const ends = this.readOrderEnds(record.order, path);
+    const requireAll = fields.flag(record["require-all"], "require-all");
     return ends && { kind: "order", id, orderKind, ...ends, symmetrical, ...defined({ requireAll }) };
   }
 
-  private orderEnds(item: YamlItem | undefined, path: Path) {
+  private readOrderEnds(item: YamlItem | undefined, path: Path) {
     const list = this.fields.list(item, "order", [...path, "order"]);
     const [first, then, ...more] = list;
     if (!first || !then || more.length > 0) {
@@ -135,65 +135,65 @@ export class YamlConstraints {
       if (item?.kind === "list") this.fields.report(item.at, message);
       return undefined;
     }
-    const before = this.orderEnd(first[0]);
+    const before = this.readOrderEnd(first[0]);
     // The second action defaults to the first (Pacemaker Explained, "Ordering Properties").
-    const after = this.orderEnd(then[0], before?.action);
+    const after = this.readOrderEnd(then[0], before?.action);
     if (!before || !after) return undefined;
     return { first: before.resource, firstAction: before.action, then: after.resource, thenAction: after.action };
   }
 
   /** `RSC` or `RSC:ACTION`. */
-  private orderEnd(item: YamlItem, otherwise: OrderAction = "start") {
+  private readOrderEnd(item: YamlItem, defaultAction: OrderAction = "start") {
     const text = readText(item, "a resource in order", this.fields.report);
     if (text === undefined) return undefined;
-    const [resource = "", word, ...rest] = text.split(":");
-    const action = word === undefined ? otherwise : ORDER_ACTIONS.find((name) => name === word);
+    const [resource = "", actionName, ...rest] = text.split(":");
+    const action = actionName === undefined ? defaultAction : ORDER_ACTIONS.find((name) => name === actionName);
     if (action && rest.length === 0) return { resource, action };
     const message = `${quoted(text)} must be RESOURCE or RESOURCE:ACTION, with ${ORDER_ACTIONS.join(", ")}`;
-    this.fields.report(item.at, message, nearestName(word ?? "", ORDER_ACTIONS));
+    this.fields.report(item.at, message, nearestName(actionName ?? "", ORDER_ACTIONS));
     return undefined;
   }
 
-  private ticket(id: string, item: YamlMapping, path: Path): Constraint | undefined {
+  private readTicket(id: string, item: YamlMapping, path: Path): Constraint | undefined {
     const { fields } = this;
-    const found = fields.record(item, `ticket ${id}`, path, ["ticket", "resource", "role", "sets", "loss-policy"]);
-    const ticket = fields.text(found.ticket, "ticket");
+    const record = fields.record(item, `ticket ${id}`, path, ["ticket", "resource", "role", "sets", "loss-policy"]);
+    const ticket = fields.text(record.ticket, "ticket");
     const optional = defined({
-      resource: fields.text(found.resource, "resource"),
-      role: fields.role(found.role, "role"),
-      sets: found.sets && this.sets(found.sets, path),
-      lossPolicy: fields.choice(found["loss-policy"], "loss-policy", LOSS_POLICIES),
+      resource: fields.text(record.resource, "resource"),
+      role: fields.role(record.role, "role"),
+      sets: record.sets && this.readSets(record.sets, path),
+      lossPolicy: fields.choice(record["loss-policy"], "loss-policy", LOSS_POLICIES),
     });
     return ticket === undefined ? undefined : { kind: "ticket", id, ticket, ...optional };
   }
 
-  private neededScore(parent: YamlItem, item: YamlItem | undefined): Score | undefined {
+  private readRequiredScore(parent: YamlItem, item: YamlItem | undefined): Score | undefined {
     if (!item) this.fields.report(parent.at, '"score" is missing');
     return this.fields.score(item);
   }
 
   /** Returns undefined if the item is not a mapping, in which case it names resources directly. */
-  private setsOf(item: YamlItem, what: string, path: Path): readonly ResourceSet[] | undefined {
+  private readSetsMapping(item: YamlItem, label: string, path: Path): readonly ResourceSet[] | undefined {
     if (item.kind !== "mapping") return undefined;
-    const found = this.fields.record(item, what, [...path, what], ["sets"]);
-    return this.sets(found.sets, [...path, what]);
+    const record = this.fields.record(item, label, [...path, label], ["sets"]);
+    return this.readSets(record.sets, [...path, label]);
   }
 
-  private sets(item: YamlItem | undefined, above: Path): readonly ResourceSet[] {
-    return this.fields.list(item, "sets", [...above, "sets"]).map(([each, path]): ResourceSet => {
+  private readSets(item: YamlItem | undefined, parentPath: Path): readonly ResourceSet[] {
+    return this.fields.list(item, "sets", [...parentPath, "sets"]).map(([each, path]): ResourceSet => {
       const { fields } = this;
-      const found = fields.record(each, "a set", path, SET_KEYS);
+      const record = fields.record(each, "a set", path, SET_KEYS);
       return {
-        id: fields.text(found.id, "id") ?? "",
-        members: fields.texts(found.resources, "resources", path),
+        id: fields.text(record.id, "id") ?? "",
+        members: fields.texts(record.resources, "resources", path),
         ...defined({
-          sequential: fields.flag(found.sequential, "sequential"),
-          requireAll: fields.flag(found["require-all"], "require-all"),
-          ordering: fields.choice(found.ordering, "ordering", ["group", "listed"]),
-          action: fields.choice(found.action, "action", ORDER_ACTIONS),
-          role: fields.role(found.role, "role"),
-          score: fields.score(found.score),
-          kind: fields.choice(found.kind, "kind", ORDER_KINDS),
+          sequential: fields.flag(record.sequential, "sequential"),
+          requireAll: fields.flag(record["require-all"], "require-all"),
+          ordering: fields.choice(record.ordering, "ordering", ["group", "listed"]),
+          action: fields.choice(record.action, "action", ORDER_ACTIONS),
+          role: fields.role(record.role, "role"),
+          score: fields.score(record.score),
+          kind: fields.choice(record.kind, "kind", ORDER_KINDS),
         }),
       };
     });

@@ -20,11 +20,11 @@ import {
   type Tag,
 } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
-import { type ConfigurationContext, type ConfigurationResult, judged } from "../common/configuration-result.js";
+import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
 import { defined } from "../common/defined.js";
-import { targetOf } from "../common/fencing-target.js";
+import { parseFencingTarget } from "../common/fencing-target.js";
 import { type Problem, problemList, quoted, type Report } from "../common/problem.js";
-import { type Source, withSources } from "../common/source-comments.js";
+import { addSourceComments, type Source } from "../common/source-comments.js";
 import { YamlFields } from "../common/yaml-fields.js";
 import { readYaml, type YamlEntry, type YamlItem } from "../common/yaml-item.js";
 import { readAlert } from "./alerts.js";
@@ -54,7 +54,7 @@ export function parseClusterYaml(text: string, file: string, context: Configurat
   const { problems, report } = problemList(file);
   const read = readDocument(text, report);
   if (!read) return { kind: "problems", problems };
-  return judged(read.configuration, context, { file, places: read.places, problems, report });
+  return validateParsed(read.configuration, context, { file, sourceMap: read.sourceMap, problems, report });
 }
 
 /** Parses without validating. The configuration is empty if there are syntax errors. */
@@ -68,17 +68,17 @@ export function readClusterYaml(
 }
 
 /** Prints the configuration with a comment on each line that names its source. `findSource` takes validation paths. */
-export function printWithSources(configuration: Configuration, sourceOf: (path: Path) => Source | undefined): string {
+export function printWithSources(configuration: Configuration, findSource: (path: Path) => Source | undefined): string {
   const text = printClusterYaml(configuration);
   const read = readDocument(text, () => undefined);
-  return read ? withSources(text, read.places.names(), sourceOf) : text;
+  return read ? addSourceComments(text, read.sourceMap.keys(), findSource) : text;
 }
 
 function readDocument(text: string, report: Report) {
   const root = readYaml(text, report);
   if (!root) return undefined;
   const fields = new YamlFields(report);
-  return { configuration: new ClusterReader(fields).configuration(root), places: fields.places };
+  return { configuration: new ClusterReader(fields).readConfiguration(root), sourceMap: fields.sourceMap };
 }
 
 class ClusterReader {
@@ -92,35 +92,39 @@ class ClusterReader {
     this.resources = new YamlResources(fields, this.options);
   }
 
-  configuration(root: YamlItem): Configuration {
-    const found = this.fields.record(root, "the cluster document", [], SECTIONS);
-    const properties = this.options.valuesOrSets(found.properties, "properties", ["properties"]);
-    const rscDefaults = this.options.valuesOrSets(found.rsc_defaults, "rsc_defaults", ["rsc_defaults"]);
-    const opDefaults = this.options.valuesOrSets(found.op_defaults, "op_defaults", ["op_defaults"]);
-    const templates = this.each(found.templates, "templates", (entry, path) => this.resources.template(entry, path));
-    const tags = this.each(found.tags, "tags", (entry, path) => this.tag(entry, path));
-    const aclRoles = this.each(found.acl_roles, "acl_roles", ({ key: id, value }, path) => {
+  readConfiguration(root: YamlItem): Configuration {
+    const record = this.fields.record(root, "the cluster document", [], SECTIONS);
+    const properties = this.options.readValuesOrSets(record.properties, "properties", ["properties"]);
+    const rscDefaults = this.options.readValuesOrSets(record.rsc_defaults, "rsc_defaults", ["rsc_defaults"]);
+    const opDefaults = this.options.readValuesOrSets(record.op_defaults, "op_defaults", ["op_defaults"]);
+    const templates = this.readSection(record.templates, "templates", (entry, path) =>
+      this.resources.template(entry, path),
+    );
+    const tags = this.readSection(record.tags, "tags", (entry, path) => this.readTag(entry, path));
+    const aclRoles = this.readSection(record.acl_roles, "acl_roles", ({ key: id, value }, path) => {
       return { id, permissions: this.fields.texts(value, `the permissions of ${id}`, path) };
     });
-    const aclTargets = this.each(found.acl_targets, "acl_targets", ({ key: id, value }, path) => {
+    const aclTargets = this.readSection(record.acl_targets, "acl_targets", ({ key: id, value }, path) => {
       return { id, roles: this.fields.texts(value, `the roles of ${id}`, path) };
     });
-    const alerts = this.each(found.alerts, "alerts", (entry, path) => readAlert(this.fields, entry, path));
+    const alerts = this.readSection(record.alerts, "alerts", (entry, path) => readAlert(this.fields, entry, path));
     return {
       properties: properties.plain,
       rscDefaults: rscDefaults.plain,
       opDefaults: opDefaults.plain,
       nodes: Object.fromEntries(
-        this.each(found.nodes, "nodes", ({ key, value }, path) => [key, this.node(key, value, path)]),
+        this.readSection(record.nodes, "nodes", ({ key, value }, path) => [key, this.readNode(key, value, path)]),
       ),
-      resources: this.each(found.resources, "resources", (entry, path) => this.resources.resource(entry, path)),
-      constraints: this.each(
-        found.constraints,
+      resources: this.readSection(record.resources, "resources", (entry, path) =>
+        this.resources.readResource(entry, path),
+      ),
+      constraints: this.readSection(
+        record.constraints,
         "constraints",
-        (entry, path) => this.constraints.constraint(entry, path) ?? [],
+        (entry, path) => this.constraints.readConstraint(entry, path) ?? [],
       ).flat(),
-      fencingTopology: this.each(found.fencing_topology, "fencing_topology", (entry, path) =>
-        this.fencingLevels(entry, path),
+      fencingTopology: this.readSection(record.fencing_topology, "fencing_topology", (entry, path) =>
+        this.readFencingLevels(entry, path),
       ).flat(),
       ...defined({
         propertySets: properties.sets,
@@ -135,48 +139,48 @@ class ClusterReader {
     };
   }
 
-  private each<T>(item: YamlItem | undefined, section: string, read: (entry: YamlEntry, path: Path) => T): T[] {
-    return this.fields.named(item, section, [section]).map((entry) => read(entry, [section, entry.key]));
+  private readSection<T>(item: YamlItem | undefined, section: string, read: (entry: YamlEntry, path: Path) => T): T[] {
+    return this.fields.entries(item, section, [section]).map((entry) => read(entry, [section, entry.key]));
   }
 
   // ---- nodes and tags ----
 
-  private node(name: string, item: YamlItem, path: Path): NodeConfig {
-    const found = this.fields.record(item, `node ${name}`, path, ["attributes", "utilization", "type"]);
-    const attributes = this.options.valuesOrSets(found.attributes, "attributes", [...path, "attributes"]);
+  private readNode(name: string, item: YamlItem, path: Path): NodeConfig {
+    const record = this.fields.record(item, `node ${name}`, path, ["attributes", "utilization", "type"]);
+    const attributes = this.options.readValuesOrSets(record.attributes, "attributes", [...path, "attributes"]);
     return {
       attributes: attributes.plain,
       ...defined({
         attributeSets: attributes.sets,
-        ...this.options.utilization(found.utilization, path),
-        type: this.fields.choice(found.type, "type", ["member", "remote"]),
+        ...this.options.readUtilization(record.utilization, path),
+        type: this.fields.choice(record.type, "type", ["member", "remote"]),
       }),
     };
   }
 
-  private tag({ key, value }: YamlEntry, path: Path): Tag {
+  private readTag({ key, value }: YamlEntry, path: Path): Tag {
     return { id: key, members: this.fields.texts(value, `what is tagged ${key}`, path) };
   }
 
   // ---- fencing topology ----
 
   /** `NODE`, `pattern:REGEX` or `attr:NAME=VALUE`, with a list of levels: devices, or `{ id, index, devices }`. */
-  private fencingLevels({ key, value }: YamlEntry, path: Path): FencingLevel[] {
+  private readFencingLevels({ key, value }: YamlEntry, path: Path): FencingLevel[] {
     const { fields } = this;
     const levels = fields.list(value, `the levels of ${key}`, path);
-    return levels.map(([level, place], index) => {
+    return levels.map(([level, levelPath], index) => {
       const detailed = level.kind === "mapping";
-      const found = detailed ? fields.record(level, "a level", place, ["id", "index", "devices"]) : {};
-      const what = "a level (the devices that are all needed)";
-      const devices = fields.texts(detailed ? found.devices : level, what, place);
-      const number = fields.text(found.index, "index");
+      const record = detailed ? fields.record(level, "a level", levelPath, ["id", "index", "devices"]) : {};
+      const label = "a level (the devices that are all needed)";
+      const devices = fields.texts(detailed ? record.devices : level, label, levelPath);
+      const number = fields.text(record.index, "index");
       if (number !== undefined && !/^\d{1,3}$/.test(number))
         fields.report(level.at, `index is ${quoted(number)}, but must be a whole number`);
       return {
-        ...targetOf(key),
+        ...parseFencingTarget(key),
         index: number === undefined ? index + 1 : Number(number) || 0,
         devices,
-        ...defined({ id: fields.text(found.id, "id") }),
+        ...defined({ id: fields.text(record.id, "id") }),
       };
     });
   }

@@ -8,18 +8,18 @@ import type {
 } from "../../core/cib/configuration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { formatScore, type Score } from "../../core/model/score.js";
-import { sections, type Tree } from "../common/yaml-printer.js";
+import { mappingTree, type YamlTree } from "../common/yaml-printer.js";
 import { ruleTree } from "./print-options.js";
 
-export function constraintTree(constraint: Constraint): Tree {
+export function constraintTree(constraint: Constraint): YamlTree {
   switch (constraint.kind) {
     case "location": {
       const { resource, node, role, until, discovery } = constraint;
-      return sections({ location: resource, node, score: formatScore(constraint.score), role, until, discovery });
+      return mappingTree({ location: resource, node, score: formatScore(constraint.score), role, until, discovery });
     }
     case "location-rule": {
       const { of, node, score, role, discovery, rules, lifetime } = constraint;
-      return sections({
+      return mappingTree({
         location: subjectTree(of),
         node,
         score: scoreText(score),
@@ -33,7 +33,7 @@ export function constraintTree(constraint: Constraint): Tree {
       const { resource, role, withRole, nodeAttribute, influence, lifetime } = constraint;
       const score = formatScore(constraint.score);
       const ends = { colocation: resource, with: constraint.with, score, role, "with-role": withRole };
-      return sections({
+      return mappingTree({
         ...ends,
         ...colocationOptions(nodeAttribute, influence),
         lifetime: lifetime && ruleTree(lifetime),
@@ -41,7 +41,7 @@ export function constraintTree(constraint: Constraint): Tree {
     }
     case "colocation-set": {
       const { sets, score, nodeAttribute, influence } = constraint;
-      return sections({
+      return mappingTree({
         colocation: setsTree(sets),
         score: formatScore(score),
         ...colocationOptions(nodeAttribute, influence),
@@ -50,22 +50,22 @@ export function constraintTree(constraint: Constraint): Tree {
     case "order":
       return orderTree(constraint);
     case "order-set":
-      return sections({ order: setsTree(constraint.sets), ...orderOptions(constraint) });
+      return mappingTree({ order: setsTree(constraint.sets), ...orderOptions(constraint) });
     case "ticket": {
       const { ticket, resource, role, sets, lossPolicy } = constraint;
-      return sections({ ticket, resource, role, sets: sets?.map(setTree), "loss-policy": lossPolicy });
+      return mappingTree({ ticket, resource, role, sets: sets?.map(setTree), "loss-policy": lossPolicy });
     }
     default:
       return assertNever(constraint);
   }
 }
 
-function subjectTree(of: LocationSubject): Tree {
+function subjectTree(of: LocationSubject): YamlTree {
   switch (of.kind) {
     case "resource":
       return of.id;
     case "pattern":
-      return sections({ pattern: of.pattern });
+      return mappingTree({ pattern: of.pattern });
     case "sets":
       return setsTree(of.sets);
   }
@@ -75,11 +75,11 @@ function colocationOptions(nodeAttribute: string | undefined, influence: boolean
   return { "node-attribute": nodeAttribute, influence: flagText(influence) };
 }
 
-function orderTree(order: OrderConstraint): Tree {
+function orderTree(order: OrderConstraint): YamlTree {
   const { firstAction, thenAction } = order;
   const plain = firstAction === "start" && thenAction === "start";
   const end = (id: string, action: OrderAction) => (plain ? id : `${id}:${action}`);
-  return sections({
+  return mappingTree({
     order: [end(order.first, firstAction), end(order.then, thenAction)],
     ...orderOptions(order),
     "require-all": flagText(order.requireAll),
@@ -87,16 +87,16 @@ function orderTree(order: OrderConstraint): Tree {
 }
 
 function orderOptions({ orderKind, symmetrical }: Pick<OrderConstraint, "orderKind" | "symmetrical">) {
-  const usual = orderKind !== "Serialize";
-  return { kind: orderKind, symmetrical: symmetrical === usual ? undefined : String(symmetrical) };
+  const byDefault = orderKind !== "Serialize";
+  return { kind: orderKind, symmetrical: symmetrical === byDefault ? undefined : String(symmetrical) };
 }
 
-function setsTree(sets: readonly ResourceSet[]): Tree {
+function setsTree(sets: readonly ResourceSet[]): YamlTree {
   return new Map([["sets", sets.map(setTree)]]);
 }
 
-function setTree(set: ResourceSet): Tree {
-  return sections({
+function setTree(set: ResourceSet): YamlTree {
+  return mappingTree({
     id: set.id || undefined,
     resources: set.members,
     sequential: flagText(set.sequential),

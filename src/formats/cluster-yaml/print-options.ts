@@ -2,19 +2,19 @@
 import type { AttributeSet, Condition, Rule, Values } from "../../core/cib/configuration.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { formatScore } from "../../core/model/score.js";
-import { sections, type Tree } from "../common/yaml-printer.js";
+import { mappingTree, type YamlTree } from "../common/yaml-printer.js";
 
-export function valuesTree(values: Values): ReadonlyMap<string, Tree> {
+export function valuesTree(values: Values): ReadonlyMap<string, YamlTree> {
   return new Map(Object.entries(values));
 }
 
 /** Plain values become a mapping, and attribute sets become a list. */
-export function optionsTree(plain: Values | undefined, sets: readonly AttributeSet[] | undefined): Tree {
+export function optionsTree(plain: Values | undefined, sets: readonly AttributeSet[] | undefined): YamlTree {
   return sets ? sets.map(setTree) : valuesTree(plain ?? {});
 }
 
-export function setTree({ id, score, rule, values }: AttributeSet): Tree {
-  return sections({
+export function setTree({ id, score, rule, values }: AttributeSet): YamlTree {
+  return mappingTree({
     id: id || undefined,
     score: score === 0 ? undefined : formatScore(score),
     rule: rule && ruleTree(rule),
@@ -22,8 +22,8 @@ export function setTree({ id, score, rule, values }: AttributeSet): Tree {
   });
 }
 
-export function ruleTree(rule: Rule): Tree {
-  return sections({
+export function ruleTree(rule: Rule): YamlTree {
+  return mappingTree({
     id: rule.id || undefined,
     score: rule.score === undefined ? undefined : formatScore(rule.score),
     "score-attribute": rule.scoreAttribute,
@@ -32,28 +32,28 @@ export function ruleTree(rule: Rule): Tree {
   });
 }
 
-function conditionTree(condition: Condition): Tree {
+function conditionTree(condition: Condition): YamlTree {
   const id = condition.id || undefined;
   switch (condition.kind) {
     case "rule":
       return ruleTree(condition);
     case "attribute": {
       const { attribute, operation, value, type, valueSource } = condition;
-      return sections({ id, attribute, operation, value, type, "value-source": valueSource });
+      return mappingTree({ id, attribute, operation, value, type, "value-source": valueSource });
     }
     case "date": {
       const { operation, start, end, duration, spec } = condition;
       const parts = { duration: duration && valuesTree(duration), spec: spec && valuesTree(spec) };
-      return sections({ id, date: operation, start, end, ...parts });
+      return mappingTree({ id, date: operation, start, end, ...parts });
     }
     case "resource": {
       const { class: standard, provider, type } = condition;
-      const resource = sections({ class: standard, provider, type });
-      return new Map<string, Tree>([...sections({ id }), ["resource", resource]]);
+      const resource = mappingTree({ class: standard, provider, type });
+      return new Map<string, YamlTree>([...mappingTree({ id }), ["resource", resource]]);
     }
     case "operation": {
       const interval = condition.interval === undefined ? undefined : formatDuration(condition.interval);
-      return sections({ id, op: condition.name, interval });
+      return mappingTree({ id, op: condition.name, interval });
     }
   }
 }

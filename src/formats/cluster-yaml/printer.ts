@@ -18,24 +18,27 @@ import {
 import { formatDuration } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { sortedKeys } from "../../core/model/names.js";
-import { layOut, sections, type Tree } from "../common/yaml-printer.js";
+import { mappingTree, printYaml, type YamlTree } from "../common/yaml-printer.js";
 import { alertTree } from "./alerts.js";
 import { constraintTree } from "./print-constraints.js";
 import { optionsTree, setTree, valuesTree } from "./print-options.js";
 
 export function printClusterYaml(configuration: Configuration): string {
-  return layOut(documentOf(configuration));
+  return printYaml(configurationTree(configuration));
 }
 
-function documentOf(configuration: Configuration): Tree {
+function configurationTree(configuration: Configuration): YamlTree {
   const { nodes, properties, rscDefaults, opDefaults, templates = [], tags = [], alerts = [] } = configuration;
   const { aclRoles = [], aclTargets = [] } = configuration;
-  const named = sortedKeys(nodes).map((name): [string, Tree] => [name, nodeTree(nodes[name] ?? { attributes: {} })]);
-  return sections({
+  const nodeTrees = sortedKeys(nodes).map((name): [string, YamlTree] => [
+    name,
+    nodeTree(nodes[name] ?? { attributes: {} }),
+  ]);
+  return mappingTree({
     properties: optionsTree(properties, configuration.propertySets),
     rsc_defaults: optionsTree(rscDefaults, configuration.rscDefaultSets),
     op_defaults: optionsTree(opDefaults, configuration.opDefaultSets),
-    nodes: new Map(named),
+    nodes: new Map(nodeTrees),
     templates: new Map(templates.map((template) => [template.id, bodyTree(template)])),
     resources: new Map(configuration.resources.map((resource) => [resource.id, resourceTree(resource)])),
     constraints: new Map(configuration.constraints.map((constraint) => [constraint.id, constraintTree(constraint)])),
@@ -47,8 +50,8 @@ function documentOf(configuration: Configuration): Tree {
   });
 }
 
-function nodeTree({ type, attributes, attributeSets, utilization, utilizationSets }: NodeConfig): Tree {
-  return sections({
+function nodeTree({ type, attributes, attributeSets, utilization, utilizationSets }: NodeConfig): YamlTree {
+  return mappingTree({
     type,
     attributes: optionsTree(attributes, attributeSets),
     utilization: optionsTree(utilization, utilizationSets),
@@ -57,7 +60,7 @@ function nodeTree({ type, attributes, attributeSets, utilization, utilizationSet
 
 // ---- resources ----
 
-function resourceTree(resource: Resource): Tree {
+function resourceTree(resource: Resource): YamlTree {
   const { description } = resource;
   const meta = optionsTree(resource.meta, resource.metaSets);
   switch (resource.kind) {
@@ -66,20 +69,20 @@ function resourceTree(resource: Resource): Tree {
     case "group": {
       const members = new Map(resource.members.map((member) => [member.id, bodyTree(member)]));
       const params = optionsTree(resource.params, resource.paramSets);
-      return new Map<string, Tree>([["group", members], ...sections({ params, meta, description })]);
+      return new Map<string, YamlTree>([["group", members], ...mappingTree({ params, meta, description })]);
     }
     case "clone": {
       const clone = new Map([[resource.child.id, resourceTree(resource.child)]]);
-      return sections({ clone, params: optionsTree(resource.params, resource.paramSets), meta, description });
+      return mappingTree({ clone, params: optionsTree(resource.params, resource.paramSets), meta, description });
     }
     default:
       return assertNever(resource);
   }
 }
 
-function bodyTree(body: Primitive | Template): Tree {
+function bodyTree(body: Primitive | Template): YamlTree {
   const template = body.kind === "primitive" ? body.template : undefined;
-  return sections({
+  return mappingTree({
     agent: template === undefined ? formatAgent(body.agent) : undefined,
     template,
     description: body.description,
@@ -91,42 +94,43 @@ function bodyTree(body: Primitive | Template): Tree {
 }
 
 /** Groups operations by name, or prints a flat list if grouping would reorder them. */
-function operationsTree(operations: readonly OperationConfig[]): Tree {
+function operationsTree(operations: readonly OperationConfig[]): YamlTree {
   const byName = new Map<string, OperationConfig[]>();
   for (const operation of operations) byName.set(operation.name, [...(byName.get(operation.name) ?? []), operation]);
   const inOrder = [...byName.values()].flat().every((operation, index) => operation === operations[index]);
-  if (!inOrder) return operations.map((each) => new Map<string, Tree>([["name", each.name], ...operationTree(each)]));
-  const tree = (all: readonly OperationConfig[]): Tree => {
+  if (!inOrder)
+    return operations.map((each) => new Map<string, YamlTree>([["name", each.name], ...operationTree(each)]));
+  const tree = (all: readonly OperationConfig[]): YamlTree => {
     const [only] = all;
     return only && all.length === 1 ? operationTree(only) : all.map(operationTree);
   };
   return new Map([...byName].map(([name, all]) => [name, tree(all)]));
 }
 
-function operationTree({ id, interval, options, paramSets, metaSets }: OperationConfig): ReadonlyMap<string, Tree> {
+function operationTree({ id, interval, options, paramSets, metaSets }: OperationConfig): ReadonlyMap<string, YamlTree> {
   const recurring: Values = interval > 0 ? { interval: formatDuration(interval) } : {};
   return new Map([
-    ...sections({ id }),
+    ...mappingTree({ id }),
     ...valuesTree({ ...recurring, ...options }),
-    ...sections({ params: paramSets?.map(setTree), meta: metaSets?.map(setTree) }),
+    ...mappingTree({ params: paramSets?.map(setTree), meta: metaSets?.map(setTree) }),
   ]);
 }
 
 // ---- fencing topology ----
 
 /** Groups levels by target. A level is a plain list of devices unless it has an id or a non-consecutive index. */
-function topologyTree(levels: readonly FencingLevel[]): Tree {
-  const byTarget = new Map<string, Tree[]>();
+function topologyTree(levels: readonly FencingLevel[]): YamlTree {
+  const byTarget = new Map<string, YamlTree[]>();
   for (const level of [...levels].sort((a, b) => a.index - b.index)) {
     const name = formatLevelTarget(level);
-    const before = byTarget.get(name) ?? [];
-    byTarget.set(name, [...before, levelTree(level, before.length + 1)]);
+    const previous = byTarget.get(name) ?? [];
+    byTarget.set(name, [...previous, levelTree(level, previous.length + 1)]);
   }
   const targets = [...new Set(levels.map(formatLevelTarget))];
   return new Map(targets.map((target) => [target, byTarget.get(target) ?? []]));
 }
 
-function levelTree({ id, index, devices }: FencingLevel, expected: number): Tree {
+function levelTree({ id, index, devices }: FencingLevel, expected: number): YamlTree {
   if (id === undefined && index === expected) return devices;
-  return sections({ id, index: index === expected ? undefined : String(index), devices });
+  return mappingTree({ id, index: index === expected ? undefined : String(index), devices });
 }

@@ -19,14 +19,14 @@ import type { Path } from "../../core/cib/path.js";
 import { bundleRefusal } from "../../core/cib/validation/unsupported.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { defined } from "../common/defined.js";
-import { agentComplaint, UNREADABLE_AGENT } from "../common/invalid-agent.js";
+import { INVALID_AGENT, invalidAgentMessage } from "../common/invalid-agent.js";
 import { quoted } from "../common/problem.js";
 import type { YamlFields } from "../common/yaml-fields.js";
 import { readText, type YamlEntry, type YamlItem } from "../common/yaml-item.js";
 import type { OptionsReader } from "./options.js";
 
-const WRAPPING_KEYS = ["params", "meta", "description"] as const;
-type Wrapping = { readonly [K in (typeof WRAPPING_KEYS)[number]]?: YamlItem };
+const COLLECTIVE_KEYS = ["params", "meta", "description"] as const;
+type CollectiveFields = { readonly [K in (typeof COLLECTIVE_KEYS)[number]]?: YamlItem };
 
 export class YamlResources {
   /** The agent of each template. Templates are parsed before the primitives that use them. */
@@ -37,102 +37,102 @@ export class YamlResources {
     private readonly options: OptionsReader,
   ) {}
 
-  resource(entry: YamlEntry, path: Path): Resource {
+  readResource(entry: YamlEntry, path: Path): Resource {
     const keys = entry.value.kind === "mapping" ? entry.value.entries.map(({ key }) => key) : [];
-    if (keys.includes("clone")) return this.clone(entry, path);
-    if (keys.includes("group")) return this.group(entry, path);
-    if (!keys.includes("bundle")) return this.primitive(entry, path);
+    if (keys.includes("clone")) return this.readClone(entry, path);
+    if (keys.includes("group")) return this.readGroup(entry, path);
+    if (!keys.includes("bundle")) return this.readPrimitive(entry, path);
     this.fields.report(entry.at, bundleRefusal(entry.key));
     // A placeholder, so that references to the bundle cause no further errors.
     return { kind: "group", id: entry.key, members: [], meta: {} };
   }
 
-  private primitive(entry: YamlEntry, path: Path): Primitive {
-    return { kind: "primitive", ...this.body(entry, path, "resource") };
+  private readPrimitive(entry: YamlEntry, path: Path): Primitive {
+    return { kind: "primitive", ...this.readBody(entry, path, "resource") };
   }
 
   template(entry: YamlEntry, path: Path): Template {
-    const { template: _, ...body } = this.body(entry, path, "template");
+    const { template: _, ...body } = this.readBody(entry, path, "template");
     this.agents.set(entry.key, body.agent);
     return { kind: "template", ...body };
   }
 
-  private body(entry: YamlEntry, path: Path, kind: string): Omit<Primitive, "kind"> {
+  private readBody(entry: YamlEntry, path: Path, kind: string): Omit<Primitive, "kind"> {
     const keys = ["agent", "template", "params", "meta", "utilization", "op", "description"] as const;
-    const found = this.fields.record(entry.value, `${kind} ${entry.key}`, path, keys);
-    const params = this.options.valuesOrSets(found.params, "params", [...path, "params"]);
-    const meta = this.options.valuesOrSets(found.meta, "meta", [...path, "meta"]);
-    const template = this.fields.text(found.template, "template");
+    const record = this.fields.record(entry.value, `${kind} ${entry.key}`, path, keys);
+    const params = this.options.readValuesOrSets(record.params, "params", [...path, "params"]);
+    const meta = this.options.readValuesOrSets(record.meta, "meta", [...path, "meta"]);
+    const template = this.fields.text(record.template, "template");
     return {
       id: entry.key,
-      agent: (template === undefined ? undefined : this.agents.get(template)) ?? this.agent(entry, found),
+      agent: (template === undefined ? undefined : this.agents.get(template)) ?? this.readAgent(entry, record),
       params: params.plain,
       meta: meta.plain,
-      operations: this.operations(found.op, [...path, "op"]),
+      operations: this.readOperations(record.op, [...path, "op"]),
       ...defined({
         template,
-        description: this.fields.text(found.description, "description"),
+        description: this.fields.text(record.description, "description"),
         paramSets: params.sets,
         metaSets: meta.sets,
-        ...this.options.utilization(found.utilization, path),
+        ...this.options.readUtilization(record.utilization, path),
       }),
     };
   }
 
   /** An unknown template is reported later, by validation. */
-  private agent(entry: YamlEntry, { agent: item, template }: { agent?: YamlItem; template?: YamlItem }): AgentName {
+  private readAgent(entry: YamlEntry, { agent: item, template }: { agent?: YamlItem; template?: YamlItem }): AgentName {
     if (!item) {
       const message = `resource ${entry.key} needs an agent, a template, a group or a clone`;
       if (!template) this.fields.report(entry.at, message);
-      return template ? { class: "ocf", provider: "heartbeat", type: "unknown" } : UNREADABLE_AGENT;
+      return template ? { class: "ocf", provider: "heartbeat", type: "unknown" } : INVALID_AGENT;
     }
     const text = readText(item, "agent", this.fields.report);
     const agent = text === undefined ? undefined : parseAgent(text);
-    if (text !== undefined && !agent) this.fields.report(item.at, agentComplaint(text));
-    return agent ?? UNREADABLE_AGENT;
+    if (text !== undefined && !agent) this.fields.report(item.at, invalidAgentMessage(text));
+    return agent ?? INVALID_AGENT;
   }
 
-  private group(entry: YamlEntry, path: Path): Group {
-    const found = this.fields.record(entry.value, `group ${entry.key}`, path, ["group", ...WRAPPING_KEYS]);
-    const members = this.fields.named(found.group, `the members of group ${entry.key}`, path);
+  private readGroup(entry: YamlEntry, path: Path): Group {
+    const record = this.fields.record(entry.value, `group ${entry.key}`, path, ["group", ...COLLECTIVE_KEYS]);
+    const members = this.fields.entries(record.group, `the members of group ${entry.key}`, path);
     return {
       kind: "group",
       id: entry.key,
-      members: members.map((member) => this.primitive(member, [...path, member.key])),
-      ...this.wrapping(found, path),
+      members: members.map((member) => this.readPrimitive(member, [...path, member.key])),
+      ...this.readCollectiveOptions(record, path),
     };
   }
 
   /** The options of a group or clone. `params` is set only if the text has it. */
-  private wrapping(found: Wrapping, path: Path) {
-    const params = this.options.valuesOrSets(found.params, "params", [...path, "params"]);
-    const meta = this.options.valuesOrSets(found.meta, "meta", [...path, "meta"]);
+  private readCollectiveOptions(record: CollectiveFields, path: Path) {
+    const params = this.options.readValuesOrSets(record.params, "params", [...path, "params"]);
+    const meta = this.options.readValuesOrSets(record.meta, "meta", [...path, "meta"]);
     return {
       meta: meta.plain,
       ...defined({
-        params: found.params && !params.sets ? params.plain : undefined,
+        params: record.params && !params.sets ? params.plain : undefined,
         paramSets: params.sets,
         metaSets: meta.sets,
-        description: this.fields.text(found.description, "description"),
+        description: this.fields.text(record.description, "description"),
       }),
     };
   }
 
-  private clone(entry: YamlEntry, path: Path): Resource {
-    const found = this.fields.record(entry.value, `clone ${entry.key}`, path, ["clone", ...WRAPPING_KEYS]);
-    const children = this.fields.named(found.clone, `clone ${entry.key}`, path);
+  private readClone(entry: YamlEntry, path: Path): Resource {
+    const record = this.fields.record(entry.value, `clone ${entry.key}`, path, ["clone", ...COLLECTIVE_KEYS]);
+    const children = this.fields.entries(record.clone, `clone ${entry.key}`, path);
     const [first] = children;
     if (!first || children.length > 1) {
-      this.fields.report(found.clone?.at ?? entry.at, `clone ${entry.key} must hold exactly one resource`);
+      this.fields.report(record.clone?.at ?? entry.at, `clone ${entry.key} must hold exactly one resource`);
       if (!first) return { kind: "group", id: entry.key, members: [], meta: {} };
     }
-    const child = this.cloned(first, [...path, first.key]);
-    return { kind: "clone", id: entry.key, child, ...this.wrapping(found, path) };
+    const child = this.readCloneChild(first, [...path, first.key]);
+    return { kind: "clone", id: entry.key, child, ...this.readCollectiveOptions(record, path) };
   }
 
-  private cloned(entry: YamlEntry, path: Path): Clone["child"] {
+  private readCloneChild(entry: YamlEntry, path: Path): Clone["child"] {
     const isGroup = entry.value.kind === "mapping" && entry.value.entries.some(({ key }) => key === "group");
-    return isGroup ? this.group(entry, path) : this.primitive(entry, path);
+    return isGroup ? this.readGroup(entry, path) : this.readPrimitive(entry, path);
   }
 
   // ---- operations ----
@@ -141,42 +141,42 @@ export class YamlResources {
    * Accepts a mapping from operation name to one operation or to a list (several monitors). Also accepts a flat list of
    * operations with `name` keys, which preserves their order.
    */
-  private operations(item: YamlItem | undefined, path: Path): OperationConfig[] {
-    if (item?.kind === "list") return this.listedOperations(item.items, path);
-    return this.fields.named(item, "op", path).flatMap(({ key, value }) => {
-      if (value.kind !== "list") return [this.operation(key, value, [...path, key])];
+  private readOperations(item: YamlItem | undefined, path: Path): OperationConfig[] {
+    if (item?.kind === "list") return this.readOperationList(item.items, path);
+    return this.fields.entries(item, "op", path).flatMap(({ key, value }) => {
+      if (value.kind !== "list") return [this.readOperation(key, value, [...path, key])];
       return this.fields
         .list(value, `operation ${key}`, [...path, key])
-        .map(([each, place]) => this.operation(key, each, place));
+        .map(([each, operationPath]) => this.readOperation(key, each, operationPath));
     });
   }
 
-  private listedOperations(items: readonly YamlItem[], path: Path): OperationConfig[] {
-    const nameOf = (item: YamlItem) => {
-      const found = item.kind === "mapping" ? item.entries.find(({ key }) => key === "name")?.value : undefined;
-      return found?.kind === "scalar" ? found.text : "";
+  private readOperationList(items: readonly YamlItem[], path: Path): OperationConfig[] {
+    const operationName = (item: YamlItem) => {
+      const record = item.kind === "mapping" ? item.entries.find(({ key }) => key === "name")?.value : undefined;
+      return record?.kind === "scalar" ? record.text : "";
     };
     return items.flatMap((item, index) => {
-      const name = nameOf(item);
+      const name = operationName(item);
       if (!name || item.kind !== "mapping") {
         this.fields.report(item.at, "an operation in a list must be a mapping with its name");
         return [];
       }
-      const number = items.slice(0, index).filter((other) => nameOf(other) === name).length;
-      const several = items.filter((other) => nameOf(other) === name).length > 1;
-      const place = [...path, name, ...(several ? [String(number)] : [])];
-      this.fields.places.note(place, item.at);
+      const number = items.slice(0, index).filter((other) => operationName(other) === name).length;
+      const several = items.filter((other) => operationName(other) === name).length > 1;
+      const operationPath = [...path, name, ...(several ? [String(number)] : [])];
+      this.fields.sourceMap.record(operationPath, item.at);
       const others = item.entries.filter(({ key }) => key !== "name");
-      return [this.operation(name, { ...item, entries: others }, place)];
+      return [this.readOperation(name, { ...item, entries: others }, operationPath)];
     });
   }
 
-  private operation(name: string, item: YamlItem, path: Path): OperationConfig {
+  private readOperation(name: string, item: YamlItem, path: Path): OperationConfig {
     const { fields } = this;
-    const entries = fields.named(item, `operation ${name}`, path);
+    const entries = fields.entries(item, `operation ${name}`, path);
     const setsOf = (key: string) => {
       const sets = entries.find((entry) => entry.key === key && entry.value.kind === "list");
-      return sets && this.options.sets(sets.value, key, [...path, key]);
+      return sets && this.options.readSets(sets.value, key, [...path, key]);
     };
     const [paramSets, metaSets] = [setsOf("params"), setsOf("meta")];
     const plain = entries.filter(({ value }) => value.kind !== "list");
@@ -185,7 +185,7 @@ export class YamlResources {
     const ms = parseDuration(interval ?? "0");
     if (ms === undefined) {
       const message = `interval is ${quoted(interval ?? "")}, which is no duration such as 10s or 500ms`;
-      fields.report(fields.places.find([...path, "interval"]), message);
+      fields.report(fields.sourceMap.find([...path, "interval"]), message);
     }
     return { name, interval: ms ?? 0, options, ...defined({ id, paramSets, metaSets }) };
   }

@@ -11,7 +11,7 @@ import { pruneInvalid } from "../../core/cib/validation/prune-invalid.js";
 import { type Issue, validateChange } from "../../core/cib/validation/validate.js";
 import type { NodeName } from "../../core/model/names.js";
 import { type Position, type Problem, problemList, type Report, sortedProblems } from "./problem.js";
-import type { Places } from "./source-map.js";
+import type { SourceMap } from "./source-map.js";
 
 export interface ConfigurationContext {
   /** All nodes of the cluster with their numeric ids. */
@@ -19,9 +19,9 @@ export interface ConfigurationContext {
   /** The current configuration. Supplies the passwords that were printed as `******`. */
   readonly base?: Configuration;
   /** Accept features that the scheduler supports but the cluster cannot execute. Used for simulations. */
-  readonly decideOnly?: boolean;
+  readonly simulationOnly?: boolean;
   /** Drop invalid objects with a warning instead of rejecting the whole configuration. */
-  readonly leaveOut?: boolean;
+  readonly dropInvalid?: boolean;
   /** Merges the parsed configuration into `base`. If absent, the parsed configuration replaces `base`. */
   readonly merge?: (read: Configuration) => Configuration;
 }
@@ -32,56 +32,57 @@ export type ConfigurationResult =
       readonly configuration: Configuration;
       readonly warnings: readonly Problem[];
       /** Adds a source position to an issue that is found later, for example by checking agent metadata. */
-      readonly place: (issue: Issue) => Problem;
+      readonly locate: (issue: Issue) => Problem;
     }
   | {
       readonly kind: "problems";
       readonly problems: readonly Problem[];
       /** The text is not in the expected format at all. */
-      readonly data?: boolean;
+      readonly wrongFormat?: boolean;
     };
 
 /** Validates a parsed configuration. `text` has the source positions of its parts and the syntax errors so far. */
-export function judged(
-  read: Configuration,
+export function validateParsed(
+  parsed: Configuration,
   context: ConfigurationContext,
   text: {
     readonly file: string;
-    readonly places: Places;
+    readonly sourceMap: SourceMap;
     readonly problems: readonly Problem[];
     readonly report: Report;
   },
 ): ConfigurationResult {
-  const merged = context.merge ? context.merge(read) : read;
-  const given = context.base ? completed(merged, context.base) : merged;
+  const merged = context.merge ? context.merge(parsed) : parsed;
+  const complete = context.base ? restoreHiddenDetails(merged, context.base) : merged;
   const warnings = problemList(text.file);
   const nodes = Object.keys(context.nodeIds);
-  const { configuration, removed: leftOut } = context.leaveOut
-    ? pruneInvalid(given, { nodes })
-    : { configuration: given, removed: [] };
-  for (const { path, part, message } of leftOut) warnings.report(text.places.find(path, part), `left out: ${message}`);
+  const { configuration, removed: leftOut } = context.dropInvalid
+    ? pruneInvalid(complete, { nodes })
+    : { configuration: complete, removed: [] };
+  for (const { path, part, message } of leftOut)
+    warnings.report(text.sourceMap.find(path, part), `left out: ${message}`);
   const issues = validateChange(context.base ?? EMPTY_CONFIGURATION, configuration, { nodes });
-  const known = new Set(text.problems.map(placeKey));
+  const reported = new Set(text.problems.map(positionKey));
   for (const { severity, path, part, message, hint, unsupported } of issues) {
-    if (unsupported && context.decideOnly) continue;
-    const at = text.places.find(path, part);
+    if (unsupported && context.simulationOnly) continue;
+    const at = text.sourceMap.find(path, part);
     if (severity === "warning") warnings.report(at, message, hint);
-    else if (!known.has(placeKey(at))) text.report(at, message, hint);
+    else if (!reported.has(positionKey(at))) text.report(at, message, hint);
   }
   if (text.problems.length > 0) return { kind: "problems", problems: sortedProblems(text.problems) };
-  const place = ({ path, part, message, hint }: Issue): Problem => {
-    const at = text.places.find(path, part);
+  const locate = ({ path, part, message, hint }: Issue): Problem => {
+    const at = text.sourceMap.find(path, part);
     return { file: text.file, ...at, message, ...(hint === undefined ? {} : { hint }) };
   };
-  return { kind: "ok", configuration, warnings: sortedProblems(warnings.problems), place };
+  return { kind: "ok", configuration, warnings: sortedProblems(warnings.problems), locate };
 }
 
 /** Copies from `base` the details that printed text omits: passwords, ids and XML notes. */
-function completed(configuration: Configuration, base: Configuration): Configuration {
+function restoreHiddenDetails(configuration: Configuration, base: Configuration): Configuration {
   const { xmlNotes = base.xmlNotes } = configuration;
   return { ...restoreIds(restoreSecrets(configuration, base), base), ...(xmlNotes ? { xmlNotes } : {}) };
 }
 
-function placeKey({ line, column }: Position): string {
+function positionKey({ line, column }: Position): string {
   return `${line}:${column}`;
 }

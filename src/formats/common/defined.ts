@@ -1,9 +1,9 @@
 /** Returns a copy of the object without the fields that are undefined. */
 export function defined<T extends object>(fields: T): { [K in keyof T]: Exclude<T[K], undefined> } {
-  const found: Record<string, unknown> = {};
+  const result: Record<string, unknown> = {};
   for (const key of Object.keys(fields)) {
     const value = (fields as Record<string, unknown>)[key];
-    if (value !== undefined) found[key] = value;
+    if (value !== undefined) result[key] = value;
   }
-  return found as never;
+  return result as never;
 }

@@ -2,7 +2,7 @@
 import type { FencingLevel } from "../../core/cib/configuration.js";
 
 /** The inverse of `targetName`. */
-export function targetOf(name: string): Pick<FencingLevel, "target" | "targetPattern" | "targetAttribute"> {
+export function parseFencingTarget(name: string): Pick<FencingLevel, "target" | "targetPattern" | "targetAttribute"> {
   if (name.startsWith("pattern:")) return { target: "", targetPattern: name.slice("pattern:".length) };
   const [, attribute, value] = /^attr:([^=]+)=(.*)$/s.exec(name) ?? [];
   if (attribute === undefined) return { target: name };

@@ -1,11 +1,11 @@
 /** Notes about settings that an import from keepalived or corosync could not translate directly. */
 import type { Position } from "./problem.js";
 
-export interface Place extends Position {
+export interface FilePosition extends Position {
   readonly file: string;
 }
 
-export interface Remark {
+export interface ImportNote {
   /**
    * The category of the note:
    * - `unknown`: the original program does not understand the setting either.
@@ -14,8 +14,8 @@ export interface Remark {
    * - `assumed`: the files lack information, so the import made an assumption.
    * - `unneeded`: the cluster does this by default, or has no use for it.
    */
-  readonly kind: "unknown" | "mistake" | "lost" | "assumed" | "needless";
-  readonly at: Place;
+  readonly kind: "unknown" | "ineffective" | "unsupported" | "assumed" | "unneeded";
+  readonly at: FilePosition;
   /** The setting, as written in the file. */
   readonly subject: string;
   readonly message: string;
@@ -23,20 +23,20 @@ export interface Remark {
 }
 
 /** Formats notes as lines. Identical notes from several positions are merged into one line. */
-export function remarkLines(
-  remarks: readonly Remark[],
-): readonly { readonly kind: Remark["kind"]; readonly text: string }[] {
-  const alike = new Map<string, Remark[]>();
-  for (const remark of remarks) {
+export function formatImportNotes(
+  notes: readonly ImportNote[],
+): readonly { readonly kind: ImportNote["kind"]; readonly text: string }[] {
+  const groups = new Map<string, ImportNote[]>();
+  for (const note of notes) {
     // Unneeded settings are merged by reason, even if their names differ.
-    const key = [remark.kind, remark.message, remark.kind === "needless" ? "" : remark.subject].join("\n");
-    alike.set(key, [...(alike.get(key) ?? []), remark]);
+    const key = [note.kind, note.message, note.kind === "unneeded" ? "" : note.subject].join("\n");
+    groups.set(key, [...(groups.get(key) ?? []), note]);
   }
-  return [...alike.values()].flatMap(([first, ...others]) => {
+  return [...groups.values()].flatMap(([first, ...others]) => {
     if (!first) return [];
     const { at, subject, message, hint, kind } = first;
-    const also = others.length > 0 ? ` (and ${others.length} more)` : "";
-    const meant = hint === undefined ? "" : ` (did you mean "${hint}"?)`;
-    return [{ kind, text: `${at.file}:${at.line}:${at.column}: ${subject}${also}: ${message}${meant}` }];
+    const count = others.length > 0 ? ` (and ${others.length} more)` : "";
+    const suggestion = hint === undefined ? "" : ` (did you mean "${hint}"?)`;
+    return [{ kind, text: `${at.file}:${at.line}:${at.column}: ${subject}${count}: ${message}${suggestion}` }];
   });
 }

@@ -3,12 +3,12 @@ import type { AgentName } from "../../core/cib/configuration.js";
 import { quoted } from "./problem.js";
 
 /** A placeholder for an invalid agent name, so that parsing can continue after the error is reported. */
-export const UNREADABLE_AGENT: AgentName = { class: "ocf", provider: "heartbeat", type: "" };
+export const INVALID_AGENT: AgentName = { class: "ocf", provider: "heartbeat", type: "" };
 
 /** The error message for a name that `parseAgent` rejects. */
-export function agentComplaint(text: string): string {
-  const [first = ""] = text.split(":");
-  if (["upstart", "nagios"].includes(first))
-    return `agents of class ${first} are not supported yet: use one of class ocf, systemd, lsb, service or stonith`;
+export function invalidAgentMessage(text: string): string {
+  const [agentClass = ""] = text.split(":");
+  if (["upstart", "nagios"].includes(agentClass))
+    return `agents of class ${agentClass} are not supported yet: use one of class ocf, systemd, lsb, service or stonith`;
   return `agent is ${quoted(text)}, but must be ocf:PROVIDER:TYPE, TYPE alone (ocf:heartbeat:TYPE), systemd:UNIT, lsb:SCRIPT, service:NAME or stonith:TYPE`;
 }

@@ -23,12 +23,12 @@ export type Report = (at: Position, message: string, hint?: string) => void;
 
 export const START: Position = { line: 1, column: 1 };
 
-const MOST_PROBLEMS = 100;
+const MAX_PROBLEMS = 100;
 
 export function problemList(file: string): { readonly problems: Problem[]; readonly report: Report } {
   const problems: Problem[] = [];
   const report: Report = ({ line, column }, message, hint) => {
-    if (problems.length >= MOST_PROBLEMS) return;
+    if (problems.length >= MAX_PROBLEMS) return;
     problems.push({ file, line, column, message, ...(hint === undefined ? {} : { hint }) });
   };
   return { problems, report };
@@ -51,6 +51,6 @@ export function sortedProblems(problems: readonly Problem[]): Problem[] {
 
 /** Quotes, escapes and truncates user input for a message. */
 export function quoted(text: string): string {
-  const shown = text.length > 60 ? `${text.slice(0, 60)}...` : text;
-  return JSON.stringify(shown);
+  const truncated = text.length > 60 ? `${text.slice(0, 60)}...` : text;
+  return JSON.stringify(truncated);
 }

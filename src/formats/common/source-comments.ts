@@ -10,14 +10,14 @@ export interface Source {
   /** `FILE:LINE`, or empty for a setting that the import added. */
   readonly at: string;
   /** The original statement, or the reason for an added setting. */
-  readonly words?: string;
+  readonly text?: string;
 }
 
 /** The source of each configuration path. A path without an entry inherits the source of its parent. */
 export class Sources {
   private readonly byPath = new Map<string, Source>();
 
-  note(path: Path, source: Source): void {
+  record(path: Path, source: Source): void {
     this.byPath.set(path.join("\n"), source);
   }
 
@@ -26,37 +26,37 @@ export class Sources {
   }
 }
 
-const WIDEST_MARGIN = 70;
+const MAX_COMMENT_COLUMN = 70;
 
 /**
  * Appends source comments to the lines of `text`, aligned in one column where the line length permits. `keys` lists the
  * paths in the text with their positions.
  */
-export function withSources(
+export function addSourceComments(
   text: string,
-  names: Iterable<readonly [Path, Position]>,
-  sourceOf: (path: Path) => Source | undefined,
+  keys: Iterable<readonly [Path, Position]>,
+  findSource: (path: Path) => Source | undefined,
 ): string {
   const byLine = new Map<number, Source[]>();
-  for (const [path, { line }] of names) {
-    const source = sourceOf(path);
+  for (const [path, { line }] of keys) {
+    const source = findSource(path);
     const known = byLine.get(line) ?? [];
     if (source && !known.some(({ at }) => at === source.at)) byLine.set(line, [...known, source]);
   }
   const lines = text.split("\n");
-  const margin = Math.max(0, ...lines.map(({ length }) => length).filter((length) => length <= WIDEST_MARGIN));
-  let above: readonly Source[] = [];
+  const margin = Math.max(0, ...lines.map(({ length }) => length).filter((length) => length <= MAX_COMMENT_COLUMN));
+  let previous: readonly Source[] = [];
   return lines
     .map((line, index) => {
       const sources = byLine.get(index + 1) ?? [];
-      const comment = sources.flatMap((source) => shown(source, above.includes(source)) || []).join(", ");
-      if (sources.length > 0) above = sources;
+      const comment = sources.flatMap((source) => formatSource(source, previous.includes(source)) || []).join(", ");
+      if (sources.length > 0) previous = sources;
       return comment === "" ? line : `${line.padEnd(margin)}  # ${comment}`;
     })
     .join("\n");
 }
 
 /** Omits the statement if the previous comment has already quoted it. */
-function shown({ at, words = "" }: Source, wasAbove: boolean): string {
-  return wasAbove ? at : `${at} ${words}`.trim();
+function formatSource({ at, text: statement = "" }: Source, isRepeated: boolean): string {
+  return isRepeated ? at : `${at} ${statement}`.trim();
 }

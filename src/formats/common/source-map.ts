@@ -5,15 +5,15 @@
 import type { Path } from "../../core/cib/path.js";
 import { type Position, START } from "./problem.js";
 
-interface Place {
+interface EntryPosition {
   readonly key: Position;
   readonly value: Position;
 }
 
-export class Places {
-  private readonly byPath = new Map<string, Place>();
+export class SourceMap {
+  private readonly byPath = new Map<string, EntryPosition>();
 
-  note(path: Path, key: Position, value: Position = key): void {
+  record(path: Path, key: Position, value: Position = key): void {
     this.byPath.set(pathKey(path), { key, value });
   }
 
@@ -21,13 +21,13 @@ export class Places {
    * The position of the key or value at `path`. For a path that is not in the text, that of its nearest ancestor's key.
    */
   find(path: Path, part: "key" | "value" = "value"): Position {
-    const place = this.byPath.get(pathKey(path));
-    if (place) return place[part];
+    const entry = this.byPath.get(pathKey(path));
+    if (entry) return entry[part];
     return path.length > 0 ? this.find(path.slice(0, -1), "key") : START;
   }
 
   /** Every recorded path, with the position of its key. */
-  *names(): Iterable<readonly [Path, Position]> {
+  *keys(): Iterable<readonly [Path, Position]> {
     for (const [path, { key }] of this.byPath) yield [path.split("\n"), key];
   }
 }

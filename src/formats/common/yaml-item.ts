@@ -37,40 +37,40 @@ export interface YamlEntry {
   readonly value: YamlItem;
 }
 
-const LARGEST_TEXT = 4 * 1024 * 1024;
-const MOST_ITEMS = 200_000;
-const DEEPEST = 40;
+const MAX_FILE_LENGTH = 4 * 1024 * 1024;
+const MAX_ITEMS = 200_000;
+const MAX_DEPTH = 40;
 const TOO_DEEP = "this is nested too deeply to be read";
 
 /** Returns undefined, after reporting the reason, if the text is not a single valid YAML document. */
 export function readYaml(text: string, report: Report): YamlItem | undefined {
-  if (text.length > LARGEST_TEXT) {
-    report(START, `the file is larger than ${LARGEST_TEXT / 1024 / 1024} MiB`);
+  if (text.length > MAX_FILE_LENGTH) {
+    report(START, `the file is larger than ${MAX_FILE_LENGTH / 1024 / 1024} MiB`);
     return undefined;
   }
   const lines = new LineCounter();
-  const document = singleDocument(text, lines, report);
+  const document = parseSingleDocument(text, lines, report);
   if (!document) return undefined;
-  const place = (offset: number): Position => {
+  const positionAt = (offset: number): Position => {
     const { line, col } = lines.linePos(Math.min(offset, text.length));
     return line > 0 ? { line, column: col } : START;
   };
-  const broken = [...document.errors, ...document.warnings];
-  const tooDeep = broken.find(({ message }) => message.includes("call stack"));
+  const errors = [...document.errors, ...document.warnings];
+  const tooDeep = errors.find(({ message }) => message.includes("call stack"));
   if (tooDeep) {
-    report(place(tooDeep.pos[0]), TOO_DEEP);
+    report(positionAt(tooDeep.pos[0]), TOO_DEEP);
     return undefined;
   }
-  for (const error of broken) report(place(error.pos[0]), oneLine(error.message));
-  if (broken.length > 0) return undefined;
+  for (const error of errors) report(positionAt(error.pos[0]), firstLine(error.message));
+  if (errors.length > 0) return undefined;
   if (!document.contents) {
     report(START, "the file is empty");
     return undefined;
   }
-  return new Unfolding(place, report).item(document.contents, 0);
+  return new ItemConverter(positionAt, report).convert(document.contents, 0);
 }
 
-function singleDocument(text: string, lines: LineCounter, report: Report): Document.Parsed | undefined {
+function parseSingleDocument(text: string, lines: LineCounter, report: Report): Document.Parsed | undefined {
   try {
     const options = { schema: "failsafe", prettyErrors: false, uniqueKeys: false, lineCounter: lines } as const;
     const documents = parseAllDocuments(text, options);
@@ -88,74 +88,78 @@ function singleDocument(text: string, lines: LineCounter, report: Report): Docum
   return undefined;
 }
 
-function oneLine(message: string): string {
+function firstLine(message: string): string {
   return message.split("\n")[0] ?? message;
 }
 
 /** Converts nodes of the yaml package to items and expands aliases, within the size and depth limits. */
-class Unfolding {
-  private left = MOST_ITEMS;
+class ItemConverter {
+  private remaining = MAX_ITEMS;
   /** An alias refers to the most recent node with its anchor. */
   private readonly anchors = new Map<string, unknown>();
 
   constructor(
-    private readonly place: (offset: number) => Position,
+    private readonly positionAt: (offset: number) => Position,
     private readonly report: Report,
   ) {}
 
-  item(node: unknown, depth: number, alias?: Position): YamlItem | undefined {
-    const at = alias ?? this.place((node as Node | null)?.range?.[0] ?? 0);
-    if (this.exhausted(at, depth)) return undefined;
-    if (isAlias(node)) return this.aliased(node.source, depth, at);
-    this.anchor(node);
+  convert(node: unknown, depth: number, alias?: Position): YamlItem | undefined {
+    const at = alias ?? this.positionAt((node as Node | null)?.range?.[0] ?? 0);
+    if (this.exceedsLimits(at, depth)) return undefined;
+    if (isAlias(node)) return this.expandAlias(node.source, depth, at);
+    this.recordAnchor(node);
     if (isScalar(node)) return scalar(node, at);
     if (isSeq(node)) {
-      const items = node.items.flatMap((item) => this.item(item, depth + 1, alias) ?? []);
+      const items = node.items.flatMap((item) => this.convert(item, depth + 1, alias) ?? []);
       return { kind: "list", items, at };
     }
-    if (isMap(node)) return { kind: "mapping", entries: this.entries(node.items, depth, alias), at };
+    if (isMap(node)) return { kind: "mapping", entries: this.convertEntries(node.items, depth, alias), at };
     return { kind: "scalar", text: "", absent: true, at };
   }
 
-  private anchor(node: unknown): void {
+  private recordAnchor(node: unknown): void {
     if ((isScalar(node) || isSeq(node) || isMap(node)) && node.anchor) this.anchors.set(node.anchor, node);
   }
 
-  private aliased(name: string, depth: number, at: Position): YamlItem | undefined {
-    if (this.anchors.has(name)) return this.item(this.anchors.get(name), depth + 1, at);
+  private expandAlias(name: string, depth: number, at: Position): YamlItem | undefined {
+    if (this.anchors.has(name)) return this.convert(this.anchors.get(name), depth + 1, at);
     this.report(at, `no anchor &${name} above this alias`);
     return undefined;
   }
 
-  private entries(pairs: readonly { key: unknown; value: unknown }[], depth: number, alias?: Position): YamlEntry[] {
+  private convertEntries(
+    pairs: readonly { key: unknown; value: unknown }[],
+    depth: number,
+    alias?: Position,
+  ): YamlEntry[] {
     const seen = new Map<string, Position>();
     const entries: YamlEntry[] = [];
     for (const pair of pairs) {
-      const key = this.item(pair.key, depth + 1, alias);
+      const key = this.convert(pair.key, depth + 1, alias);
       if (!key) continue;
       if (key.kind !== "scalar") {
         this.report(key.at, "a key must be a plain word");
         continue;
       }
-      const before = seen.get(key.text);
-      if (before) {
-        this.report(key.at, `${quoted(key.text)} is already there in line ${before.line}`);
+      const firstUse = seen.get(key.text);
+      if (firstUse) {
+        this.report(key.at, `${quoted(key.text)} is already there in line ${firstUse.line}`);
         continue;
       }
       seen.set(key.text, key.at);
       const value = pair.value
-        ? this.item(pair.value, depth + 1, alias)
+        ? this.convert(pair.value, depth + 1, alias)
         : ({ kind: "scalar", text: "", absent: true, at: key.at } as const);
       if (value) entries.push({ key: key.text, at: key.at, value });
     }
     return entries;
   }
 
-  private exhausted(at: Position, depth: number): boolean {
-    if (depth > DEEPEST) this.report(at, `this is nested more than ${DEEPEST} levels deep`);
+  private exceedsLimits(at: Position, depth: number): boolean {
+    if (depth > MAX_DEPTH) this.report(at, `this is nested more than ${MAX_DEPTH} levels deep`);
     // Reported only once; all further items are dropped.
-    else if (this.left-- === 0) this.report(at, `this unfolds to more than ${MOST_ITEMS} items`);
-    return depth > DEEPEST || this.left < 0;
+    else if (this.remaining-- === 0) this.report(at, `this unfolds to more than ${MAX_ITEMS} items`);
+    return depth > MAX_DEPTH || this.remaining < 0;
   }
 }
 
@@ -168,43 +172,43 @@ function scalar(node: { value: unknown; type?: string }, at: Position): YamlScal
 
 const KINDS = { scalar: "a single value", list: "a list", mapping: "a mapping" } as const;
 
-export function reportWrongKind(item: YamlItem, what: string, kind: keyof typeof KINDS, report: Report): void {
+export function reportWrongKind(item: YamlItem, label: string, kind: keyof typeof KINDS, report: Report): void {
   const found = item.kind === "scalar" && item.absent ? "nothing is there" : `this is ${KINDS[item.kind]}`;
-  report(item.at, `${what} must be ${KINDS[kind]}, but ${found}`);
+  report(item.at, `${label} must be ${KINDS[kind]}, but ${found}`);
 }
 
 /** Treats a missing value as an empty mapping. Reports any other non-mapping and returns no entries. */
-export function readMapping(item: YamlItem, what: string, report: Report): readonly YamlEntry[] {
+export function readMapping(item: YamlItem, label: string, report: Report): readonly YamlEntry[] {
   if (item.kind === "mapping") return item.entries;
-  if (!(item.kind === "scalar" && item.absent)) reportWrongKind(item, what, "mapping", report);
+  if (!(item.kind === "scalar" && item.absent)) reportWrongKind(item, label, "mapping", report);
   return [];
 }
 
 /** Like `readMapping`, but reports keys that are not in `keys`. */
 export function readRecord<Key extends string>(
   item: YamlItem,
-  what: string,
+  label: string,
   keys: readonly Key[],
   report: Report,
 ): Partial<Record<Key, YamlItem>> {
   const known: Partial<Record<Key, YamlItem>> = {};
-  for (const entry of readMapping(item, what, report)) {
+  for (const entry of readMapping(item, label, report)) {
     const key = keys.find((name) => name === entry.key);
     if (key) known[key] = entry.value;
-    else report(entry.at, `unknown key ${quoted(entry.key)} in ${what}`, nearestName(entry.key, keys));
+    else report(entry.at, `unknown key ${quoted(entry.key)} in ${label}`, nearestName(entry.key, keys));
   }
   return known;
 }
 
-export function readList(item: YamlItem, what: string, report: Report): readonly YamlItem[] {
+export function readList(item: YamlItem, label: string, report: Report): readonly YamlItem[] {
   if (item.kind === "list") return item.items;
-  reportWrongKind(item, what, "list", report);
+  reportWrongKind(item, label, "list", report);
   return [];
 }
 
 /** Reports anything but a scalar with a value, and returns undefined for it. */
-export function readText(item: YamlItem, what: string, report: Report): string | undefined {
+export function readText(item: YamlItem, label: string, report: Report): string | undefined {
   if (item.kind === "scalar" && !item.absent) return item.text;
-  reportWrongKind(item, what, "scalar", report);
+  reportWrongKind(item, label, "scalar", report);
   return undefined;
 }

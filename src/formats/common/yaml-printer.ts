@@ -4,61 +4,61 @@
  */
 
 /** A YAML value. Mappings are Maps because an object would reorder numeric keys. */
-export type Tree = string | readonly Tree[] | ReadonlyMap<string, Tree>;
+export type YamlTree = string | readonly YamlTree[] | ReadonlyMap<string, YamlTree>;
 
 /** Builds a mapping, omitting undefined values and empty mappings. */
-export function sections(parts: Readonly<Record<string, Tree | undefined>>): ReadonlyMap<string, Tree> {
+export function mappingTree(parts: Readonly<Record<string, YamlTree | undefined>>): ReadonlyMap<string, YamlTree> {
   return new Map(
-    Object.entries(parts).flatMap(([key, tree]): [string, Tree][] =>
+    Object.entries(parts).flatMap(([key, tree]): [string, YamlTree][] =>
       tree === undefined || (tree instanceof Map && tree.size === 0) ? [] : [[key, tree]],
     ),
   );
 }
 
-const WIDEST_LINE = 110;
+const MAX_LINE_LENGTH = 110;
 
-export function layOut(tree: Tree): string {
-  return isEmpty(tree) ? "{}\n" : `${block(tree, 0).join("\n")}\n`;
+export function printYaml(tree: YamlTree): string {
+  return isEmpty(tree) ? "{}\n" : `${printBlock(tree, 0).join("\n")}\n`;
 }
 
-function block(tree: Tree, indent: number): string[] {
+function printBlock(tree: YamlTree, indent: number): string[] {
   const margin = " ".repeat(indent);
-  if (typeof tree === "string") return [`${margin}${scalar(tree)}`];
+  if (typeof tree === "string") return [`${margin}${printScalar(tree)}`];
   if (tree instanceof Map)
-    return [...(tree as ReadonlyMap<string, Tree>)].flatMap(([key, value]) =>
-      child(`${margin}${scalar(key, "key")}:`, value, indent),
+    return [...(tree as ReadonlyMap<string, YamlTree>)].flatMap(([key, value]) =>
+      printEntry(`${margin}${printScalar(key, "key")}:`, value, indent),
     );
-  return (tree as readonly Tree[]).flatMap((item) => child(`${margin}-`, item, indent));
+  return (tree as readonly YamlTree[]).flatMap((item) => printEntry(`${margin}-`, item, indent));
 }
 
 /** Prints a value after its key or dash if it fits, and otherwise as an indented block. */
-function child(head: string, tree: Tree, indent: number): string[] {
-  const line = `${head} ${flow(tree)}`;
-  const inOneLine = isEmpty(tree) || (isFlat(tree) && line.length <= WIDEST_LINE && indent > 0);
-  return typeof tree === "string" || inOneLine ? [line] : [head, ...block(tree, indent + 2)];
+function printEntry(head: string, tree: YamlTree, indent: number): string[] {
+  const line = `${head} ${printFlow(tree)}`;
+  const inOneLine = isEmpty(tree) || (isFlat(tree) && line.length <= MAX_LINE_LENGTH && indent > 0);
+  return typeof tree === "string" || inOneLine ? [line] : [head, ...printBlock(tree, indent + 2)];
 }
 
-function flow(tree: Tree): string {
-  if (typeof tree === "string") return scalar(tree);
+function printFlow(tree: YamlTree): string {
+  if (typeof tree === "string") return printScalar(tree);
   if (isEmpty(tree)) return tree instanceof Map ? "{}" : "[]";
-  if (!(tree instanceof Map)) return `[${(tree as readonly Tree[]).map(flow).join(", ")}]`;
-  const entries = [...(tree as ReadonlyMap<string, Tree>)];
-  return `{ ${entries.map(([key, value]) => `${scalar(key, "key")}: ${flow(value)}`).join(", ")} }`;
+  if (!(tree instanceof Map)) return `[${(tree as readonly YamlTree[]).map(printFlow).join(", ")}]`;
+  const entries = [...(tree as ReadonlyMap<string, YamlTree>)];
+  return `{ ${entries.map(([key, value]) => `${printScalar(key, "key")}: ${printFlow(value)}`).join(", ")} }`;
 }
 
-function isEmpty(tree: Tree): boolean {
-  return typeof tree !== "string" && (tree instanceof Map ? tree.size : (tree as readonly Tree[]).length) === 0;
+function isEmpty(tree: YamlTree): boolean {
+  return typeof tree !== "string" && (tree instanceof Map ? tree.size : (tree as readonly YamlTree[]).length) === 0;
 }
 
 /** True if the tree has no nested mapping. */
-function isFlat(tree: Tree): boolean {
+function isFlat(tree: YamlTree): boolean {
   if (typeof tree === "string") return true;
-  const below = tree instanceof Map ? [...tree.values()] : (tree as readonly Tree[]);
-  return below.every((item) => !(item instanceof Map) && isFlat(item as Tree));
+  const children = tree instanceof Map ? [...tree.values()] : (tree as readonly YamlTree[]);
+  return children.every((item) => !(item instanceof Map) && isFlat(item as YamlTree));
 }
 
 /** A JSON string is a valid double-quoted YAML scalar. */
-function scalar(text: string, part: "key" | "value" = "value"): string {
+function printScalar(text: string, part: "key" | "value" = "value"): string {
   const plain = /^-?[A-Za-z0-9_./+][A-Za-z0-9_./+:@%=-]*$/.test(text) && !text.endsWith(":") && !/^null$/i.test(text);
   return plain && (part === "value" || !text.includes(":")) ? text : JSON.stringify(text);
 }

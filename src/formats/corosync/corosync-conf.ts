@@ -10,7 +10,7 @@ import type { Path } from "../../core/cib/path.js";
 import { parseIpAddress } from "../../core/model/ip-address.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
-import type { Remark } from "../common/import-notes.js";
+import type { ImportNote } from "../common/import-notes.js";
 import {
   type Position,
   type Problem,
@@ -20,10 +20,10 @@ import {
   START,
   sortedProblems,
 } from "../common/problem.js";
-import { withSources } from "../common/source-comments.js";
-import { Places } from "../common/source-map.js";
+import { addSourceComments } from "../common/source-comments.js";
+import { SourceMap } from "../common/source-map.js";
 import { readYaml, type YamlItem } from "../common/yaml-item.js";
-import { STANDARD_PORT, STANDARD_TOKEN_MS } from "../node-config/quorate-config.js";
+import { DEFAULT_PORT, DEFAULT_TOKEN_MS } from "../node-config/quorate-config.js";
 import { parseQuorateYaml } from "../node-config/quorate-yaml.js";
 import { printQuorateYaml } from "../node-config/quorate-yaml-printer.js";
 
@@ -31,43 +31,46 @@ export interface ImportedMembership {
   /** The quorate.yaml, with a comment on each line that names its source. Empty if there are problems. */
   readonly text: string;
   readonly problems: readonly Problem[];
-  readonly remarks: readonly Remark[];
+  readonly notes: readonly ImportNote[];
 }
 
 /** `resolveHost` returns the address of a host name, or undefined if it is unknown. */
 export function importCorosync(
   text: string,
   file: string,
-  addressOf: (name: string) => string | undefined,
+  resolveHost: (name: string) => string | undefined,
 ): ImportedMembership {
   const { problems, report } = problemList(file);
-  const translation = new Translation(file, report, addressOf);
+  const translation = new Translation(file, report, resolveHost);
   const printed = translation.print(readSections(text, report));
   if (problems.length === 0) {
-    const names = new Places();
+    const names = new SourceMap();
     const item = readYaml(printed, report);
-    if (item) noteNames(item, [], names);
+    if (item) recordKeys(item, [], names);
     const result = parseQuorateYaml(printed, file);
-    const causes = result.kind === "problems" ? result.problems : [];
+    const errors = result.kind === "problems" ? result.problems : [];
     // Some messages mention a second line of the generated YAML, which must be mapped as well.
-    const inText = (message: string) =>
-      message.replace(/(?<=in line )\d+/, (line) => String(translation.causeOf(Number(line), names).line));
-    for (const { line, message, hint } of causes) report(translation.causeOf(line, names), inText(message), hint);
-    const sourceOf = (path: Path) => ({ at: `${file.replace(/^.*\//, "")}:${translation.places.find(path).line}` });
+    const mapLineNumbers = (message: string) =>
+      message.replace(/(?<=in line )\d+/, (line) => String(translation.sourcePosition(Number(line), names).line));
+    for (const { line, message, hint } of errors)
+      report(translation.sourcePosition(line, names), mapLineNumbers(message), hint);
+    const findSource = (path: Path) => ({
+      at: `${file.replace(/^.*\//, "")}:${translation.sourceMap.find(path).line}`,
+    });
     if (problems.length === 0)
-      return { text: withSources(printed, names.names(), sourceOf), problems, remarks: translation.remarks };
+      return { text: addSourceComments(printed, names.keys(), findSource), problems, notes: translation.notes };
   }
-  return { text: "", problems: sortedProblems(problems), remarks: translation.remarks };
+  return { text: "", problems: sortedProblems(problems), notes: translation.notes };
 }
 
-function noteNames(item: YamlItem, path: Path, names: Places): void {
+function recordKeys(item: YamlItem, path: Path, names: SourceMap): void {
   const entries = item.kind === "mapping" ? item.entries : [];
   const items = item.kind === "list" ? item.items : [];
   for (const { key, at, value } of entries) {
-    names.note([...path, key], at);
-    noteNames(value, [...path, key], names);
+    names.record([...path, key], at);
+    recordKeys(value, [...path, key], names);
   }
-  for (const [index, each] of items.entries()) noteNames(each, [...path, String(index)], names);
+  for (const [index, each] of items.entries()) recordKeys(each, [...path, String(index)], names);
 }
 
 // ---- parsing ----
@@ -86,33 +89,33 @@ interface Section {
 }
 
 function readSections(text: string, report: Report): Section {
-  const whole: Section = { name: "", at: START, entries: [], sections: [] };
-  const open = [whole];
+  const root: Section = { name: "", at: START, entries: [], sections: [] };
+  const open = [root];
   for (const [index, line] of text.split(/\r?\n/).entries()) {
     const at = { line: index + 1, column: line.search(/\S/) + 1 };
-    const words = line.trim();
-    const [, section] = /^([^\s:{}]+)\s*\{$/.exec(words) ?? [];
-    const [, key, value = ""] = /^([^\s:{}]+)\s*:\s*(.*)$/.exec(words) ?? [];
-    const here = open.at(-1) ?? whole;
-    if (words === "" || words.startsWith("#")) continue;
+    const trimmed = line.trim();
+    const [, section] = /^([^\s:{}]+)\s*\{$/.exec(trimmed) ?? [];
+    const [, key, value = ""] = /^([^\s:{}]+)\s*:\s*(.*)$/.exec(trimmed) ?? [];
+    const current = open.at(-1) ?? root;
+    if (trimmed === "" || trimmed.startsWith("#")) continue;
     if (section !== undefined) {
       const inner = { name: section, at, entries: [], sections: [] };
-      here.sections.push(inner);
+      current.sections.push(inner);
       open.push(inner);
-    } else if (key !== undefined) here.entries.push({ key, value, at });
-    else if (words !== "}")
-      report(at, `${quoted(words)} is neither \`key: value\` nor the beginning or end of a section`);
+    } else if (key !== undefined) current.entries.push({ key, value, at });
+    else if (trimmed !== "}")
+      report(at, `${quoted(trimmed)} is neither \`key: value\` nor the beginning or end of a section`);
     else if (open.length > 1) open.pop();
     else report(at, "this } closes nothing: no section is open");
   }
   for (const { name, at } of open.slice(1)) report(at, `the section ${name} is never closed: a } is missing`);
-  return whole;
+  return root;
 }
 
 // ---- translation ----
 
 /** Keys that are not imported, with the reason, by section. `readQuorumOptions` handles the other keys of `quorum`. */
-const NEEDLESS: Readonly<Record<string, readonly (readonly [keys: string, why: string])[]>> = {
+const UNNEEDED_KEYS: Readonly<Record<string, readonly (readonly [keys: string, reason: string])[]>> = {
   totem: [
     [
       "version config_version transport ip_version clear_node_high_bit block_unlisted_ips",
@@ -139,13 +142,13 @@ const NEEDLESS: Readonly<Record<string, readonly (readonly [keys: string, why: s
   quorum: [["provider", "its rules are built in"]],
   device: [["model votes timeout sync_timeout", "the witness has as many votes as it needs"]],
 };
-const USED: Readonly<Record<string, readonly string[]>> = {
+const IMPORTED_KEYS: Readonly<Record<string, readonly string[]>> = {
   totem: ["cluster_name", "token", "link_mode", "rrp_mode"],
   interface: ["mcastport"],
   node: ["name", "nodeid", "quorum_votes"],
   net: ["host", "port", "algorithm", "tie_breaker", "tls"],
 };
-const OTHER_SECTIONS: Readonly<Record<string, string>> = {
+const UNNEEDED_SECTIONS: Readonly<Record<string, string>> = {
   logging: "the daemon writes JSON lines to standard error; `log` says how much",
   system: "quorated sees to that itself",
   resources: "`watchdog` in quorate.yaml watches the node",
@@ -153,72 +156,73 @@ const OTHER_SECTIONS: Readonly<Record<string, string>> = {
   nozzle: "there is no such device here",
   uidgid: "who is in the group haclient may change the cluster",
 };
-const WITNESS: Readonly<Record<string, string>> = {
+const WITNESS_OPTIONS: Readonly<Record<string, string>> = {
   ...{ host: "witness", port: "witness_port", algorithm: "witness_algorithm", tie_breaker: "witness_tie_breaker" },
 };
 
 class Translation {
-  readonly places = new Places();
-  readonly remarks: Remark[] = [];
+  readonly sourceMap = new SourceMap();
+  readonly notes: ImportNote[] = [];
 
   constructor(
     private readonly file: string,
     private readonly report: Report,
-    private readonly addressOf: (name: string) => string | undefined,
+    private readonly resolveHost: (name: string) => string | undefined,
   ) {}
 
-  print(whole: Section): string {
-    for (const { name, at } of whole.sections) {
-      const why = OTHER_SECTIONS[name];
-      if (why !== undefined) this.remark("needless", at, name, why);
-      else if (!["totem", "nodelist", "quorum"].includes(name)) this.unknown(at, name, Object.keys(OTHER_SECTIONS));
+  print(root: Section): string {
+    for (const { name, at } of root.sections) {
+      const reason = UNNEEDED_SECTIONS[name];
+      if (reason !== undefined) this.addNote("unneeded", at, name, reason);
+      else if (!["totem", "nodelist", "quorum"].includes(name))
+        this.noteUnknown(at, name, Object.keys(UNNEEDED_SECTIONS));
     }
-    const totem = this.entries(sectionsOf(whole, "totem"), "totem");
-    const port = this.entries(sectionsOf(whole, "totem", "interface"), "interface").get("mcastport");
-    const nodes = this.nodes(sectionsOf(whole, "nodelist", "node"), whole);
+    const totem = this.readEntries(findSections(root, "totem"), "totem");
+    const port = this.readEntries(findSections(root, "totem", "interface"), "interface").get("mcastport");
+    const nodes = this.readNodes(findSections(root, "nodelist", "node"), root);
     const mode = totem.get("link_mode") ?? totem.get("rrp_mode");
     return printQuorateYaml({
-      cluster: this.note(["cluster"], totem.get("cluster_name")) ?? "cluster",
-      tokenMs: this.number(["token"], totem.get("token")) ?? STANDARD_TOKEN_MS,
-      port: this.number(["port"], port) ?? STANDARD_PORT,
-      linkMode: this.note(["link_mode"], mode) === "active" ? "active" : "passive",
-      layout: { nodes, quorum: this.quorum(whole, nodes) },
+      cluster: this.useValue(["cluster"], totem.get("cluster_name")) ?? "cluster",
+      tokenMs: this.readNumber(["token"], totem.get("token")) ?? DEFAULT_TOKEN_MS,
+      port: this.readNumber(["port"], port) ?? DEFAULT_PORT,
+      linkMode: this.useValue(["link_mode"], mode) === "active" ? "active" : "passive",
+      membership: { nodes, quorum: this.readQuorum(root, nodes) },
     });
   }
 
   /** Maps a line of the generated YAML to its position in corosync.conf. */
-  causeOf(line: number, names: Places): Position {
-    const [path] = [...names.names()].flatMap(([each, at]) => (at.line === line ? [each] : []));
-    return this.places.find(path ?? []);
+  sourcePosition(line: number, names: SourceMap): Position {
+    const [path] = [...names.keys()].flatMap(([each, at]) => (at.line === line ? [each] : []));
+    return this.sourceMap.find(path ?? []);
   }
 
   // ---- nodes ----
 
-  private nodes(nodes: readonly Section[], whole: Section): MembershipConfig["nodes"] {
+  private readNodes(nodes: readonly Section[], root: Section): MembershipConfig["nodes"] {
     if (nodes.length === 0) {
-      const [nodelist = whole] = sectionsOf(whole, "nodelist");
-      const how = "`crm cluster init` on the first node and `crm cluster join` on each other one make a list";
-      this.report(nodelist.at, `no nodes are named here, they found each other by multicast: ${how}`);
+      const [nodelist = root] = findSections(root, "nodelist");
+      const remedy = "`crm cluster init` on the first node and `crm cluster join` on each other one make a list";
+      this.report(nodelist.at, `no nodes are named here, they found each other by multicast: ${remedy}`);
     }
-    for (const { at } of sectionsOf(whole, "nodelist")) this.places.note(["nodes"], at);
-    return Object.fromEntries(nodes.map((node, index) => this.node(node, index)));
+    for (const { at } of findSections(root, "nodelist")) this.sourceMap.record(["nodes"], at);
+    return Object.fromEntries(nodes.map((node, index) => this.readNode(node, index)));
   }
 
-  private node(section: Section, index: number): readonly [string, MembershipConfig["nodes"][string]] {
-    const found = this.entries([section], "node", /^ring\d+_addr$/);
+  private readNode(section: Section, index: number): readonly [string, MembershipConfig["nodes"][string]] {
+    const found = this.readEntries([section], "node", /^ring\d+_addr$/);
     const links = [...found.keys()].filter((key) => key.startsWith("ring")).sort();
-    const addresses = links.flatMap((key) => this.address(found.get(key)) ?? []);
+    const addresses = links.flatMap((key) => this.resolveAddress(found.get(key)) ?? []);
     if (links.length === 0) this.report(section.at, "the node has no address: ring0_addr is missing");
     const first = found.get("ring0_addr")?.value ?? "";
     const id = Number(found.get("nodeid")?.value ?? index + 1);
     const name = found.get("name")?.value ?? (parseIpAddress(first) || first === "" ? `node${id}` : first);
-    this.places.note(["nodes", String(index)], section.at);
+    this.sourceMap.record(["nodes", String(index)], section.at);
     return [name, { id, addresses, votes: Number(found.get("quorum_votes")?.value ?? 1) }];
   }
 
-  private address(entry: Entry | undefined): string | undefined {
+  private resolveAddress(entry: Entry | undefined): string | undefined {
     if (!entry || parseIpAddress(entry.value)) return entry?.value;
-    const address = this.addressOf(entry.value);
+    const address = this.resolveHost(entry.value);
     if (address === undefined)
       this.report(entry.at, `${quoted(entry.value)} is no address, and no host of that name is known here`);
     return address;
@@ -226,34 +230,34 @@ class Translation {
 
   // ---- quorum ----
 
-  private quorum(whole: Section, nodes: MembershipConfig["nodes"]): MembershipConfig["quorum"] {
+  private readQuorum(root: Section, nodes: MembershipConfig["nodes"]): MembershipConfig["quorum"] {
     const options = new Map([
-      ...sectionsOf(whole, "quorum").flatMap(({ entries }) => entries.map((entry) => [entry.key, entry] as const)),
-      ...this.witness(whole),
+      ...findSections(root, "quorum").flatMap(({ entries }) => entries.map((entry) => [entry.key, entry] as const)),
+      ...this.readWitness(root),
     ]);
     options.delete("provider");
-    for (const { at } of sectionsOf(whole, "quorum")) this.places.note(["quorum"], at);
-    for (const [name, entry] of options) this.note(["quorum", name], entry);
+    for (const { at } of findSections(root, "quorum")) this.sourceMap.record(["quorum"], at);
+    for (const [name, entry] of options) this.useValue(["quorum", name], entry);
     const values: Values = Object.fromEntries([...options].map(([name, { value }]) => [name, value]));
     const { options: read, complaints } = readQuorumOptions(values, nodes);
     for (const { option, message, hint } of complaints) this.report(options.get(option)?.at ?? START, message, hint);
     return read;
   }
 
-  private witness(whole: Section): ReadonlyMap<string, Entry> {
-    this.entries(sectionsOf(whole, "quorum", "device"), "device");
-    const net = this.entries(sectionsOf(whole, "quorum", "device", "net"), "net");
+  private readWitness(root: Section): ReadonlyMap<string, Entry> {
+    this.readEntries(findSections(root, "quorum", "device"), "device");
+    const net = this.readEntries(findSections(root, "quorum", "device", "net"), "net");
     const host = net.get("host");
     if (!host) return new Map();
-    this.remark(
-      "lost",
+    this.addNote(
+      "unsupported",
       host.at,
       `host: ${host.value}`,
       "corosync-qnetd does not speak with nodes of ours: run quorate-witness there",
     );
-    const value = this.address(host) ?? host.value;
+    const value = this.resolveAddress(host) ?? host.value;
     const known = [...net].flatMap(([key, entry]) =>
-      WITNESS[key] === undefined ? [] : [[WITNESS[key], entry] as const],
+      WITNESS_OPTIONS[key] === undefined ? [] : [[WITNESS_OPTIONS[key], entry] as const],
     );
     return new Map([...known, ["witness", { ...host, value }]]);
   }
@@ -261,45 +265,45 @@ class Translation {
   // ---- entries ----
 
   /** Returns the sections' entries by key, and adds a note for each one that is not imported. */
-  private entries(sections: readonly Section[], name: string, pattern?: RegExp): ReadonlyMap<string, Entry> {
-    const used = USED[name] ?? [];
-    const needless = NEEDLESS[name] ?? [];
+  private readEntries(sections: readonly Section[], name: string, pattern?: RegExp): ReadonlyMap<string, Entry> {
+    const used = IMPORTED_KEYS[name] ?? [];
+    const unneeded = UNNEEDED_KEYS[name] ?? [];
     const entries = sections.flatMap((section) => section.entries);
     for (const { key, at } of entries) {
-      const why = needless.find(([keys]) => keys.split(" ").includes(key))?.[1];
-      if (why !== undefined) this.remark("needless", at, key, why);
+      const reason = unneeded.find(([keys]) => keys.split(" ").includes(key))?.[1];
+      if (reason !== undefined) this.addNote("unneeded", at, key, reason);
       else if (!used.includes(key) && !pattern?.test(key))
-        this.unknown(at, key, [...used, ...needless.flatMap(([keys]) => keys.split(" "))]);
+        this.noteUnknown(at, key, [...used, ...unneeded.flatMap(([keys]) => keys.split(" "))]);
     }
     return new Map(entries.map((entry) => [entry.key, entry]));
   }
 
-  private note(path: Path, entry: Entry | undefined): string | undefined {
-    if (entry) this.places.note(path, entry.at);
+  private useValue(path: Path, entry: Entry | undefined): string | undefined {
+    if (entry) this.sourceMap.record(path, entry.at);
     return entry?.value;
   }
 
-  private number(path: Path, entry: Entry | undefined): number | undefined {
-    const text = this.note(path, entry);
+  private readNumber(path: Path, entry: Entry | undefined): number | undefined {
+    const text = this.useValue(path, entry);
     if (entry === undefined || text === undefined) return undefined;
     if (/^\d{1,9}$/.test(text)) return Number(text);
     this.report(entry.at, `${entry.key} is ${quoted(text)}, but must be a whole number`);
     return undefined;
   }
 
-  private unknown(at: Position, name: string, known: readonly string[]): void {
+  private noteUnknown(at: Position, name: string, known: readonly string[]): void {
     const hint = nearestName(name, known);
-    const remark = { at: { file: this.file, ...at }, subject: name, message: "is unknown to corosync.conf(5)" };
-    this.remarks.push({ kind: "unknown", ...remark, ...defined({ hint }) });
+    const note = { at: { file: this.file, ...at }, subject: name, message: "is unknown to corosync.conf(5)" };
+    this.notes.push({ kind: "unknown", ...note, ...defined({ hint }) });
   }
 
-  private remark(kind: Remark["kind"], at: Position, subject: string, message: string): void {
-    this.remarks.push({ kind, at: { file: this.file, ...at }, subject, message });
+  private addNote(kind: ImportNote["kind"], at: Position, subject: string, message: string): void {
+    this.notes.push({ kind, at: { file: this.file, ...at }, subject, message });
   }
 }
 
-function sectionsOf(section: Section, ...names: readonly string[]): readonly Section[] {
+function findSections(section: Section, ...names: readonly string[]): readonly Section[] {
   const [name, ...rest] = names;
   if (name === undefined) return [section];
-  return section.sections.flatMap((each) => (each.name === name ? sectionsOf(each, ...rest) : []));
+  return section.sections.flatMap((each) => (each.name === name ? findSections(each, ...rest) : []));
 }

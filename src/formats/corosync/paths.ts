@@ -11,7 +11,7 @@ import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
 import { mostWitnessVotes } from "../../core/quorum/quorum.js";
 
 /** Maps corosync's quorum device keys to witness options. */
-const DEVICE: Readonly<Record<string, string>> = {
+const WITNESS_OPTIONS: Readonly<Record<string, string>> = {
   "quorum.device.net.host": "witness",
   "quorum.device.net.port": "witness_port",
   "quorum.device.net.algorithm": "witness_algorithm",
@@ -19,69 +19,70 @@ const DEVICE: Readonly<Record<string, string>> = {
 };
 
 /** All keys with their values, in corosync.conf order. */
-export function corosyncValues(cluster: string, layout: MembershipConfig): ReadonlyMap<string, string> {
+export function corosyncValues(cluster: string, membership: MembershipConfig): ReadonlyMap<string, string> {
   const values = new Map([["totem.cluster_name", cluster]]);
-  for (const [index, node] of nodesById(layout).entries()) {
+  for (const [index, node] of nodesById(membership).entries()) {
     const at = `nodelist.node.${index}`;
-    const known = layout.nodes[node];
+    const known = membership.nodes[node];
     for (const [link, address] of (known?.addresses ?? []).entries()) values.set(`${at}.ring${link}_addr`, address);
     values.set(`${at}.name`, node);
     values.set(`${at}.nodeid`, String(known?.id ?? 0));
     values.set(`${at}.quorum_votes`, String(known?.votes ?? 0));
   }
   values.set("quorum.provider", "corosync_votequorum");
-  for (const [path, value] of quorumPaths(layout)) values.set(path, value);
+  for (const [path, value] of quorumPaths(membership)) values.set(path, value);
   return values;
 }
 
-function quorumPaths(layout: MembershipConfig): readonly (readonly [string, string])[] {
-  const values = Object.entries(quorumValues(layout.quorum));
-  const device = Object.entries(DEVICE).flatMap(([path, option]) => {
+function quorumPaths(membership: MembershipConfig): readonly (readonly [string, string])[] {
+  const values = Object.entries(quorumValues(membership.quorum));
+  const device = Object.entries(WITNESS_OPTIONS).flatMap(([path, option]) => {
     const value = values.find(([name]) => name === option)?.[1];
     return value === undefined ? [] : [[path, value] as const];
   });
   const model = [
     ["quorum.device.model", "net"],
-    ["quorum.device.votes", String(mostWitnessVotes(layout))],
+    ["quorum.device.votes", String(mostWitnessVotes(membership))],
   ] as const;
   const plain = values.flatMap(([name, value]) =>
-    name.startsWith("witness") ? [] : [[`quorum.${name}`, inCorosync(name, value, layout)] as const],
+    name.startsWith("witness") ? [] : [[`quorum.${name}`, toCorosyncValue(name, value, membership)] as const],
   );
   return [...plain, ...(device.length > 0 ? [...model, ...device] : [])];
 }
 
 /** Corosync writes booleans as 1 and 0, durations in milliseconds, and nodes as ids. */
-function inCorosync(name: string, value: string, layout: MembershipConfig): string {
-  if (name === "last_man_standing_window") return String(layout.quorum.lastManStandingWindowMs);
+function toCorosyncValue(name: string, value: string, membership: MembershipConfig): string {
+  if (name === "last_man_standing_window") return String(membership.quorum.lastManStandingWindowMs);
   if (name === "auto_tie_breaker_node") {
     return value
       .split(" ")
-      .map((word) => String(layout.nodes[word]?.id ?? word))
+      .map((component) => String(membership.nodes[component]?.id ?? component))
       .join(" ");
   }
   return value === "true" ? "1" : value === "false" ? "0" : value;
 }
 
 /** Prints the keys in corosync.conf syntax, one line per array element. */
-export function corosyncText(cluster: string, layout: MembershipConfig): readonly string[] {
+export function printCorosyncConf(cluster: string, membership: MembershipConfig): readonly string[] {
   const lines: string[] = [];
   let open: readonly string[] = [];
-  for (const [path, value] of corosyncValues(cluster, layout)) {
-    const words = path.split(".");
-    const sections = words.slice(0, -1);
-    const key = words.at(-1) ?? "";
-    const shared = sections.findIndex((word, index) => open[index] !== word);
+  for (const [path, value] of corosyncValues(cluster, membership)) {
+    const components = path.split(".");
+    const sections = components.slice(0, -1);
+    const key = components.at(-1) ?? "";
+    const shared = sections.findIndex((component, index) => open[index] !== component);
     const common = shared < 0 ? sections.length : shared;
     // The two components `node.0` form one section, named `node`.
     for (let depth = open.length; depth > common; depth -= 1)
-      if (isSection(open, depth - 1)) lines.push(closing(open, depth));
+      if (isSection(open, depth - 1)) lines.push(closingBrace(open, depth));
     for (let depth = common; depth < sections.length; depth += 1) {
-      if (isSection(sections, depth)) lines.push(`${indent(sections, depth)}${nameOf(sections, depth)} {`);
+      if (isSection(sections, depth)) lines.push(`${indent(sections, depth)}${sectionName(sections, depth)} {`);
     }
     lines.push(`${indent(sections, sections.length)}${key}: ${value}`);
     open = sections;
   }
-  for (let depth = open.length; depth > 0; depth -= 1) if (isSection(open, depth - 1)) lines.push(closing(open, depth));
+  for (let depth = open.length; depth > 0; depth -= 1)
+    if (isSection(open, depth - 1)) lines.push(closingBrace(open, depth));
   return lines;
 }
 
@@ -90,12 +91,12 @@ function isSection(sections: readonly string[], depth: number): boolean {
   return !/^\d+$/.test(sections[depth + 1] ?? "");
 }
 
-function nameOf(sections: readonly string[], depth: number): string {
-  const word = sections[depth] ?? "";
-  return /^\d+$/.test(word) ? (sections[depth - 1] ?? "") : word;
+function sectionName(sections: readonly string[], depth: number): string {
+  const component = sections[depth] ?? "";
+  return /^\d+$/.test(component) ? (sections[depth - 1] ?? "") : component;
 }
 
-function closing(sections: readonly string[], depth: number): string {
+function closingBrace(sections: readonly string[], depth: number): string {
   return `${indent(sections, depth - 1)}}`;
 }
 
@@ -106,37 +107,37 @@ function indent(sections: readonly string[], depth: number): string {
 
 export type CorosyncChange =
   | { readonly kind: "edit"; readonly edit: MembershipEdit }
-  | { readonly kind: "refused"; readonly why: string };
+  | { readonly kind: "refused"; readonly reason: string };
 
-export function corosyncChange(layout: MembershipConfig, path: string, value: string): CorosyncChange {
+export function parseCorosyncChange(membership: MembershipConfig, path: string, value: string): CorosyncChange {
   const node = /^nodelist\.node\.(\d+)\.(.+)$/.exec(path);
-  if (node) return nodeChange(layout, path, nodesById(layout)[Number(node[1])], node[2] ?? "", value);
-  const option = DEVICE[path] ?? /^quorum\.([a-z_]+)$/.exec(path)?.[1];
+  if (node) return parseNodeChange(membership, path, nodesById(membership)[Number(node[1])], node[2] ?? "", value);
+  const option = WITNESS_OPTIONS[path] ?? /^quorum\.([a-z_]+)$/.exec(path)?.[1];
   if (option === undefined || !Object.hasOwn(QUORUM_OPTIONS, option)) {
-    return { kind: "refused", why: `${path} cannot be set here: known are quorum.* and nodelist.node.N.*` };
+    return { kind: "refused", reason: `${path} cannot be set here: known are quorum.* and nodelist.node.N.*` };
   }
   return { kind: "edit", edit: { kind: "quorum", set: { [option]: value }, remove: [] } };
 }
 
-function nodeChange(
-  layout: MembershipConfig,
+function parseNodeChange(
+  membership: MembershipConfig,
   path: string,
   node: NodeName | undefined,
   key: string,
   value: string,
 ): CorosyncChange {
-  if (node === undefined) return { kind: "refused", why: `${path}: there is no such node` };
+  if (node === undefined) return { kind: "refused", reason: `${path}: there is no such node` };
   const link = /^ring(\d+)_addr$/.exec(key)?.[1];
   if (link !== undefined) {
-    const addresses = [...(layout.nodes[node]?.addresses ?? [])];
+    const addresses = [...(membership.nodes[node]?.addresses ?? [])];
     if (Number(link) > addresses.length)
-      return { kind: "refused", why: `${path}: link ${addresses.length} comes first` };
+      return { kind: "refused", reason: `${path}: link ${addresses.length} comes first` };
     addresses[Number(link)] = value;
     return { kind: "edit", edit: { kind: "node-addresses", node, addresses } };
   }
   if (key === "quorum_votes" && /^\d{1,6}$/.test(value)) {
     return { kind: "edit", edit: { kind: "node-votes", node, votes: Number(value) } };
   }
-  const why = key === "quorum_votes" ? `${path} must be a whole number` : `${path} cannot be changed`;
-  return { kind: "refused", why };
+  const reason = key === "quorum_votes" ? `${path} must be a whole number` : `${path} cannot be changed`;
+  return { kind: "refused", reason };
 }

@@ -7,29 +7,30 @@
 import { PERMISSION_KINDS } from "../../core/cib/acl/permission.js";
 import type { AclRole, AclTarget } from "../../core/cib/configuration.js";
 import type { Position, Report } from "../common/problem.js";
-import { printedValue, type Word } from "./lexer.js";
-import { isThere, isWord } from "./pairs.js";
+import { quoteValue, type Word } from "./lexer.js";
+import { expectWord, isWord } from "./pairs.js";
 
 /** Also returns the source position of each permission. */
 export function readRole(
   first: Word,
   words: readonly Word[],
   report: Report,
-): { readonly role: AclRole; readonly places: readonly Position[] } | undefined {
+): { readonly role: AclRole; readonly positions: readonly Position[] } | undefined {
   const [id, ...rest] = words;
-  if (!isThere(id, first, "an id", report) || !isThere(rest[0], id, "read, write or deny", report)) return undefined;
+  if (!expectWord(id, first, "an id", report) || !expectWord(rest[0], id, "read, write or deny", report))
+    return undefined;
   const permissions: { at: Position; words: string[] }[] = [];
   for (const word of rest) {
-    const begins = PERMISSION_KINDS.some((kind) => isWord(word, kind));
-    if (begins || permissions.length === 0) permissions.push({ at: word.at, words: [] });
+    const startsPermission = PERMISSION_KINDS.some((kind) => isWord(word, kind));
+    if (startsPermission || permissions.length === 0) permissions.push({ at: word.at, words: [] });
     permissions.at(-1)?.words.push(word.text);
   }
   const role = { id: id.text, permissions: permissions.map((each) => each.words.join(" ")) };
-  return { role, places: permissions.map(({ at }) => at) };
+  return { role, positions: permissions.map(({ at }) => at) };
 }
 
 export function readTarget(first: Word, [id, ...roles]: readonly Word[], report: Report): AclTarget | undefined {
-  if (!isThere(id, first, "the name of a user", report)) return undefined;
+  if (!expectWord(id, first, "the name of a user", report)) return undefined;
   return { id: id.text, roles: roles.map(({ text }) => text) };
 }
 
@@ -44,5 +45,5 @@ export function targetLines({ id, roles }: AclTarget): readonly string[] {
 /** Quotes an XPath that contains special characters. */
 function permissionWords(text: string): string {
   const [, before = "", xpath] = /^(.*? xpath:)(.*)$/s.exec(text) ?? [];
-  return xpath === undefined ? text : `${before}${printedValue(xpath)}`;
+  return xpath === undefined ? text : `${before}${quoteValue(xpath)}`;
 }

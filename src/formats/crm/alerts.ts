@@ -12,23 +12,24 @@ import type { Path } from "../../core/cib/path.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
 import { quoted, type Report } from "../common/problem.js";
-import type { Note } from "./builder.js";
-import { printedValue, type Word } from "./lexer.js";
-import { notesOf } from "./options.js";
-import { isThere, isWord, type Pair, readPairs, readSections, readValues, sectionsOf } from "./pairs.js";
-import { printedValues } from "./print-options.js";
+import type { RelativePosition } from "./builder.js";
+import { quoteValue, type Word } from "./lexer.js";
+import { pairPositions } from "./options.js";
+import { expectWord, findSections, isWord, type Pair, readPairs, readSections, readValues } from "./pairs.js";
+import { printPairs } from "./print-options.js";
 
-export interface ReadAlert {
+export interface ParsedAlert {
   readonly alert: Alert;
   /** Source positions, with paths relative to the alert. */
-  readonly notes: readonly Note[];
+  readonly positions: readonly RelativePosition[];
 }
 
-export function readAlert(first: Word, words: readonly Word[], report: Report): ReadAlert | undefined {
+export function readAlert(first: Word, words: readonly Word[], report: Report): ParsedAlert | undefined {
   const [id, program, ...rest] = words;
-  if (!isThere(id, first, "an id", report) || !isThere(program, id, "the path of a program", report)) return undefined;
-  const [own = [], ...others] = splitAt(rest, "to");
-  const selection = readSelection(own, report);
+  if (!expectWord(id, first, "an id", report) || !expectWord(program, id, "the path of a program", report))
+    return undefined;
+  const [alertWords = [], ...others] = splitAt(rest, "to");
+  const selection = readSelection(alertWords, report);
   const options = readAlertOptions(selection.others, [], report);
   const recipients = others.map((each, index) => readRecipient(first, each, ["recipients", String(index)], report));
   const alert = {
@@ -38,8 +39,8 @@ export function readAlert(first: Word, words: readonly Word[], report: Report): 
     ...selection.parts,
     recipients: recipients.flatMap((each) => each?.recipient ?? []),
   };
-  const notes = [{ path: ["path"], key: program.at, value: program.at }, ...options.notes];
-  return { alert, notes: [...notes, ...recipients.flatMap((each) => each?.notes ?? [])] };
+  const positions = [{ path: ["path"], key: program.at, value: program.at }, ...options.positions];
+  return { alert, positions: [...positions, ...recipients.flatMap((each) => each?.positions ?? [])] };
 }
 
 /** Splits the words at each occurrence of the keyword. */
@@ -56,11 +57,11 @@ function readRecipient(first: Word, words: readonly Word[], path: Path, report: 
   const braced = isWord(words[0], "{");
   const closed = braced && isWord(words.at(-1), "}");
   const [value, ...rest] = braced ? words.slice(1, closed ? -1 : undefined) : words;
-  if (!isThere(value, first, "a recipient after to", report)) return undefined;
+  if (!expectWord(value, first, "a recipient after to", report)) return undefined;
   if (braced && !closed) report(value.at, `the recipient ${quoted(value.text)} has no } at its end`);
-  const { parts, notes } = readAlertOptions(rest, path, report);
+  const { parts, positions } = readAlertOptions(rest, path, report);
   const recipient: AlertRecipient = { value: value.text, ...parts };
-  return { recipient, notes: [{ path, key: value.at, value: value.at }, ...notes] };
+  return { recipient, positions: [{ path, key: value.at, value: value.at }, ...positions] };
 }
 
 function readSelection(words: readonly Word[], report: Report) {
@@ -84,26 +85,26 @@ function readSelection(words: readonly Word[], report: Report) {
   const before = words.slice(0, start);
   const parts = { select, ...defined({ selectAttributes: names }) };
   if (select.length > 0 && (!next || isWord(next, "meta"))) return { parts, others: [...before, ...words.slice(at)] };
-  const { text, at: place } = next ?? (words[start] as Word);
+  const { text, at: position } = next ?? (words[start] as Word);
   const message = `${quoted(text)}: select takes ${ALERT_SUBJECTS.join(", ")}`;
-  report(place, message, nearestName(text, ALERT_SUBJECTS));
+  report(position, message, nearestName(text, ALERT_SUBJECTS));
   return { parts, others: before };
 }
 
 function readAlertOptions(words: readonly Word[], path: Path, report: Report) {
   const sections = readSections(words, "description", ["attributes", "meta"]);
   const pairs = (keyword: string): readonly Pair[] =>
-    sectionsOf(sections, keyword).flatMap((section) => readPairs(section.words, report));
-  const [attributes, meta, described] = [pairs("attributes"), pairs("meta"), pairs("description")];
-  const other = described.find(({ name }) => name !== "description");
+    findSections(sections, keyword).flatMap((section) => readPairs(section.words, report));
+  const [attributes, meta, descriptionPairs] = [pairs("attributes"), pairs("meta"), pairs("description")];
+  const other = descriptionPairs.find(({ name }) => name !== "description");
   if (other) report(other.at, `${other.name} stands after neither attributes nor meta`);
   return {
     parts: {
       attributes: readValues(attributes, report),
       meta: readValues(meta, report),
-      ...defined({ description: readValues(described, report).description }),
+      ...defined({ description: readValues(descriptionPairs, report).description }),
     },
-    notes: [...notesOf([...path, "attributes"], attributes), ...notesOf([...path, "meta"], meta)],
+    positions: [...pairPositions([...path, "attributes"], attributes), ...pairPositions([...path, "meta"], meta)],
   };
 }
 
@@ -112,7 +113,7 @@ function readAlertOptions(words: readonly Word[], path: Path, report: Report) {
 export function alertLines(alert: Alert): readonly string[] {
   const [description, ...options] = optionWords(alert);
   return [
-    ["alert", alert.id, printedValue(alert.path), ...(description ?? [])].join(" "),
+    ["alert", alert.id, quoteValue(alert.path), ...(description ?? [])].join(" "),
     ...options.map((words) => words.join(" ")).filter((line) => line !== ""),
     ...selectionLines(alert),
     ...alert.recipients.map(recipientLine),
@@ -121,14 +122,14 @@ export function alertLines(alert: Alert): readonly string[] {
 
 function selectionLines({ select, selectAttributes }: Alert): string[] {
   if (!select) return [];
-  const names = selectAttributes ? ["{", ...selectAttributes.map(printedValue), "}"] : [];
+  const names = selectAttributes ? ["{", ...selectAttributes.map(quoteValue), "}"] : [];
   const words = select.flatMap((subject) => (subject === "attributes" ? [subject, ...names] : [subject]));
   return [["select", ...words].join(" ")];
 }
 
 function recipientLine(recipient: AlertRecipient): string {
   const { value } = recipient;
-  const name = ["to", "attributes", "meta"].includes(value) ? `"${value}"` : printedValue(value);
+  const name = ["to", "attributes", "meta"].includes(value) ? `"${value}"` : quoteValue(value);
   const options = optionWords(recipient).flat();
   return ["to", ...(options.length > 0 ? ["{", name, ...options, "}"] : [name])].join(" ");
 }
@@ -136,8 +137,8 @@ function recipientLine(recipient: AlertRecipient): string {
 function optionWords({ description, attributes, meta }: Alert | AlertRecipient): readonly (readonly string[])[] {
   const section = (keyword: string, words: readonly string[]) => (words.length > 0 ? [keyword, ...words] : []);
   return [
-    description === undefined ? [] : printedValues({ description }),
-    section("attributes", printedValues(attributes)),
-    section("meta", printedValues(meta)),
+    description === undefined ? [] : printPairs({ description }),
+    section("attributes", printPairs(attributes)),
+    section("meta", printPairs(meta)),
   ];
 }

@@ -9,7 +9,7 @@ import type { Clone, Configuration, Constraint, Group, Primitive, Resource } fro
 import type { Path } from "../../core/cib/path.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { type Position, quoted, type Report, START } from "../common/problem.js";
-import type { Places } from "../common/source-map.js";
+import type { SourceMap } from "../common/source-map.js";
 
 export interface Reference {
   readonly id: string;
@@ -17,24 +17,24 @@ export interface Reference {
 }
 
 /** The source position of a part of an object. `path` is relative to the object. */
-export interface Note {
+export interface RelativePosition {
   readonly path: Path;
   readonly key: Position;
   readonly value: Position;
 }
 
-export type DraftResource =
+export type UnresolvedResource =
   | Primitive
   | (Omit<Group, "members"> & { readonly members: readonly Reference[] })
   | (Omit<Clone, "child"> & { readonly child: Reference });
 
 interface Definition {
-  readonly draft: DraftResource;
+  readonly resource: UnresolvedResource;
   readonly at: Position;
-  readonly notes: readonly Note[];
+  readonly positions: readonly RelativePosition[];
 }
 
-export class CrmDraft {
+export class CrmBuilder {
   private readonly definitions = new Map<string, Definition>();
   private readonly constraints = new Map<string, Constraint>();
   /** The ids that the text defines, for detecting duplicates. */
@@ -42,124 +42,127 @@ export class CrmDraft {
 
   constructor(
     base: Configuration,
-    private readonly places: Places,
+    private readonly sourceMap: SourceMap,
     private readonly report: Report,
   ) {
-    for (const resource of base.resources) this.take(resource);
+    for (const resource of base.resources) this.addExisting(resource);
     for (const constraint of base.constraints) this.constraints.set(constraint.id, constraint);
   }
 
-  private take(resource: Resource): void {
-    const define = (draft: DraftResource) => this.definitions.set(draft.id, { draft, at: START, notes: [] });
+  private addExisting(resource: Resource): void {
+    const define = (unresolved: UnresolvedResource) =>
+      this.definitions.set(unresolved.id, { resource: unresolved, at: START, positions: [] });
     switch (resource.kind) {
       case "primitive":
         define(resource);
         break;
       case "group":
         define({ ...resource, members: resource.members.map(({ id }) => ({ id, at: START })) });
-        for (const member of resource.members) this.take(member);
+        for (const member of resource.members) this.addExisting(member);
         break;
       case "clone":
         define({ ...resource, child: { id: resource.child.id, at: START } });
-        this.take(resource.child);
+        this.addExisting(resource.child);
         break;
     }
   }
 
-  define(draft: DraftResource, at: Position, notes: readonly Note[]): void {
-    if (!this.claim(draft.id, at)) return;
-    this.definitions.set(draft.id, { draft, at, notes });
+  addResource(unresolved: UnresolvedResource, at: Position, positions: readonly RelativePosition[]): void {
+    if (!this.reserveId(unresolved.id, at)) return;
+    this.definitions.set(unresolved.id, { resource: unresolved, at, positions });
   }
 
-  constrain(constraint: Constraint, at: Position): void {
-    if (!this.claim(constraint.id, at)) return;
+  addConstraint(constraint: Constraint, at: Position): void {
+    if (!this.reserveId(constraint.id, at)) return;
     this.constraints.set(constraint.id, constraint);
   }
 
   /** Reserves an id. Reports an error and returns false if the text has already defined it. */
-  claim(id: string, at: Position): boolean {
-    const before = this.defined.get(id);
-    if (before) this.report(at, `${quoted(id)} is already defined in line ${before.line}`);
+  reserveId(id: string, at: Position): boolean {
+    const previous = this.defined.get(id);
+    if (previous) this.report(at, `${quoted(id)} is already defined in line ${previous.line}`);
     else this.defined.set(id, at);
-    return !before;
+    return !previous;
   }
 
   // ---- building the tree ----
 
   finish(): Pick<Configuration, "resources" | "constraints"> {
-    const parents = this.parents();
+    const parents = this.resolveParents();
     const resources = [...this.definitions.values()]
-      .filter(({ draft }) => !parents.has(draft.id))
+      .filter(({ resource: unresolved }) => !parents.has(unresolved.id))
       .map((top) => this.assemble(top, ["resources"], parents));
     return { resources, constraints: [...this.constraints.values()] };
   }
 
   /** Maps each member's id to its group or clone. Invalid references are reported and omitted. */
-  private parents(): ReadonlyMap<string, string> {
+  private resolveParents(): ReadonlyMap<string, string> {
     const parents = new Map<string, string>();
-    for (const { draft } of this.definitions.values()) {
-      for (const { id, at } of referencesOf(draft)) {
-        const complaint = this.whyNotIn(draft, id, parents.get(id));
-        if (complaint) this.report(at, complaint.message, complaint.hint);
-        else parents.set(id, draft.id);
+    for (const { resource: unresolved } of this.definitions.values()) {
+      for (const { id, at } of memberReferences(unresolved)) {
+        const error = this.checkMember(unresolved, id, parents.get(id));
+        if (error) this.report(at, error.message, error.hint);
+        else parents.set(id, unresolved.id);
       }
     }
     return parents;
   }
 
-  private whyNotIn(parent: DraftResource, id: string, taken: string | undefined) {
-    const child = this.definitions.get(id)?.draft;
+  private checkMember(parent: UnresolvedResource, id: string, currentParent: string | undefined) {
+    const child = this.definitions.get(id)?.resource;
     if (!child) {
       const hint = nearestName(id, this.definitions.keys());
       return { message: `unknown resource ${quoted(id)} in ${parent.id}`, hint };
     }
-    if (taken !== undefined) return { message: `${id} is in ${taken} already, and cannot be in ${parent.id}, too` };
+    if (currentParent !== undefined)
+      return { message: `${id} is in ${currentParent} already, and cannot be in ${parent.id}, too` };
     if (parent.kind !== "clone" && child.kind !== "primitive")
       return { message: `${id} is a ${child.kind}: a ${parent.kind} holds primitives only` };
     if (child.kind === "clone") return { message: `${id} is a ${child.kind}: a clone holds a primitive or a group` };
     return undefined;
   }
 
-  private assemble(definition: Definition, above: Path, parents: ReadonlyMap<string, string>): Resource {
-    const { draft } = definition;
-    const path = [...above, draft.id];
-    this.places.note(path, definition.at);
-    for (const note of definition.notes) this.places.note([...path, ...note.path], note.key, note.value);
-    const held = (references: readonly Reference[]) =>
+  private assemble(definition: Definition, parentPath: Path, parents: ReadonlyMap<string, string>): Resource {
+    const { resource: unresolved } = definition;
+    const path = [...parentPath, unresolved.id];
+    this.sourceMap.record(path, definition.at);
+    for (const position of definition.positions)
+      this.sourceMap.record([...path, ...position.path], position.key, position.value);
+    const assembleMembers = (references: readonly Reference[]) =>
       references.flatMap(({ id }) => {
-        const child = parents.get(id) === draft.id ? this.definitions.get(id) : undefined;
+        const child = parents.get(id) === unresolved.id ? this.definitions.get(id) : undefined;
         return child ? [this.assemble(child, path, parents)] : [];
       });
-    switch (draft.kind) {
+    switch (unresolved.kind) {
       case "primitive":
-        return draft;
+        return unresolved;
       case "group": {
-        const members = held(draft.members).filter((member) => member.kind === "primitive");
-        if (members.length === 0) this.standIn(path, draft.members[0]);
-        return { ...draft, members };
+        const members = assembleMembers(unresolved.members).filter((member) => member.kind === "primitive");
+        if (members.length === 0) this.recordInvalidReference(path, unresolved.members[0]);
+        return { ...unresolved, members };
       }
       case "clone": {
-        const [child] = held([draft.child]);
-        const stand: Group = { kind: "group", id: draft.child.id, members: [], meta: {} };
-        if (!child) this.standIn([...path, stand.id], draft.child);
-        return { ...draft, child: child?.kind === "primitive" || child?.kind === "group" ? child : stand };
+        const [child] = assembleMembers([unresolved.child]);
+        const placeholder: Group = { kind: "group", id: unresolved.child.id, members: [], meta: {} };
+        if (!child) this.recordInvalidReference([...path, placeholder.id], unresolved.child);
+        return { ...unresolved, child: child?.kind === "primitive" || child?.kind === "group" ? child : placeholder };
       }
     }
   }
 
   /** Points `path` at the invalid reference, so that validation's "empty group" error is dropped as a duplicate. */
-  private standIn(path: Path, missing: Reference | undefined): void {
-    if (missing) this.places.note(path, missing.at);
+  private recordInvalidReference(path: Path, missing: Reference | undefined): void {
+    if (missing) this.sourceMap.record(path, missing.at);
   }
 }
 
-function referencesOf(draft: DraftResource): readonly Reference[] {
-  switch (draft.kind) {
+function memberReferences(unresolved: UnresolvedResource): readonly Reference[] {
+  switch (unresolved.kind) {
     case "primitive":
       return [];
     case "group":
-      return draft.members;
+      return unresolved.members;
     case "clone":
-      return [draft.child];
+      return [unresolved.child];
   }
 }

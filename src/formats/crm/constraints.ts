@@ -16,12 +16,12 @@ import { nearestName } from "../../core/model/nearest-name.js";
 import { parseRole, type Role } from "../../core/model/role.js";
 import { parseScore, type Score } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
-import { endingPin } from "../common/expiring-location.js";
+import { toExpiringLocation } from "../common/expiring-location.js";
 import { type Position, quoted, type Report } from "../common/problem.js";
-import type { Places } from "../common/source-map.js";
-import type { CrmDraft } from "./builder.js";
+import type { SourceMap } from "../common/source-map.js";
+import type { CrmBuilder } from "./builder.js";
 import type { Word } from "./lexer.js";
-import { isPair, isThere, isWord, type Pair, readPair } from "./pairs.js";
+import { expectWord, isPair, isWord, type Pair, readPair } from "./pairs.js";
 import { detachBrackets, readSets } from "./resource-sets.js";
 import { readRule } from "./rules.js";
 
@@ -32,24 +32,24 @@ const LOSS_POLICIES: readonly NonNullable<TicketConstraint["lossPolicy"]>[] = ["
 
 export class ConstraintReader {
   constructor(
-    private readonly draft: CrmDraft,
-    private readonly places: Places,
+    private readonly builder: CrmBuilder,
+    private readonly sourceMap: SourceMap,
     private readonly report: Report,
   ) {}
 
   /** `ID {RSC|/REGEX/|{ SET }} [role=ROLE] [resource-discovery=D] {SCORE: NODE | rule RULE...} [lifetime RULE]` */
-  location(first: Word, words: readonly Word[]): void {
+  readLocation(first: Word, words: readonly Word[]): void {
     const [id, resource] = words;
-    if (!isThere(id, first, "an id", this.report) || !isThere(resource, first, "a resource", this.report)) return;
+    if (!expectWord(id, first, "an id", this.report) || !expectWord(resource, first, "a resource", this.report)) return;
     const path = ["constraints", id.text];
-    const { of, rest } = this.subject(words.slice(1), path);
+    const { of, rest } = this.readSubject(words.slice(1), path);
     const end = rest.findIndex((word) => !isPair(word));
-    const options = this.locationOptions(end < 0 ? rest : rest.slice(0, end), path);
-    const target = this.locationTarget(resource, end < 0 ? [] : rest.slice(end), path);
+    const options = this.readLocationOptions(end < 0 ? rest : rest.slice(0, end), path);
+    const target = this.readLocationTarget(resource, end < 0 ? [] : rest.slice(end), path);
     if (!target) return;
-    this.noteConstraint(path, id.at, of.kind === "resource" ? { location: resource.at } : {});
+    this.recordPositions(path, id.at, of.kind === "resource" ? { location: resource.at } : {});
     const { node, score, rules, lifetime } = target;
-    const whole: LocationRuleConstraint = {
+    const constraint: LocationRuleConstraint = {
       kind: "location-rule",
       id: id.text,
       of,
@@ -59,11 +59,12 @@ export class ConstraintReader {
     };
     const plain =
       of.kind === "resource" && node !== undefined && score !== undefined && rules.length === 0 && !lifetime;
-    if (plain) this.draft.constrain({ kind: "location", id: id.text, resource: of.id, node, score, ...options }, id.at);
-    else this.draft.constrain(endingPin(whole) ?? whole, id.at);
+    if (plain)
+      this.builder.addConstraint({ kind: "location", id: id.text, resource: of.id, node, score, ...options }, id.at);
+    else this.builder.addConstraint(toExpiringLocation(constraint) ?? constraint, id.at);
   }
 
-  private subject(
+  private readSubject(
     words: readonly Word[],
     path: Path,
   ): { readonly of: LocationSubject; readonly rest: readonly Word[] } {
@@ -72,32 +73,32 @@ export class ConstraintReader {
     if (pattern !== undefined) return { of: { kind: "pattern", pattern }, rest };
     if (first.quoted || !/^[({[]$/.test(first.text)) return { of: { kind: "resource", id: first.text }, rest };
     const end = endOfSets(words);
-    const sets = this.resourceSets(words.slice(0, end), "role", [...path, "location"]);
+    const sets = this.readResourceSets(words.slice(0, end), "role", [...path, "location"]);
     return { of: { kind: "sets", sets }, rest: words.slice(end) };
   }
 
-  private locationOptions(words: readonly Word[], path: Path): { role?: Role; discovery?: ResourceDiscovery } {
+  private readLocationOptions(words: readonly Word[], path: Path): { role?: Role; discovery?: ResourceDiscovery } {
     const options: { role?: Role; discovery?: ResourceDiscovery } = {};
-    for (const pair of this.options(words, ["role", "resource-discovery"])) {
-      this.places.note([...path, pair.name === "role" ? "role" : "discovery"], pair.at);
-      const role = pair.name === "role" ? this.role(pair.value, pair.at) : undefined;
-      const discovery = pair.name === "role" ? undefined : this.choice(pair, DISCOVERIES);
+    for (const pair of this.readOptions(words, ["role", "resource-discovery"])) {
+      this.sourceMap.record([...path, pair.name === "role" ? "role" : "discovery"], pair.at);
+      const role = pair.name === "role" ? this.readRole(pair.value, pair.at) : undefined;
+      const discovery = pair.name === "role" ? undefined : this.readChoice(pair, DISCOVERIES);
       if (role) options.role = role;
       if (discovery) options.discovery = discovery;
     }
     return options;
   }
 
-  private locationTarget(resource: Word, words: readonly Word[], path: Path) {
+  private readLocationTarget(resource: Word, words: readonly Word[], path: Path) {
     const [scoreWord, nodeWord] = words;
-    if (!isThere(scoreWord, resource, "SCORE: NODE", this.report)) return undefined;
+    if (!expectWord(scoreWord, resource, "SCORE: NODE", this.report)) return undefined;
     const target: { node?: string; score?: Score; rules: Rule[]; lifetime?: Rule } = { rules: [] };
     let next = 0;
     if (!isWord(scoreWord, "rule") && !isWord(scoreWord, "lifetime")) {
-      const score = this.score(scoreWord);
+      const score = this.readScore(scoreWord);
       if (!nodeWord) this.report(scoreWord.at, `a node is missing after ${scoreWord.text}`);
       if (score === undefined || !nodeWord) return undefined;
-      this.noteConstraint(path, undefined, { node: nodeWord.at, score: scoreWord.at });
+      this.recordPositions(path, undefined, { node: nodeWord.at, score: scoreWord.at });
       Object.assign(target, { node: nodeWord.text, score });
       next = 2;
     }
@@ -106,129 +107,135 @@ export class ConstraintReader {
         this.report(word.at, `${quoted(word.text)} is too much: the constraint ends before it`);
         return undefined;
       }
-      const read = readRule(words, next + 1, word, this.report);
-      if (!read) return undefined;
-      const lasting = word.text === "rule";
-      this.places.note([...path, ...(lasting ? ["rules", String(target.rules.length)] : ["lifetime"])], word.at);
-      if (lasting) target.rules.push(read.rule);
-      else target.lifetime = read.rule;
-      next = read.next;
+      const parsed = readRule(words, next + 1, word, this.report);
+      if (!parsed) return undefined;
+      const isLocationRule = word.text === "rule";
+      this.sourceMap.record(
+        [...path, ...(isLocationRule ? ["rules", String(target.rules.length)] : ["lifetime"])],
+        word.at,
+      );
+      if (isLocationRule) target.rules.push(parsed.rule);
+      else target.lifetime = parsed.rule;
+      next = parsed.next;
     }
     return target;
   }
 
   /** `ID SCORE: RSC[:ROLE] WITH[:ROLE]` or `ID SCORE: SET...`, with `node-attribute=`, `influence=` and a lifetime. */
-  colocation(first: Word, words: readonly Word[]): void {
+  readColocation(first: Word, words: readonly Word[]): void {
     const [id, scoreWord, ...rest] = words;
-    if (!isThere(id, first, "an id", this.report) || !isThere(scoreWord, first, "a score", this.report)) return;
-    const score = this.score(scoreWord);
-    const { members, options: written, lifetime } = this.ends(rest, { lifetimeOfPair: true });
+    if (!expectWord(id, first, "an id", this.report) || !expectWord(scoreWord, first, "a score", this.report)) return;
+    const score = this.readScore(scoreWord);
+    const { members, options: optionWords, lifetime } = this.splitClauses(rest, { lifetimeOfPair: true });
     const [from, to] = members;
-    if (!isThere(from, first, "a resource", this.report)) return;
-    if (!isThere(to, first, "the resource to be with", this.report)) return;
-    const options = this.colocationOptions(written);
+    if (!expectWord(from, first, "a resource", this.report)) return;
+    if (!expectWord(to, first, "the resource to be with", this.report)) return;
+    const options = this.readColocationOptions(optionWords);
     const path = ["constraints", id.text];
     if (score === undefined) return;
-    if (isOfSets(members)) {
-      this.noteConstraint(path, id.at, { score: scoreWord.at });
-      const sets = this.resourceSets(members, "role", [...path, "colocation"]);
-      this.draft.constrain({ kind: "colocation-set", id: id.text, score, sets, ...options }, id.at);
+    if (hasResourceSets(members)) {
+      this.recordPositions(path, id.at, { score: scoreWord.at });
+      const sets = this.readResourceSets(members, "role", [...path, "colocation"]);
+      this.builder.addConstraint({ kind: "colocation-set", id: id.text, score, sets, ...options }, id.at);
       return;
     }
-    const [resource, primary] = [this.withRole(from), this.withRole(to)];
-    const places = { colocation: from.at, with: to.at, score: scoreWord.at, role: from.at, "with-role": to.at };
-    this.noteConstraint(path, id.at, places);
+    const [resource, primary] = [this.readResourceAndRole(from), this.readResourceAndRole(to)];
+    const positions = { colocation: from.at, with: to.at, score: scoreWord.at, role: from.at, "with-role": to.at };
+    this.recordPositions(path, id.at, positions);
     const ends = { resource: resource.id, with: primary.id };
     const more = { ...defined({ role: resource.role, withRole: primary.role, lifetime }), ...options };
-    this.draft.constrain({ kind: "colocation", id: id.text, score, ...ends, ...more }, id.at);
+    this.builder.addConstraint({ kind: "colocation", id: id.text, score, ...ends, ...more }, id.at);
   }
 
-  private colocationOptions(words: readonly Word[]): Pick<ColocationSetConstraint, "nodeAttribute" | "influence"> {
-    const pairs = this.options(words, ["node-attribute", "influence"]);
+  private readColocationOptions(words: readonly Word[]): Pick<ColocationSetConstraint, "nodeAttribute" | "influence"> {
+    const pairs = this.readOptions(words, ["node-attribute", "influence"]);
     const influence = pairs.find(({ name }) => name === "influence");
     const nodeAttribute = pairs.find(({ name }) => name === "node-attribute")?.value;
-    return defined({ nodeAttribute, influence: influence && this.flag(influence) });
+    return defined({ nodeAttribute, influence: influence && this.readFlag(influence) });
   }
 
   /** `ID [KIND:] FIRST[:ACTION] THEN[:ACTION]` or `ID [KIND:] SET...`, with `symmetrical=` and `require-all=`. */
-  order(first: Word, words: readonly Word[]): void {
+  readOrder(first: Word, words: readonly Word[]): void {
     const [id, ...afterId] = words;
-    if (!isThere(id, first, "an id", this.report)) return;
+    if (!expectWord(id, first, "an id", this.report)) return;
     const kindWord = afterId[0]?.text.endsWith(":") ? afterId[0] : undefined;
-    const orderKind = kindWord ? this.orderKind(kindWord) : "Mandatory";
-    const { members, options: written } = this.ends(afterId.slice(kindWord ? 1 : 0));
+    const orderKind = kindWord ? this.readOrderKind(kindWord) : "Mandatory";
+    const { members, options: optionWords } = this.splitClauses(afterId.slice(kindWord ? 1 : 0));
     const [before, after] = members;
-    if (!isThere(before, first, "a resource", this.report)) return;
-    if (!isThere(after, first, "the resource that follows", this.report)) return;
-    const pairs = this.options(written, isOfSets(members) ? ["symmetrical"] : ["symmetrical", "require-all"]);
+    if (!expectWord(before, first, "a resource", this.report)) return;
+    if (!expectWord(after, first, "the resource that follows", this.report)) return;
+    const pairs = this.readOptions(
+      optionWords,
+      hasResourceSets(members) ? ["symmetrical"] : ["symmetrical", "require-all"],
+    );
     const [symmetry, all] = ["symmetrical", "require-all"].map((name) => pairs.find((pair) => pair.name === name));
-    const symmetrical = (symmetry && this.flag(symmetry)) ?? orderKind !== "Serialize";
+    const symmetrical = (symmetry && this.readFlag(symmetry)) ?? orderKind !== "Serialize";
     const path = ["constraints", id.text];
-    this.noteConstraint(path, id.at, { kind: kindWord?.at ?? id.at, symmetrical: symmetry?.at ?? id.at });
+    this.recordPositions(path, id.at, { kind: kindWord?.at ?? id.at, symmetrical: symmetry?.at ?? id.at });
     if (orderKind === undefined) return;
-    if (isOfSets(members)) {
-      const sets = this.resourceSets(members, "action", [...path, "order"]);
-      this.draft.constrain({ kind: "order-set", id: id.text, orderKind, symmetrical, sets }, id.at);
+    if (hasResourceSets(members)) {
+      const sets = this.readResourceSets(members, "action", [...path, "order"]);
+      this.builder.addConstraint({ kind: "order-set", id: id.text, orderKind, symmetrical, sets }, id.at);
       return;
     }
-    const ends = this.orderEnds(before, after, path);
-    const requireAll = defined({ requireAll: all && this.flag(all) });
+    const ends = this.readOrderEnds(before, after, path);
+    const requireAll = defined({ requireAll: all && this.readFlag(all) });
     if (ends)
-      this.draft.constrain({ kind: "order", id: id.text, orderKind, ...ends, symmetrical, ...requireAll }, id.at);
+      this.builder.addConstraint({ kind: "order", id: id.text, orderKind, ...ends, symmetrical, ...requireAll }, id.at);
   }
 
-  private orderEnds(before: Word, after: Word, path: Path) {
-    const from = this.orderEnd(before, "start");
+  private readOrderEnds(before: Word, after: Word, path: Path) {
+    const from = this.readOrderEnd(before, "start");
     // The second action defaults to the first (Pacemaker Explained, "Ordering Properties").
-    const to = this.orderEnd(after, from?.action ?? "start");
-    this.places.note([...path, "order", "0"], before.at);
-    this.places.note([...path, "order", "1"], after.at);
+    const to = this.readOrderEnd(after, from?.action ?? "start");
+    this.sourceMap.record([...path, "order", "0"], before.at);
+    this.sourceMap.record([...path, "order", "1"], after.at);
     return from && to && { first: from.id, firstAction: from.action, then: to.id, thenAction: to.action };
   }
 
   /** `ID TICKET: RSC[:ROLE]... [loss-policy=stop|demote|fence|freeze]` */
-  ticket(first: Word, words: readonly Word[]): void {
+  readTicket(first: Word, words: readonly Word[]): void {
     const [id, ticketWord, ...rest] = words;
-    if (!isThere(id, first, "an id", this.report) || !isThere(ticketWord, first, "a ticket", this.report)) return;
+    if (!expectWord(id, first, "an id", this.report) || !expectWord(ticketWord, first, "a ticket", this.report)) return;
     if (ticketWord.quoted || !ticketWord.text.endsWith(":")) {
       this.report(ticketWord.at, `${quoted(ticketWord.text)} should be a ticket: TICKET:`);
       return;
     }
-    const { members, options } = this.ends(rest);
+    const { members, options } = this.splitClauses(rest);
     const [member] = members;
-    if (!isThere(member, first, "a resource", this.report)) return;
-    const policy = this.options(options, ["loss-policy"])[0];
-    const lossPolicy = policy && this.choice(policy, LOSS_POLICIES);
+    if (!expectWord(member, first, "a resource", this.report)) return;
+    const policy = this.readOptions(options, ["loss-policy"])[0];
+    const lossPolicy = policy && this.readChoice(policy, LOSS_POLICIES);
     const path = ["constraints", id.text];
-    this.noteConstraint(path, id.at, { resource: member.at, role: member.at });
-    const { id: resource, role } = this.withRole(member);
+    this.recordPositions(path, id.at, { resource: member.at, role: member.at });
+    const { id: resource, role } = this.readResourceAndRole(member);
     const one = members.length === 1;
-    const subject = one ? defined({ resource, role }) : { sets: this.resourceSets(members, "role", path) };
+    const subject = one ? defined({ resource, role }) : { sets: this.readResourceSets(members, "role", path) };
     const ticket = ticketWord.text.slice(0, -1);
-    this.draft.constrain({ kind: "ticket", id: id.text, ticket, ...subject, ...defined({ lossPolicy }) }, id.at);
+    this.builder.addConstraint({ kind: "ticket", id: id.text, ticket, ...subject, ...defined({ lossPolicy }) }, id.at);
   }
 
   // ---- shared by several constraint types ----
 
   /** Splits the rest of a constraint into its resources, its options and its lifetime rule. */
-  private ends(words: readonly Word[], { lifetimeOfPair = false } = {}) {
+  private splitClauses(words: readonly Word[], { lifetimeOfPair = false } = {}) {
     const cut = words.findIndex((word) => isWord(word, "lifetime"));
     const before = (cut < 0 ? words : words.slice(0, cut)).flatMap(detachBrackets);
     const keyword = words[cut];
-    const read = keyword && readRule(words, cut + 1, keyword, this.report);
-    const surplus = read && words[read.next];
-    if (surplus) this.report(surplus.at, `${quoted(surplus.text)} is too much: the rule ends before it`);
-    const firstOption = optionsFrom(before);
+    const parsed = keyword && readRule(words, cut + 1, keyword, this.report);
+    const extra = parsed && words[parsed.next];
+    if (extra) this.report(extra.at, `${quoted(extra.text)} is too much: the rule ends before it`);
+    const firstOption = firstOptionIndex(before);
     const members = before.slice(0, firstOption);
-    if (keyword && (!lifetimeOfPair || isOfSets(members)))
+    if (keyword && (!lifetimeOfPair || hasResourceSets(members)))
       this.report(
         keyword.at,
         "lifetime is supported only on a location, or on a colocation of two resources; remove it",
       );
-    return { members, options: before.slice(firstOption), lifetime: read?.rule };
+    return { members, options: before.slice(firstOption), lifetime: parsed?.rule };
   }
 
-  private options(words: readonly Word[], known: readonly string[]): readonly Pair[] {
+  private readOptions(words: readonly Word[], known: readonly string[]): readonly Pair[] {
     return words.flatMap((word) => {
       const pair = readPair(word, this.report);
       if (pair && !known.includes(pair.name))
@@ -237,31 +244,31 @@ export class ConstraintReader {
     });
   }
 
-  private resourceSets(words: readonly Word[], suffix: "role" | "action", path: Path): readonly ResourceSet[] {
-    const { sets, places } = readSets(words, suffix, this.report);
-    for (const [index, members] of places.entries()) {
-      const place = [...path, "sets", String(index)];
-      if (members[0]) this.places.note(place, members[0]);
-      for (const [position, at] of members.entries()) this.places.note([...place, String(position)], at);
+  private readResourceSets(words: readonly Word[], suffix: "role" | "action", path: Path): readonly ResourceSet[] {
+    const { sets, positions } = readSets(words, suffix, this.report);
+    for (const [index, members] of positions.entries()) {
+      const location = [...path, "sets", String(index)];
+      if (members[0]) this.sourceMap.record(location, members[0]);
+      for (const [position, at] of members.entries()) this.sourceMap.record([...location, String(position)], at);
     }
     return sets;
   }
 
-  private flag({ name, value, at }: Pair): boolean | undefined {
+  private readFlag({ name, value, at }: Pair): boolean | undefined {
     const flag = parseBoolean(value);
     if (flag === undefined) this.report(at, `${name} is ${quoted(value)}, but must be true or false`);
     return flag;
   }
 
-  private choice<T extends string>({ name, value, at }: Pair, words: readonly T[]): T | undefined {
-    const found = words.find((word) => word === value);
-    if (!found)
+  private readChoice<T extends string>({ name, value, at }: Pair, words: readonly T[]): T | undefined {
+    const choice = words.find((word) => word === value);
+    if (!choice)
       this.report(at, `${name} is ${quoted(value)}, but must be one of ${words.join(", ")}`, nearestName(value, words));
-    return found;
+    return choice;
   }
 
   /** Older configurations use a score instead of a kind: positive for Mandatory, zero for Optional. */
-  private orderKind(word: Word): OrderConstraint["orderKind"] | undefined {
+  private readOrderKind(word: Word): OrderConstraint["orderKind"] | undefined {
     const text = word.text.slice(0, -1);
     const kind = ORDER_KINDS.find((name) => name.toLowerCase() === text.toLowerCase());
     const score = parseScore(text);
@@ -272,23 +279,23 @@ export class ConstraintReader {
     return undefined;
   }
 
-  private orderEnd(word: Word, otherwise: OrderAction) {
+  private readOrderEnd(word: Word, defaultAction: OrderAction) {
     const [id = "", name, ...more] = word.text.split(":");
-    const action = name === undefined ? otherwise : ORDER_ACTIONS.find((each) => each === name.toLowerCase());
+    const action = name === undefined ? defaultAction : ORDER_ACTIONS.find((each) => each === name.toLowerCase());
     if (action && more.length === 0) return { id, action };
     const message = `${quoted(word.text)} must be RESOURCE or RESOURCE:ACTION, with ${ORDER_ACTIONS.join(", ")}`;
     this.report(word.at, message, nearestName(name ?? "", ORDER_ACTIONS));
     return undefined;
   }
 
-  private withRole(word: Word): { id: string; role?: Role } {
+  private readResourceAndRole(word: Word): { id: string; role?: Role } {
     const [id = "", ...rest] = word.text.split(":");
     if (rest.length === 0) return { id };
-    const role = this.role(rest.join(":"), word.at);
+    const role = this.readRole(rest.join(":"), word.at);
     return role === undefined ? { id } : { id, role };
   }
 
-  private role(text: string, at: Position): Role | undefined {
+  private readRole(text: string, at: Position): Role | undefined {
     const role = parseRole(text);
     const roles = ["Started", "Stopped", "Promoted", "Unpromoted"];
     if (!role)
@@ -296,20 +303,20 @@ export class ConstraintReader {
     return role;
   }
 
-  private score(word: Word): Score | undefined {
+  private readScore(word: Word): Score | undefined {
     const score = word.text.endsWith(":") ? parseScore(word.text.slice(0, -1)) : undefined;
     if (score === undefined) this.report(word.at, `${quoted(word.text)} should be a score: 100: or inf: or -inf:`);
     return score;
   }
 
-  private noteConstraint(path: Path, at: Position | undefined, parts: Readonly<Record<string, Position>>): void {
-    if (at) this.places.note(path, at);
-    for (const [part, place] of Object.entries(parts)) this.places.note([...path, part], place);
+  private recordPositions(path: Path, at: Position | undefined, parts: Readonly<Record<string, Position>>): void {
+    if (at) this.sourceMap.record(path, at);
+    for (const [part, location] of Object.entries(parts)) this.sourceMap.record([...path, part], location);
   }
 }
 
 /** True unless the words are exactly two resources without brackets. */
-function isOfSets(members: readonly Word[]): boolean {
+function hasResourceSets(members: readonly Word[]): boolean {
   return members.length !== 2 || members.some((word) => !word.quoted && /^[()[\]{}]$/.test(word.text));
 }
 
@@ -325,7 +332,7 @@ function endOfSets(words: readonly Word[]): number {
 }
 
 /** The index of the constraint's first option: the first pair outside brackets that is not a set option. */
-function optionsFrom(words: readonly Word[]): number {
+function firstOptionIndex(words: readonly Word[]): number {
   let depth = 0;
   for (const [index, word] of words.entries()) {
     if (!word.quoted && /^[([{]$/.test(word.text)) depth++;

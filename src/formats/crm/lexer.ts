@@ -20,11 +20,11 @@ export interface Word {
 
 export type Statement = readonly [Word, ...Word[]];
 
-const LARGEST_TEXT = 4 * 1024 * 1024;
+const MAX_FILE_LENGTH = 4 * 1024 * 1024;
 
 export function splitStatements(text: string, report: Report): readonly Statement[] {
-  if (text.length > LARGEST_TEXT) {
-    report(START, `the file is larger than ${LARGEST_TEXT / 1024 / 1024} MiB`);
+  if (text.length > MAX_FILE_LENGTH) {
+    report(START, `the file is larger than ${MAX_FILE_LENGTH / 1024 / 1024} MiB`);
     return [];
   }
   const statements: Statement[] = [];
@@ -44,7 +44,7 @@ export function splitStatements(text: string, report: Report): readonly Statemen
 }
 
 /** For line-by-line input: whether the statement continues after `line`. `open` is the result for the previous line. */
-export function goesOn(line: string, open: boolean): boolean {
+export function continuesStatement(line: string, open: boolean): boolean {
   return /^\s*#/.test(line) ? open : isContinued(line);
 }
 
@@ -78,17 +78,17 @@ function scanWord(line: string, start: number, number: number, report: Report): 
   let quoted = false;
   let at = start;
   while (at < line.length && !/\s/.test(line[at] ?? "")) {
-    const letter = line[at] ?? "";
-    if (letter === '"' || letter === "'") {
-      const inside = scanQuoted(line, at, letter);
-      if (!inside.closed) report({ line: number, column: at + 1 }, `this ${letter} is not closed on its line`);
+    const character = line[at] ?? "";
+    if (character === '"' || character === "'") {
+      const inside = scanQuoted(line, at, character);
+      if (!inside.closed) report({ line: number, column: at + 1 }, `this ${character} is not closed on its line`);
       text += inside.text;
       at = inside.next;
       quoted = true;
       continue;
     }
-    if (letter === "=" && equals < 0 && text !== "") equals = text.length;
-    if (letter === "\\" && at + 1 < line.length) at++;
+    if (character === "=" && equals < 0 && text !== "") equals = text.length;
+    if (character === "\\" && at + 1 < line.length) at++;
     text += line[at];
     at++;
   }
@@ -106,6 +106,6 @@ function scanQuoted(line: string, start: number, quote: string): { text: string;
 }
 
 /** Quotes the text if it contains anything but letters, digits, `.`, `-` and `_`. */
-export function printedValue(text: string): string {
+export function quoteValue(text: string): string {
   return /^[A-Za-z0-9._-]+$/.test(text) ? text : `"${text.replace(/["\\]/g, "\\$&")}"`;
 }

@@ -9,18 +9,18 @@ import type { Path } from "../../core/cib/path.js";
 import { parseScore } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
 import type { Report } from "../common/problem.js";
-import type { Note } from "./builder.js";
+import type { RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
-import { isWord, type Pair, readPair, readValues, type Section, sectionsOf } from "./pairs.js";
+import { findSections, isWord, type Pair, readPair, readValues, type Section } from "./pairs.js";
 import { readRule } from "./rules.js";
 
-export interface ReadOptions {
+export interface ParsedOptions {
   readonly plain: Values;
   readonly sets?: readonly AttributeSet[];
-  readonly notes: readonly Note[];
+  readonly positions: readonly RelativePosition[];
 }
 
-interface WrittenSet {
+interface ParsedSet {
   readonly id?: string;
   readonly score?: number;
   readonly rule?: Rule;
@@ -28,21 +28,21 @@ interface WrittenSet {
 }
 
 /** `path` is relative to the object that owns the options, and prefixes the returned source positions. */
-export function readOptions(sections: readonly Section[], path: Path, report: Report): ReadOptions {
-  const written = sections.map(({ words }) => readSet(words, report));
-  if (!written.some(isSet)) {
-    const pairs = written.flatMap((each) => each.pairs);
-    return { plain: readValues(pairs, report), notes: notesOf(path, pairs) };
+export function readOptions(sections: readonly Section[], path: Path, report: Report): ParsedOptions {
+  const parsedSets = sections.map(({ words }) => readSet(words, report));
+  if (!parsedSets.some(isSet)) {
+    const pairs = parsedSets.flatMap((each) => each.pairs);
+    return { plain: readValues(pairs, report), positions: pairPositions(path, pairs) };
   }
-  const notes = written.flatMap(({ pairs }, index): readonly Note[] => {
-    const place = [...path, String(index)];
+  const positions = parsedSets.flatMap(({ pairs }, index): readonly RelativePosition[] => {
+    const setPath = [...path, String(index)];
     const at = sections[index]?.at;
-    return [...(at ? [{ path: place, key: at, value: at }] : []), ...notesOf(place, pairs)];
+    return [...(at ? [{ path: setPath, key: at, value: at }] : []), ...pairPositions(setPath, pairs)];
   });
-  return { plain: {}, sets: written.map((each) => attributeSet(each, report)), notes };
+  return { plain: {}, sets: parsedSets.map((each) => attributeSet(each, report)), positions };
 }
 
-export function readSet(words: readonly Word[], report: Report): WrittenSet {
+export function readSet(words: readonly Word[], report: Report): ParsedSet {
   const set: { id?: string; score?: number; rule?: Rule } = {};
   const pairs: Pair[] = [];
   for (let index = 0; index < words.length; index++) {
@@ -50,11 +50,11 @@ export function readSet(words: readonly Word[], report: Report): WrittenSet {
     const score = word.quoted || !word.text.endsWith(":") ? undefined : parseScore(word.text.slice(0, -1));
     if (score !== undefined) set.score = score;
     else if (isWord(word, "rule")) {
-      const read = readRule(words, index + 1, word, report);
+      const parsed = readRule(words, index + 1, word, report);
       // After an invalid rule, the remaining words would only cause misleading errors.
-      if (!read) return { ...set, pairs };
-      set.rule = read.rule;
-      index = read.next - 1;
+      if (!parsed) return { ...set, pairs };
+      set.rule = parsed.rule;
+      index = parsed.next - 1;
     } else {
       const pair = readPair(word, report);
       if (pair?.name === "$id") set.id = pair.value;
@@ -64,15 +64,15 @@ export function readSet(words: readonly Word[], report: Report): WrittenSet {
   return { ...set, pairs };
 }
 
-export function isSet({ id, score, rule }: WrittenSet): boolean {
+export function isSet({ id, score, rule }: ParsedSet): boolean {
   return id !== undefined || score !== undefined || rule !== undefined;
 }
 
-export function attributeSet({ id = "", score = 0, rule, pairs }: WrittenSet, report: Report): AttributeSet {
+export function attributeSet({ id = "", score = 0, rule, pairs }: ParsedSet, report: Report): AttributeSet {
   return { id, score, ...defined({ rule }), values: readValues(pairs, report) };
 }
 
-export function notesOf(path: Path, pairs: readonly Pair[]): readonly Note[] {
+export function pairPositions(path: Path, pairs: readonly Pair[]): readonly RelativePosition[] {
   return pairs.map(({ name, at }) => ({ path: [...path, name], key: at, value: at }));
 }
 
@@ -83,18 +83,19 @@ export class OptionStatements {
   constructor(
     plain: Values,
     sets: readonly AttributeSet[] | undefined,
-    private readonly usualId: string,
+    private readonly defaultId: string,
   ) {
-    this.sets = sets ? [...sets] : Object.keys(plain).length > 0 ? [{ id: usualId, score: 0, values: plain }] : [];
+    this.sets = sets ? [...sets] : Object.keys(plain).length > 0 ? [{ id: defaultId, score: 0, values: plain }] : [];
   }
 
   /** Merges the values into the set with the same id. With `isNew` (the set has a score or rule), replaces that set. */
   add(set: AttributeSet, isNew: boolean): void {
-    const id = set.id || (isNew ? "" : this.usualId);
-    const before = this.sets.find((each) => each.id === id && id !== "");
-    const after = before && !isNew ? { ...before, values: { ...before.values, ...set.values } } : { ...set, id };
-    if (before) this.sets = this.sets.map((each) => (each === before ? after : each));
-    else this.sets.push(after);
+    const id = set.id || (isNew ? "" : this.defaultId);
+    const existing = this.sets.find((each) => each.id === id && id !== "");
+    const updated =
+      existing && !isNew ? { ...existing, values: { ...existing.values, ...set.values } } : { ...set, id };
+    if (existing) this.sets = this.sets.map((each) => (each === existing ? updated : each));
+    else this.sets.push(updated);
   }
 
   finish(): { readonly plain: Values; readonly sets?: readonly AttributeSet[] } {
@@ -107,7 +108,10 @@ export class OptionStatements {
 
 /** Parses the capacity of a node or the requirements of a resource. */
 export function readUtilization(sections: readonly Section[], report: Report) {
-  const found = sectionsOf(sections, "utilization");
-  const { plain, sets, notes } = readOptions(found, ["utilization"], report);
-  return { notes, parts: { utilization: found.length > 0 && !sets ? plain : undefined, utilizationSets: sets } };
+  const matching = findSections(sections, "utilization");
+  const { plain, sets, positions } = readOptions(matching, ["utilization"], report);
+  return {
+    positions,
+    parts: { utilization: matching.length > 0 && !sets ? plain : undefined, utilizationSets: sets },
+  };
 }

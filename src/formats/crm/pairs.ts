@@ -49,9 +49,9 @@ export function readValues(pairs: readonly Pair[], report: Report): Values {
 }
 
 /** Reports that `description` is missing, at the word `before`, if `word` is undefined. */
-export function isThere(word: Word | undefined, before: Word, what: string, report: Report): word is Word {
+export function expectWord(word: Word | undefined, before: Word, description: string, report: Report): word is Word {
   if (word) return true;
-  report(before.at, `${before.text}: ${what} is missing`);
+  report(before.at, `${before.text}: ${description} is missing`);
   return false;
 }
 
@@ -68,6 +68,6 @@ export function readSections(words: readonly Word[], initial: string, keywords: 
   return sections;
 }
 
-export function sectionsOf(sections: readonly Section[], keyword: string): readonly Section[] {
+export function findSections(sections: readonly Section[], keyword: string): readonly Section[] {
   return sections.filter((section) => section.keyword === keyword);
 }

@@ -28,30 +28,33 @@ import type { Path } from "../../core/cib/path.js";
 import { bundleRefusal } from "../../core/cib/validation/unsupported.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { parseScore } from "../../core/model/score.js";
-import { type ConfigurationContext, type ConfigurationResult, judged } from "../common/configuration-result.js";
+import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
 import { defined } from "../common/defined.js";
-import { targetOf } from "../common/fencing-target.js";
+import { parseFencingTarget } from "../common/fencing-target.js";
 import { type Position, type Problem, problemList, quoted, type Report, START } from "../common/problem.js";
-import { Places } from "../common/source-map.js";
+import { SourceMap } from "../common/source-map.js";
 import { readRole, readTarget } from "./access.js";
 import { readAlert } from "./alerts.js";
-import { CrmDraft, type Note } from "./builder.js";
+import { CrmBuilder, type RelativePosition } from "./builder.js";
 import { ConstraintReader } from "./constraints.js";
 import { type Statement, splitStatements, type Word } from "./lexer.js";
 import { attributeSet, OptionStatements, readOptions, readSet, readUtilization } from "./options.js";
-import { isKeyword, isThere, readSections, sectionsOf } from "./pairs.js";
-import { withoutReferences } from "./references.js";
+import { expectWord, findSections, isKeyword, readSections } from "./pairs.js";
+import { expandReferences } from "./references.js";
 import { CrmResources } from "./resources.js";
 
 export { printCrmText } from "./printer.js";
 
 export function parseCrmText(text: string, file: string, context: ConfigurationContext): ConfigurationResult {
   const { problems, report } = problemList(file);
-  const over = context.merge && context.base ? context.base : EMPTY_CONFIGURATION;
-  const reader = new CrmReader(over, context, report);
-  const configuration = inOrderOf(context.base ?? EMPTY_CONFIGURATION, readWhole(text, reader, over, problems, report));
-  const { merge: _done, ...judging } = context;
-  return judged(configuration, judging, { file, places: reader.places, problems, report });
+  const mergeBase = context.merge && context.base ? context.base : EMPTY_CONFIGURATION;
+  const reader = new CrmReader(mergeBase, context, report);
+  const configuration = keepBaseOrder(
+    context.base ?? EMPTY_CONFIGURATION,
+    readStatements(text, reader, mergeBase, problems, report),
+  );
+  const { merge: _done, ...validationContext } = context;
+  return validateParsed(configuration, validationContext, { file, sourceMap: reader.sourceMap, problems, report });
 }
 
 /** Parses without validating. */
@@ -61,7 +64,7 @@ export function readCrmText(
   nodeIds: ConfigurationContext["nodeIds"] = {},
 ): { readonly configuration: Configuration; readonly problems: readonly Problem[] } {
   const { problems, report } = problemList(file);
-  const configuration = readWhole(
+  const configuration = readStatements(
     text,
     new CrmReader(EMPTY_CONFIGURATION, { nodeIds }, report),
     EMPTY_CONFIGURATION,
@@ -80,22 +83,22 @@ export function definedIds(text: string): readonly string[] {
   });
 }
 
-function readWhole(
+function readStatements(
   text: string,
   reader: CrmReader,
-  over: Configuration,
+  mergeBase: Configuration,
   problems: readonly Problem[],
   report: Report,
 ): Configuration {
   const statements = splitStatements(text, report);
   // A truncated file must not be taken for an empty configuration, which would stop every resource.
   if (statements.length === 0 && problems.length === 0) report(START, "the file is empty");
-  for (const statement of withoutReferences(statements, over, report)) reader.statement(statement);
+  for (const statement of expandReferences(statements, mergeBase, report)) reader.readStatement(statement);
   return reader.finish();
 }
 
 /** Sorts resources and constraints as in `base`, with new ones last. */
-function inOrderOf(base: Configuration, configuration: Configuration): Configuration {
+function keepBaseOrder(base: Configuration, configuration: Configuration): Configuration {
   return {
     ...configuration,
     resources: sortedLike(base.resources, configuration.resources),
@@ -146,8 +149,8 @@ const OPTION_STATEMENTS = {
 } as const;
 
 class CrmReader {
-  readonly places = new Places();
-  private readonly draft: CrmDraft;
+  readonly sourceMap = new SourceMap();
+  private readonly builder: CrmBuilder;
   private readonly constraints: ConstraintReader;
   private readonly optionStatements: Readonly<Record<keyof typeof OPTION_STATEMENTS, OptionStatements>>;
   private readonly nodes: Map<string, NodeConfig>;
@@ -163,8 +166,8 @@ class CrmReader {
     private readonly context: ConfigurationContext,
     private readonly report: Report,
   ) {
-    this.draft = new CrmDraft(base, this.places, report);
-    this.constraints = new ConstraintReader(this.draft, this.places, report);
+    this.builder = new CrmBuilder(base, this.sourceMap, report);
+    this.constraints = new ConstraintReader(this.builder, this.sourceMap, report);
     const { properties, rscDefaults, opDefaults, templates = [], tags = [], alerts = [] } = base;
     const { aclRoles = [], aclTargets = [] } = base;
     this.optionStatements = {
@@ -173,7 +176,7 @@ class CrmReader {
       op_defaults: new OptionStatements(opDefaults, base.opDefaultSets, OPTION_STATEMENTS.op_defaults[1]),
     };
     this.nodes = new Map(Object.entries(base.nodes));
-    this.resources = new CrmResources(this.draft, this.places, report, templates);
+    this.resources = new CrmResources(this.builder, this.sourceMap, report, templates);
     this.tags = new Map(tags.map((tag) => [tag.id, tag]));
     this.alerts = new Map(alerts.map((alert) => [alert.id, alert]));
     this.aclRoles = new Map(aclRoles.map((role) => [role.id, role]));
@@ -182,7 +185,7 @@ class CrmReader {
   }
 
   finish(): Configuration {
-    const { resources, constraints } = this.draft.finish();
+    const { resources, constraints } = this.builder.finish();
     const properties = this.optionStatements.property.finish();
     const rscDefaults = this.optionStatements.rsc_defaults.finish();
     const opDefaults = this.optionStatements.op_defaults.finish();
@@ -207,90 +210,90 @@ class CrmReader {
     };
   }
 
-  statement([first, ...words]: Statement): void {
+  readStatement([first, ...words]: Statement): void {
     const kind = ALIASES.get(first.text) ?? STATEMENTS.find((name) => name === first.text);
-    if (kind) this.read(kind, first, words);
+    if (kind) this.dispatch(kind, first, words);
     else if (UNSUPPORTED_STATEMENTS.includes(first.text)) this.report(first.at, `${first.text} is not supported yet`);
     else this.report(first.at, `unknown command ${quoted(first.text)}`, nearestName(first.text, STATEMENTS));
   }
 
-  private read(kind: StatementKind, first: Word, words: readonly Word[]): void {
+  private dispatch(kind: StatementKind, first: Word, words: readonly Word[]): void {
     switch (kind) {
       case "node":
-        this.node(first, words);
+        this.readNode(first, words);
         break;
       case "rsc_template":
-        this.resources.template(first, words);
+        this.resources.readTemplate(first, words);
         break;
       case "primitive":
-        this.resources.primitive(first, words);
+        this.resources.readPrimitive(first, words);
         break;
       case "bundle":
         this.report(first.at, bundleRefusal(words[0]?.text ?? ""));
         break;
       case "tag":
-        this.tag(first, words);
+        this.readTag(first, words);
         break;
       case "group":
-        this.resources.group(first, words);
+        this.resources.readGroup(first, words);
         break;
       case "clone":
       case "ms":
-        this.resources.clone(first, words, kind === "ms" ? { promotable: "true" } : {});
+        this.resources.readClone(first, words, kind === "ms" ? { promotable: "true" } : {});
         break;
       case "location":
-        this.constraints.location(first, words);
+        this.constraints.readLocation(first, words);
         break;
       case "colocation":
-        this.constraints.colocation(first, words);
+        this.constraints.readColocation(first, words);
         break;
       case "order":
-        this.constraints.order(first, words);
+        this.constraints.readOrder(first, words);
         break;
       case "rsc_ticket":
-        this.constraints.ticket(first, words);
+        this.constraints.readTicket(first, words);
         break;
       case "property":
       case "rsc_defaults":
       case "op_defaults":
-        this.options(kind, words);
+        this.readOptions(kind, words);
         break;
       case "fencing_topology":
-        this.topology(first, words);
+        this.readTopology(first, words);
         break;
       case "role":
-        this.role(first, words);
+        this.readAclRole(first, words);
         break;
       case "acl_target":
-        this.target(first, words);
+        this.readAclTarget(first, words);
         break;
       case "alert":
-        this.alert(first, words);
+        this.readAlert(first, words);
         break;
     }
   }
 
-  private note(above: Path, notes: readonly Note[]): void {
-    for (const { path, key, value } of notes) this.places.note([...above, ...path], key, value);
+  private recordPositions(parentPath: Path, positions: readonly RelativePosition[]): void {
+    for (const { path, key, value } of positions) this.sourceMap.record([...parentPath, ...path], key, value);
   }
 
   // ---- nodes and options ----
 
   /** `[ID:] NAME[:normal|member|remote] [attributes NAME=VALUE...] [utilization NAME=VALUE...]` */
-  private node(first: Word, words: readonly Word[]): void {
+  private readNode(first: Word, words: readonly Word[]): void {
     const withId = words[0] !== undefined && /^\d+:$/.test(words[0].text);
     const [word, ...rest] = withId ? words.slice(1) : words;
-    if (!isThere(word, first, "the name of a node", this.report)) return;
+    if (!expectWord(word, first, "the name of a node", this.report)) return;
     const [name = "", type] = word.text.split(":");
     if (type !== undefined && !["normal", "member", "remote"].includes(type))
       this.report(word.at, `${quoted(type)} is no type of node`, nearestName(type, ["normal", "member", "remote"]));
     this.checkNodeId(name, withId ? words[0] : undefined);
     const sections = readSections(rest, "attributes", ["attributes", "utilization"]);
-    const attributes = readOptions(sectionsOf(sections, "attributes"), ["attributes"], this.report);
+    const attributes = readOptions(findSections(sections, "attributes"), ["attributes"], this.report);
     const utilization = readUtilization(sections, this.report);
     const path = ["nodes", name];
-    this.places.note(path, word.at);
-    this.note(path, [...attributes.notes, ...utilization.notes]);
+    this.sourceMap.record(path, word.at);
+    this.recordPositions(path, [...attributes.positions, ...utilization.positions]);
     const more = defined({
       attributeSets: attributes.sets,
       ...utilization.parts,
@@ -309,59 +312,59 @@ class CrmReader {
   }
 
   /** `[SET:] [SCORE:] [rule ...] NAME=VALUE...` */
-  private options(kind: keyof typeof OPTION_STATEMENTS, words: readonly Word[]): void {
+  private readOptions(kind: keyof typeof OPTION_STATEMENTS, words: readonly Word[]): void {
     const [section] = OPTION_STATEMENTS[kind];
     const [first] = words;
     const name = first && isKeyword(first) && first.text.endsWith(":") ? first.text.slice(0, -1) : undefined;
     const named = name !== undefined && parseScore(name) === undefined;
-    const written = readSet(named ? words.slice(1) : words, this.report);
-    for (const { name: option, at } of written.pairs) this.places.note([section, option], at);
-    const set = attributeSet({ ...written, ...(named ? { id: name } : {}) }, this.report);
-    this.optionStatements[kind].add(set, written.score !== undefined || written.rule !== undefined);
+    const parsedSet = readSet(named ? words.slice(1) : words, this.report);
+    for (const { name: option, at } of parsedSet.pairs) this.sourceMap.record([section, option], at);
+    const set = attributeSet({ ...parsedSet, ...(named ? { id: name } : {}) }, this.report);
+    this.optionStatements[kind].add(set, parsedSet.score !== undefined || parsedSet.rule !== undefined);
   }
 
   /** `ID: OBJECT...`, also without the colon. */
-  private tag(first: Word, words: readonly Word[]): void {
+  private readTag(first: Word, words: readonly Word[]): void {
     const [word, ...members] = words;
-    if (!isThere(word, first, "an id", this.report)) return;
+    if (!expectWord(word, first, "an id", this.report)) return;
     const id = word.text.replace(/:$/, "");
-    if (!this.draft.claim(id, word.at)) return;
-    this.places.note(["tags", id], word.at);
-    for (const [index, { at }] of members.entries()) this.places.note(["tags", id, String(index)], at);
+    if (!this.builder.reserveId(id, word.at)) return;
+    this.sourceMap.record(["tags", id], word.at);
+    for (const [index, { at }] of members.entries()) this.sourceMap.record(["tags", id, String(index)], at);
     this.tags.set(id, { id, members: members.map(({ text }) => text) });
   }
 
-  private alert(first: Word, words: readonly Word[]): void {
-    const read = readAlert(first, words, this.report);
-    if (!read || !this.draft.claim(read.alert.id, first.at)) return;
-    this.places.note(["alerts", read.alert.id], first.at);
-    this.note(["alerts", read.alert.id], read.notes);
-    this.alerts.set(read.alert.id, read.alert);
+  private readAlert(first: Word, words: readonly Word[]): void {
+    const parsed = readAlert(first, words, this.report);
+    if (!parsed || !this.builder.reserveId(parsed.alert.id, first.at)) return;
+    this.sourceMap.record(["alerts", parsed.alert.id], first.at);
+    this.recordPositions(["alerts", parsed.alert.id], parsed.positions);
+    this.alerts.set(parsed.alert.id, parsed.alert);
   }
 
-  private role(first: Word, words: readonly Word[]): void {
-    const read = readRole(first, words, this.report);
-    if (!read || !this.draft.claim(read.role.id, first.at)) return;
-    const path = ["acl_roles", read.role.id];
-    this.places.note(path, first.at);
-    for (const [index, at] of read.places.entries()) this.places.note([...path, String(index)], at);
-    this.aclRoles.set(read.role.id, read.role);
+  private readAclRole(first: Word, words: readonly Word[]): void {
+    const parsed = readRole(first, words, this.report);
+    if (!parsed || !this.builder.reserveId(parsed.role.id, first.at)) return;
+    const path = ["acl_roles", parsed.role.id];
+    this.sourceMap.record(path, first.at);
+    for (const [index, at] of parsed.positions.entries()) this.sourceMap.record([...path, String(index)], at);
+    this.aclRoles.set(parsed.role.id, parsed.role);
   }
 
   /** The id is a user name, so it may equal the id of another object. */
-  private target(first: Word, words: readonly Word[]): void {
+  private readAclTarget(first: Word, words: readonly Word[]): void {
     const target = readTarget(first, words, this.report);
     if (!target) return;
     const path = ["acl_targets", target.id];
-    this.places.note(path, first.at);
-    for (const [index, { at }] of words.slice(1).entries()) this.places.note([...path, String(index)], at);
+    this.sourceMap.record(path, first.at);
+    for (const [index, { at }] of words.slice(1).entries()) this.sourceMap.record([...path, String(index)], at);
     this.aclTargets.set(target.id, target);
   }
 
   // ---- fencing topology ----
 
   /** `DEV[,DEV] ...` for every node, or `NODE: DEV[,DEV] ...` for each; also `pattern:REGEX` and `attr:NAME=VALUE`. */
-  private topology(first: Word, words: readonly Word[]): void {
+  private readTopology(first: Word, words: readonly Word[]): void {
     const targets: { names: readonly string[]; at: Position; levels: Word[] }[] = [];
     for (const word of words) {
       const isTarget = word.text.endsWith(":") || /^(attr:[^=]+=|pattern:)/.test(word.text);
@@ -375,18 +378,18 @@ class CrmReader {
     if (words.length === 0) this.report(first.at, "fencing_topology: NODE: DEVICE... is missing");
     for (const { names, at, levels } of targets) {
       if (levels.length === 0) this.report(at, `${names.join(" ")} has no device`);
-      for (const name of names) this.levels(name, at, levels);
+      for (const name of names) this.readLevels(name, at, levels);
     }
   }
 
-  private levels(target: string, at: Position, words: readonly Word[]): void {
+  private readLevels(target: string, at: Position, words: readonly Word[]): void {
     const path = ["fencing_topology", target];
-    this.places.note(path, at);
+    this.sourceMap.record(path, at);
     const levels = words.map((word, index) => {
       const devices = word.text.split(",");
-      this.places.note([...path, String(index)], word.at);
-      for (const position of devices.keys()) this.places.note([...path, String(index), String(position)], word.at);
-      return { ...targetOf(target), index: index + 1, devices };
+      this.sourceMap.record([...path, String(index)], word.at);
+      for (const position of devices.keys()) this.sourceMap.record([...path, String(index), String(position)], word.at);
+      return { ...parseFencingTarget(target), index: index + 1, devices };
     });
     this.fencingTopology = [...this.fencingTopology.filter((level) => formatLevelTarget(level) !== target), ...levels];
   }

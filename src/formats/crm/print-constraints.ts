@@ -10,8 +10,8 @@ import type {
   Rule,
 } from "../../core/cib/configuration.js";
 import { assertNever } from "../../core/model/invariant.js";
-import { printedValue } from "./lexer.js";
-import { printedScore, ruleWords } from "./print-options.js";
+import { quoteValue } from "./lexer.js";
+import { printScore, ruleWords } from "./print-options.js";
 
 export function constraintLine(constraint: Constraint): string {
   switch (constraint.kind) {
@@ -23,11 +23,11 @@ export function constraintLine(constraint: Constraint): string {
       const { id, score, resource, role, withRole, lifetime } = constraint;
       const ends = [withSuffix(resource, role), withSuffix(constraint.with, withRole)];
       const options = [...colocationOptions(constraint), ...lifetimeWords(lifetime)];
-      return ["colocation", id, `${printedScore(score)}:`, ...ends, ...options].join(" ");
+      return ["colocation", id, `${printScore(score)}:`, ...ends, ...options].join(" ");
     }
     case "colocation-set": {
       const { id, score, sets } = constraint;
-      return ["colocation", id, `${printedScore(score)}:`, ...setsWords(sets), ...colocationOptions(constraint)].join(
+      return ["colocation", id, `${printScore(score)}:`, ...setsWords(sets), ...colocationOptions(constraint)].join(
         " ",
       );
     }
@@ -35,7 +35,7 @@ export function constraintLine(constraint: Constraint): string {
       return orderWords(constraint).join(" ");
     case "order-set": {
       const { id, orderKind, sets } = constraint;
-      return ["order", id, `${orderKind}:`, ...setsWords(sets), ...symmetry(constraint)].join(" ");
+      return ["order", id, `${orderKind}:`, ...setsWords(sets), ...symmetricalWords(constraint)].join(" ");
     }
     case "ticket": {
       const { id, ticket, resource, role, sets, lossPolicy } = constraint;
@@ -51,8 +51,8 @@ export function constraintLine(constraint: Constraint): string {
 /** A constraint with an expiry time is printed as a date rule, as Pacemaker's tools do. */
 function locationWords({ id, resource, node, score, role, until, discovery }: LocationConstraint): string[] {
   const head = ["location", id, resource, ...locationOptions(role, discovery)];
-  if (until === undefined) return [...head, `${printedScore(score)}:`, node];
-  return [...head, "rule", `${printedScore(score)}:`, "#uname", "eq", node, "and", "date", "lt", printedValue(until)];
+  if (until === undefined) return [...head, `${printScore(score)}:`, node];
+  return [...head, "rule", `${printScore(score)}:`, "#uname", "eq", node, "and", "date", "lt", quoteValue(until)];
 }
 
 function locationRuleWords({
@@ -67,7 +67,7 @@ function locationRuleWords({
 }: LocationRuleConstraint): string[] {
   return [
     ...["location", id, ...subjectWords(of), ...locationOptions(role, discovery)],
-    ...(node === undefined ? [] : [`${printedScore(score ?? 0)}:`, node]),
+    ...(node === undefined ? [] : [`${printScore(score ?? 0)}:`, node]),
     ...rules.flatMap((rule) => ["rule", ...ruleWords(rule)]),
     ...lifetimeWords(lifetime),
   ];
@@ -78,7 +78,7 @@ function subjectWords(of: LocationSubject): string[] {
     case "resource":
       return [of.id];
     case "pattern":
-      return [/^[^\s"'\\=]*$/.test(of.pattern) ? `/${of.pattern}/` : printedValue(`/${of.pattern}/`)];
+      return [/^[^\s"'\\=]*$/.test(of.pattern) ? `/${of.pattern}/` : quoteValue(`/${of.pattern}/`)];
     case "sets":
       return of.sets.flatMap((set) => setWords(set, "{", "}"));
   }
@@ -99,7 +99,7 @@ interface ColocationOptions {
 
 function colocationOptions({ nodeAttribute, influence }: ColocationOptions): string[] {
   return [
-    ...(nodeAttribute === undefined ? [] : [`node-attribute=${printedValue(nodeAttribute)}`]),
+    ...(nodeAttribute === undefined ? [] : [`node-attribute=${quoteValue(nodeAttribute)}`]),
     ...(influence === undefined ? [] : [`influence=${influence}`]),
   ];
 }
@@ -109,12 +109,20 @@ function orderWords(order: OrderConstraint): string[] {
   const plain = firstAction === "start" && thenAction === "start";
   const end = (resource: string, action: OrderAction) => (plain ? resource : `${resource}:${action}`);
   const all = requireAll === undefined ? [] : [`require-all=${requireAll}`];
-  return ["order", id, `${orderKind}:`, end(first, firstAction), end(then, thenAction), ...symmetry(order), ...all];
+  return [
+    "order",
+    id,
+    `${orderKind}:`,
+    end(first, firstAction),
+    end(then, thenAction),
+    ...symmetricalWords(order),
+    ...all,
+  ];
 }
 
-function symmetry({ orderKind, symmetrical }: Pick<OrderConstraint, "orderKind" | "symmetrical">): string[] {
-  const usual = orderKind !== "Serialize";
-  return symmetrical === usual ? [] : [`symmetrical=${symmetrical}`];
+function symmetricalWords({ orderKind, symmetrical }: Pick<OrderConstraint, "orderKind" | "symmetrical">): string[] {
+  const byDefault = orderKind !== "Serialize";
+  return symmetrical === byDefault ? [] : [`symmetrical=${symmetrical}`];
 }
 
 function withSuffix(id: string, suffix: string | undefined): string {
@@ -136,21 +144,21 @@ function setsWords(sets: readonly ResourceSet[]): string[] {
 }
 
 /** `implied` lists the options that the bracket type already expresses. */
-function setWords(set: ResourceSet, open: string, close: string, said: readonly string[] = []): string[] {
-  return [open, ...set.members, ...optionWords(set, said), close];
+function setWords(set: ResourceSet, open: string, close: string, implied: readonly string[] = []): string[] {
+  return [open, ...set.members, ...optionWords(set, implied), close];
 }
 
-function optionWords(set: ResourceSet, said: readonly string[]): string[] {
+function optionWords(set: ResourceSet, implied: readonly string[]): string[] {
   const options = {
     sequential: set.sequential,
     "require-all": set.requireAll,
     ordering: set.ordering,
     action: set.action,
     role: set.role,
-    score: set.score === undefined ? undefined : printedScore(set.score),
+    score: set.score === undefined ? undefined : printScore(set.score),
     kind: set.kind,
   };
   return Object.entries(options).flatMap(([name, value]) =>
-    value === undefined || said.includes(name) ? [] : [`${name}=${value}`],
+    value === undefined || implied.includes(name) ? [] : [`${name}=${value}`],
   );
 }

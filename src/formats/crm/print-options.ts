@@ -2,16 +2,16 @@
 import type { AttributeSet, Condition, DateCondition, Rule, Values } from "../../core/cib/configuration.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
-import { printedValue } from "./lexer.js";
+import { quoteValue } from "./lexer.js";
 import { DATE_PARTS } from "./rules.js";
 
-export function printedScore(score: Score): string {
+export function printScore(score: Score): string {
   if (score >= INFINITY) return "inf";
   return score <= -INFINITY ? "-inf" : String(score);
 }
 
-export function printedValues(values: Values): string[] {
-  return Object.entries(values).map(([name, value]) => `${name}=${printedValue(value)}`);
+export function printPairs(values: Values): string[] {
+  return Object.entries(values).map(([name, value]) => `${name}=${quoteValue(value)}`);
 }
 
 /** One section for plain values, or one per attribute set. Returns nothing if there are no values. */
@@ -21,28 +21,28 @@ export function optionSections(
   sets: readonly AttributeSet[] | undefined,
 ): string[] {
   if (sets) return sets.map((set) => [keyword, ...setWords(set)].join(" "));
-  const words = printedValues(plain ?? {});
+  const words = printPairs(plain ?? {});
   return words.length === 0 ? [] : [[keyword, ...words].join(" ")];
 }
 
 /** `$id=ID SCORE: rule ... NAME=VALUE...`. At least one of id, score and rule is printed, to mark this as a set. */
 export function setWords({ id, score, rule, values }: AttributeSet): string[] {
-  const named = id ? [`$id=${printedValue(id)}`] : [];
-  return [...named, ...weightedWords({ id, score, rule, values })];
+  const named = id ? [`$id=${quoteValue(id)}`] : [];
+  return [...named, ...setWordsWithoutId({ id, score, rule, values })];
 }
 
 /** Like `setWords`, but without the id. Pairs that could be parsed as part of the rule are printed before it. */
-export function weightedWords({ id, score, rule, values }: AttributeSet): string[] {
-  const weight = score !== 0 || (!id && !rule) ? [`${printedScore(score)}:`] : [];
+export function setWordsWithoutId({ id, score, rule, values }: AttributeSet): string[] {
+  const weight = score !== 0 || (!id && !rule) ? [`${printScore(score)}:`] : [];
   const rules = rule ? ["rule", ...ruleWords(rule)] : [];
-  const doubtful = Object.keys(values).some((name) => [...DATE_PARTS, "interval", "value-source"].includes(name));
-  const pairs = printedValues(values);
-  return doubtful ? [...weight, ...pairs, ...rules] : [...weight, ...rules, ...pairs];
+  const isAmbiguous = Object.keys(values).some((name) => [...DATE_PARTS, "interval", "value-source"].includes(name));
+  const pairs = printPairs(values);
+  return isAmbiguous ? [...weight, ...pairs, ...rules] : [...weight, ...rules, ...pairs];
 }
 
 /** Omits the ids of rules and conditions. The parser restores them from the current configuration. */
 export function ruleWords({ role, score, scoreAttribute, boolean, conditions }: Rule): string[] {
-  const weight = scoreAttribute ?? (score === undefined ? undefined : printedScore(score));
+  const weight = scoreAttribute ?? (score === undefined ? undefined : printScore(score));
   return [
     ...(role ? [`$role=${role}`] : []),
     ...(weight === undefined ? [] : [`${weight}:`]),
@@ -56,22 +56,22 @@ function conditionWords(condition: Condition): string[] {
       return ["(", ...ruleWords(condition), ")"];
     case "attribute": {
       const { operation, type, value = "", valueSource } = condition;
-      const attribute = printedAttribute(condition.attribute);
+      const attribute = printAttribute(condition.attribute);
       if (operation === "defined" || operation === "not_defined") return [operation, attribute];
       const comparison = type ? `${type}:${operation}` : operation;
-      return [attribute, comparison, printedValue(value), ...(valueSource ? [`value-source=${valueSource}`] : [])];
+      return [attribute, comparison, quoteValue(value), ...(valueSource ? [`value-source=${valueSource}`] : [])];
     }
     case "date":
       return dateWords(condition);
     case "resource": {
       const { class: standard, provider, type } = condition;
-      return ["resource", printedValue([standard, provider, type].map((part) => part ?? "*").join(":"))];
+      return ["resource", quoteValue([standard, provider, type].map((part) => part ?? "*").join(":"))];
     }
     case "operation": {
       const { name, interval } = condition;
       return [
         "operation",
-        printedValue(name),
+        quoteValue(name),
         ...(interval === undefined ? [] : [`interval=${formatDuration(interval)}`]),
       ];
     }
@@ -80,13 +80,13 @@ function conditionWords(condition: Condition): string[] {
 
 function dateWords({ operation, start, end, duration, spec }: DateCondition): string[] {
   const pair = (name: string, value: string | undefined) =>
-    value === undefined ? [] : [`${name}=${printedValue(value)}`];
-  const parts = printedValues(spec ?? duration ?? {});
+    value === undefined ? [] : [`${name}=${quoteValue(value)}`];
+  const parts = printPairs(spec ?? duration ?? {});
   switch (operation) {
     case "lt":
-      return ["date", "lt", printedValue(end ?? ""), ...pair("start", start), ...parts];
+      return ["date", "lt", quoteValue(end ?? ""), ...pair("start", start), ...parts];
     case "gt":
-      return ["date", "gt", printedValue(start ?? ""), ...pair("end", end), ...parts];
+      return ["date", "gt", quoteValue(start ?? ""), ...pair("end", end), ...parts];
     case "in_range":
       return ["date", "in", ...pair("start", start), ...pair("end", end), ...parts];
     case "date_spec":
@@ -100,10 +100,10 @@ const SECTION_WORDS = [
   ...["params", "meta", "utilization", "attributes", "operations", "op", "op_params", "op_meta"],
   ...["docker", "podman", "rkt", "network", "port-mapping", "storage", "storage-mapping", "primitive"],
 ];
-const TAKEN = new Set([...RULE_WORDS, ...SECTION_WORDS]);
+const RESERVED_WORDS = new Set([...RULE_WORDS, ...SECTION_WORDS]);
 
 /** Quotes an attribute name that would be parsed as a keyword or a score. */
-function printedAttribute(attribute: string): string {
-  const plain = /^[#A-Za-z_][\w#.:-]*$/.test(attribute) && !attribute.endsWith(":") && !TAKEN.has(attribute);
+function printAttribute(attribute: string): string {
+  const plain = /^[#A-Za-z_][\w#.:-]*$/.test(attribute) && !attribute.endsWith(":") && !RESERVED_WORDS.has(attribute);
   return plain ? attribute : `"${attribute.replace(/["\\]/g, "\\$&")}"`;
 }

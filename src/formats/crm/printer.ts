@@ -23,9 +23,9 @@ import { assertNever } from "../../core/model/invariant.js";
 import { compareNames, type NodeName, sortedNames } from "../../core/model/names.js";
 import { roleLines, targetLines } from "./access.js";
 import { alertLines } from "./alerts.js";
-import { printedValue } from "./lexer.js";
+import { quoteValue } from "./lexer.js";
 import { constraintLine } from "./print-constraints.js";
-import { optionSections, printedValues, weightedWords } from "./print-options.js";
+import { optionSections, printPairs, setWordsWithoutId } from "./print-options.js";
 
 export interface CrmPrintOptions {
   /** Print only the objects with these ids, such as a node name, a resource id or `cib-bootstrap-options`. */
@@ -40,9 +40,9 @@ export function printCrmText(
   nodeIds: Readonly<Record<NodeName, number>> = {},
   options: CrmPrintOptions = {},
 ): string {
-  const shown = options.secrets ? configuration : obscureSecrets(configuration);
-  const wanted = crmStatements(shown, nodeIds).filter(({ id }) => options.ids?.includes(id) ?? true);
-  return wanted.map(({ lines }) => `${lines.join(" \\\n\t")}\n`).join("");
+  const visible = options.secrets ? configuration : obscureSecrets(configuration);
+  const selected = crmStatements(visible, nodeIds).filter(({ id }) => options.ids?.includes(id) ?? true);
+  return selected.map(({ lines }) => `${lines.join(" \\\n\t")}\n`).join("");
 }
 
 export interface PrintedStatement {
@@ -59,25 +59,25 @@ export function crmStatements(
   const nodes = sortedNames(new Set([...Object.keys(nodeIds), ...Object.keys(configuration.nodes)]));
   const resources = byId(allResources(configuration));
   const constraints = byId(configuration.constraints);
-  const resourcesOf = (kind: Resource["kind"]) =>
+  const resourceStatements = (kind: Resource["kind"]) =>
     resources.flatMap((each) => (each.kind === kind ? [{ id: each.id, lines: resourceLines(each) }] : []));
-  const constraintsOf = (...kinds: readonly Constraint["kind"][]) =>
+  const constraintStatements = (...kinds: readonly Constraint["kind"][]) =>
     constraints.flatMap((each) => (kinds.includes(each.kind) ? [{ id: each.id, lines: [constraintLine(each)] }] : []));
   return [
     ...nodes.map((name) => ({ id: name, lines: nodeLines(name, nodeIds, configuration) })),
     ...byId(configuration.templates ?? []).map((each) => ({ id: each.id, lines: bodyLines("rsc_template", each) })),
-    ...resourcesOf("primitive"),
-    ...resourcesOf("group"),
-    ...resourcesOf("clone"),
+    ...resourceStatements("primitive"),
+    ...resourceStatements("group"),
+    ...resourceStatements("clone"),
     ...byId(configuration.tags ?? []).map(({ id, members }) => ({ id, lines: [["tag", id, ...members].join(" ")] })),
-    ...constraintsOf("colocation", "colocation-set"),
-    ...constraintsOf("location", "location-rule"),
-    ...constraintsOf("order", "order-set"),
-    ...topology(configuration),
-    ...constraintsOf("ticket"),
-    ...optionSet("property", "cib-bootstrap-options", properties, propertySets),
-    ...optionSet("rsc_defaults", "rsc-options", rscDefaults, rscDefaultSets),
-    ...optionSet("op_defaults", "op-options", opDefaults, opDefaultSets),
+    ...constraintStatements("colocation", "colocation-set"),
+    ...constraintStatements("location", "location-rule"),
+    ...constraintStatements("order", "order-set"),
+    ...topologyStatements(configuration),
+    ...constraintStatements("ticket"),
+    ...optionStatements("property", "cib-bootstrap-options", properties, propertySets),
+    ...optionStatements("rsc_defaults", "rsc-options", rscDefaults, rscDefaultSets),
+    ...optionStatements("op_defaults", "op-options", opDefaults, opDefaultSets),
     ...byId(configuration.aclRoles ?? []).map((role) => ({ id: role.id, lines: roleLines(role) })),
     ...byId(configuration.aclTargets ?? []).map((target) => ({ id: target.id, lines: targetLines(target) })),
     ...byId(configuration.alerts ?? []).map((alert) => ({ id: alert.id, lines: alertLines(alert) })),
@@ -109,25 +109,31 @@ function resourceLines(resource: Resource): readonly string[] {
     case "primitive":
       return bodyLines("primitive", resource);
     case "group":
-      return [`group ${resource.id} ${members(resource)}${description(resource)}`, ...wrapping(resource)];
+      return [
+        `group ${resource.id} ${memberList(resource)}${descriptionSuffix(resource)}`,
+        ...collectiveOptionLines(resource),
+      ];
     case "clone":
-      return [`clone ${resource.id} ${reference(resource.child.id)}${description(resource)}`, ...wrapping(resource)];
+      return [
+        `clone ${resource.id} ${quoteId(resource.child.id)}${descriptionSuffix(resource)}`,
+        ...collectiveOptionLines(resource),
+      ];
     default:
       return assertNever(resource);
   }
 }
 
-function description({ description: text }: { readonly description?: string }): string {
-  return text === undefined ? "" : ` description=${printedValue(text)}`;
+function descriptionSuffix({ description: text }: { readonly description?: string }): string {
+  return text === undefined ? "" : ` description=${quoteValue(text)}`;
 }
 
-function wrapping({ params, paramSets, meta, metaSets }: Group | Clone): string[] {
+function collectiveOptionLines({ params, paramSets, meta, metaSets }: Group | Clone): string[] {
   return [...optionSections("params", params, paramSets), ...optionSections("meta", meta, metaSets)];
 }
 
 function bodyLines(keyword: string, body: Primitive | Template): readonly string[] {
   return [
-    `${keyword} ${body.id} ${printedAgent(body)}${description(body)}`,
+    `${keyword} ${body.id} ${printedAgent(body)}${descriptionSuffix(body)}`,
     ...optionSections("params", body.params, body.paramSets),
     ...body.operations.map(operationLine),
     ...optionSections("meta", body.meta, body.metaSets),
@@ -142,7 +148,7 @@ function printedAgent(body: Primitive | Template): string {
 }
 
 function operationLine({ name, interval, options, paramSets, metaSets }: OperationConfig): string {
-  const words = printedValues(options);
+  const words = printPairs(options);
   const all = interval > 0 ? [`interval=${formatDuration(interval)}`, ...words] : [...words, "interval=0"];
   const sets = [
     ...optionSections("op_params", undefined, paramSets),
@@ -151,18 +157,18 @@ function operationLine({ name, interval, options, paramSets, metaSets }: Operati
   return ["op", name, ...all, ...sets].join(" ");
 }
 
-function members(group: Group): string {
-  return group.members.map(({ id }) => reference(id)).join(" ");
+function memberList(group: Group): string {
+  return group.members.map(({ id }) => quoteId(id)).join(" ");
 }
 
 /** Quotes an id that would be parsed as a keyword. */
-function reference(id: string): string {
+function quoteId(id: string): string {
   return id === "meta" || id === "params" ? `"${id}"` : id;
 }
 
 // ---- fencing topology and cluster options ----
 
-function topology({ fencingTopology }: Configuration): PrintedStatement[] {
+function topologyStatements({ fencingTopology }: Configuration): PrintedStatement[] {
   if (fencingTopology.length === 0) return [];
   const targets = [...new Set(fencingTopology.map(formatLevelTarget))];
   const lines = targets.map((target) => {
@@ -178,18 +184,18 @@ function topology({ fencingTopology }: Configuration): PrintedStatement[] {
 }
 
 /** One statement per attribute set. Plain values are printed under `defaultId`. */
-function optionSet(
+function optionStatements(
   kind: string,
-  usualId: string,
+  defaultId: string,
   values: Values,
   sets: readonly AttributeSet[] | undefined,
 ): PrintedStatement[] {
   if (sets) {
     return sets.map((set) => {
       const head = set.id ? `${kind} ${set.id}:` : kind;
-      return { id: set.id || usualId, lines: [head, weightedWords(set).join(" ")] };
+      return { id: set.id || defaultId, lines: [head, setWordsWithoutId(set).join(" ")] };
     });
   }
-  const words = printedValues(values);
-  return words.length === 0 ? [] : [{ id: usualId, lines: [`${kind} ${usualId}:`, ...words] }];
+  const words = printPairs(values);
+  return words.length === 0 ? [] : [{ id: defaultId, lines: [`${kind} ${defaultId}:`, ...words] }];
 }

@@ -14,22 +14,22 @@ import { isKeyword, isPair } from "./pairs.js";
 import { setWords } from "./print-options.js";
 
 /** The sections whose attribute sets can have an id. */
-const SETS = ["params", "meta", "utilization", "attributes"];
-const BODY = [...SETS, "op", "operations", "op_params", "op_meta"];
+const SET_KEYWORDS = ["params", "meta", "utilization", "attributes"];
+const SECTION_KEYWORDS = [...SET_KEYWORDS, "op", "operations", "op_params", "op_meta"];
 /** The section of the words before the first keyword, by statement. Default: `params`. */
-const INITIAL: Readonly<Record<string, string>> = { node: "attributes" };
+const INITIAL_SECTIONS: Readonly<Record<string, string>> = { node: "attributes" };
 
 const NAMED_VALUE = /^\$([\w.-]+):([^=]+)=/;
 const REFERENCE = /^@([\w.-]+)(?::(.+))?$/;
 
 /** References may also name attribute sets of `base`. */
-export function withoutReferences(
+export function expandReferences(
   statements: readonly Statement[],
   base: Configuration,
   report: Report,
 ): readonly Statement[] {
-  const known = new Map(namedSets(base).map((set) => [set.id, wordsOf(set)]));
-  for (const statement of statements) for (const [name, words] of named(statement)) known.set(name, words);
+  const known = new Map(namedSets(base).map((set) => [set.id, toWords(set)]));
+  for (const statement of statements) for (const [name, words] of findDefinitions(statement)) known.set(name, words);
   return statements.map((statement) => new Resolver(known, report).resolve(statement));
 }
 
@@ -44,27 +44,29 @@ function namedSets(base: Configuration): readonly AttributeSet[] {
   return sets.flatMap(([, list]) => list as readonly AttributeSet[]).filter(({ id }) => id !== "");
 }
 
-function wordsOf(set: AttributeSet): readonly Word[] {
-  const nothing = (_at: unknown, _message: string): Problem | undefined => undefined;
+function toWords(set: AttributeSet): readonly Word[] {
+  const ignoreProblem = (_at: unknown, _message: string): Problem | undefined => undefined;
   const [_id, ...words] = setWords(set);
-  return splitStatements(words.join(" "), nothing).flat();
+  return splitStatements(words.join(" "), ignoreProblem).flat();
 }
 
 /** The names that a statement defines, each with its words: one pair, one attribute set or a list of operations. */
-function named(statement: Statement): readonly (readonly [string, readonly Word[]])[] {
+function findDefinitions(statement: Statement): readonly (readonly [string, readonly Word[]])[] {
   return statement.flatMap((word, index): readonly (readonly [string, readonly Word[]])[] => {
     const [, name, key = ""] = isPair(word) ? (NAMED_VALUE.exec(word.text) ?? []) : [];
-    if (name !== undefined) return [[name, [pair(word, key)]]];
+    if (name !== undefined) return [[name, [renamePair(word, key)]]];
     if (!word.text.startsWith("$id=")) return [];
-    const isOfOperations = statement[index - 1]?.text === "operations";
+    const namesOperations = statement[index - 1]?.text === "operations";
     const rest = statement.slice(index + 1);
-    const end = rest.findIndex((next) => isKeyword(next) && (isOfOperations ? SETS : BODY).includes(next.text));
+    const end = rest.findIndex(
+      (next) => isKeyword(next) && (namesOperations ? SET_KEYWORDS : SECTION_KEYWORDS).includes(next.text),
+    );
     return [[word.text.slice("$id=".length), end < 0 ? rest : rest.slice(0, end)]];
   });
 }
 
 /** Returns the pair with its name replaced by `key`. */
-function pair(word: Word, key: string): Word {
+function renamePair(word: Word, key: string): Word {
   const text = `${key}${word.text.slice(word.equals)}`;
   return { ...word, text, equals: key.length };
 }
@@ -77,35 +79,35 @@ class Resolver {
 
   resolve(statement: Statement): Statement {
     const [first, ...rest] = statement;
-    let section = INITIAL[first.text] ?? "params";
+    let section = INITIAL_SECTIONS[first.text] ?? "params";
     const sets: Word[] = [];
     const words = rest.flatMap((word, index): readonly Word[] => {
-      if (isKeyword(word) && BODY.includes(word.text)) section = word.text;
-      if (isPair(word)) return this.pairOrSet(word, section, sets);
+      if (isKeyword(word) && SECTION_KEYWORDS.includes(word.text)) section = word.text;
+      if (isPair(word)) return this.resolvePair(word, section, sets);
       // In `primitive ID @NAME`, the word names a template and is not a reference.
-      return index < 2 || word.quoted || !word.text.startsWith("@") ? [word] : this.value(word);
+      return index < 2 || word.quoted || !word.text.startsWith("@") ? [word] : this.resolveValue(word);
     });
     return [first, ...words, ...sets];
   }
 
   /** Moves a named value into a new attribute set in `sets`, if its section supports sets. */
-  private pairOrSet(word: Word, section: string, sets: Word[]): readonly Word[] {
+  private resolvePair(word: Word, section: string, sets: Word[]): readonly Word[] {
     if (word.text.startsWith("$id-ref=")) return this.find(word, word.text.slice("$id-ref=".length));
     const [, name, key = ""] = NAMED_VALUE.exec(word.text) ?? [];
     if (name === undefined) return [word];
-    const plain = pair(word, key);
-    if (!SETS.includes(section)) return [plain];
+    const plain = renamePair(word, key);
+    if (!SET_KEYWORDS.includes(section)) return [plain];
     const keyword = { text: section, at: word.at, equals: -1, quoted: false };
     sets.push(keyword, { ...keyword, text: `$id=${name}`, equals: "$id".length }, plain);
     return [];
   }
 
-  private value(word: Word): readonly Word[] {
+  private resolveValue(word: Word): readonly Word[] {
     const [, name = "", key] = REFERENCE.exec(word.text) ?? [];
     const pairs = this.find(word, name).filter(isPair);
     const [only, ...more] = pairs;
     if (only && more.length > 0) this.report(word.at, `${name} has several values: $id-ref=${name} takes them all`);
-    return only ? [key === undefined ? only : pair(only, key)] : [];
+    return only ? [key === undefined ? only : renamePair(only, key)] : [];
   }
 
   private find(word: Word, name: string): readonly Word[] {

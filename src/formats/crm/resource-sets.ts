@@ -23,10 +23,10 @@ const ACTIONS: readonly OrderAction[] = ["start", "stop", "promote", "demote"];
 const KINDS = ["Mandatory", "Optional", "Serialize"] as const;
 const OPTIONS = ["sequential", "require-all", "ordering", "action", "role", "score", "kind"];
 
-export interface ReadSets {
+export interface ParsedSets {
   readonly sets: readonly ResourceSet[];
   /** Source positions, indexed by set and member. */
-  readonly places: readonly (readonly Position[])[];
+  readonly positions: readonly (readonly Position[])[];
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
@@ -50,11 +50,11 @@ export function detachBrackets(word: Word): readonly Word[] {
 type SuffixKind = "role" | "action";
 
 /** Reads all sets of one constraint. `suffixKind` says what may follow the colon of a member. */
-export function readSets(words: readonly Word[], suffixKind: SuffixKind, report: Report): ReadSets {
-  const drafts = splitGroups(words, report).flatMap((group) => splitBySuffix(group, suffixKind, report));
+export function readSets(words: readonly Word[], suffixKind: SuffixKind, report: Report): ParsedSets {
+  const partialSets = splitGroups(words, report).flatMap((group) => splitBySuffix(group, suffixKind, report));
   return {
-    sets: drafts.map(({ members, options, suffix }) => ({ id: "", members, ...options, ...suffix })),
-    places: drafts.map(({ places }) => places),
+    sets: partialSets.map(({ members, options, suffix }) => ({ id: "", members, ...options, ...suffix })),
+    positions: partialSets.map(({ positions }) => positions),
   };
 }
 
@@ -64,15 +64,15 @@ interface Group {
   readonly words: Word[];
 }
 
-interface SetDraft {
+interface PartialSet {
   readonly members: string[];
-  readonly places: Position[];
+  readonly positions: Position[];
   readonly options: Options;
   suffix: Pick<Options, SuffixKind>;
 }
 
-function splitBySuffix({ bracket, words }: Group, kind: SuffixKind, report: Report): readonly SetDraft[] {
-  let set: SetDraft = { members: [], places: [], options: shorthand(bracket), suffix: {} };
+function splitBySuffix({ bracket, words }: Group, kind: SuffixKind, report: Report): readonly PartialSet[] {
+  let set: PartialSet = { members: [], positions: [], options: impliedOptions(bracket), suffix: {} };
   const sets = [set];
   for (const word of words) {
     if (isPair(word)) {
@@ -82,14 +82,14 @@ function splitBySuffix({ bracket, words }: Group, kind: SuffixKind, report: Repo
     }
     const { id, ...suffix } = readMember(word, kind, report);
     if (set.members.length > 0 && suffix[kind] !== set.suffix[kind]) {
-      set = { members: [], places: [], options: { ...set.options, id: "" }, suffix };
+      set = { members: [], positions: [], options: { ...set.options, id: "" }, suffix };
       sets.push(set);
     }
     set.suffix = suffix;
     set.members.push(id);
-    set.places.push(word.at);
+    set.positions.push(word.at);
   }
-  const suffixAt = sets.find(({ suffix }) => suffix[kind])?.places[0];
+  const suffixAt = sets.find(({ suffix }) => suffix[kind])?.positions[0];
   if (suffixAt && set.options[kind])
     report(suffixAt, `write either ${kind}= or RESOURCE:${kind.toUpperCase()} in a set, not both`);
   return sets;
@@ -120,7 +120,7 @@ function addWord(groups: Group[], open: Group | undefined, word: Word): void {
   into.words.push(word);
 }
 
-function shorthand(bracket: string): Options {
+function impliedOptions(bracket: string): Options {
   if (bracket === "(") return { sequential: false };
   return bracket === "[" ? { sequential: false, requireAll: false } : {};
 }
@@ -136,24 +136,24 @@ function readOption({ name, value, at }: Pair, into: Options, report: Report): v
       `one of ${words.join(", ")}`,
     );
   const flag = () => read(parseBoolean(value), "true or false");
-  const found: Options = {};
-  if (name === "$id") found.id = value;
-  else if (name === "sequential") assign(found, "sequential", flag());
-  else if (name === "require-all") assign(found, "requireAll", flag());
-  else if (name === "ordering") assign(found, "ordering", word(["group", "listed"]));
-  else if (name === "action") assign(found, "action", word(ACTIONS));
-  else if (name === "role") assign(found, "role", read(parseRole(value), "a role"));
-  else if (name === "score") assign(found, "score", read(parseScore(value), "a score"));
-  else if (name === "kind") assign(found, "kind", word(KINDS));
+  const option: Options = {};
+  if (name === "$id") option.id = value;
+  else if (name === "sequential") assign(option, "sequential", flag());
+  else if (name === "require-all") assign(option, "requireAll", flag());
+  else if (name === "ordering") assign(option, "ordering", word(["group", "listed"]));
+  else if (name === "action") assign(option, "action", word(ACTIONS));
+  else if (name === "role") assign(option, "role", read(parseRole(value), "a role"));
+  else if (name === "score") assign(option, "score", read(parseScore(value), "a score"));
+  else if (name === "kind") assign(option, "kind", word(KINDS));
   else report(at, `unknown option ${quoted(name)} of a set`, nearestName(name, OPTIONS));
-  Object.assign(into, found);
+  Object.assign(into, option);
 }
 
 function assign<K extends keyof Options>(into: Options, key: K, value: Options[K] | undefined): void {
   if (value !== undefined) into[key] = value;
 }
 
-function readMember(member: Word, kind: SuffixKind, report: Report): { id: string } & SetDraft["suffix"] {
+function readMember(member: Word, kind: SuffixKind, report: Report): { id: string } & PartialSet["suffix"] {
   const [id = "", word, ...more] = member.text.split(":");
   if (word === undefined) return { id };
   const role = kind === "role" ? parseRole(word) : undefined;

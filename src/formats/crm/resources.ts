@@ -11,13 +11,13 @@ import {
 import type { Path } from "../../core/cib/path.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { defined } from "../common/defined.js";
-import { agentComplaint, UNREADABLE_AGENT } from "../common/invalid-agent.js";
+import { INVALID_AGENT, invalidAgentMessage } from "../common/invalid-agent.js";
 import { quoted, type Report } from "../common/problem.js";
-import type { Places } from "../common/source-map.js";
-import type { CrmDraft, Note, Reference } from "./builder.js";
+import type { SourceMap } from "../common/source-map.js";
+import type { CrmBuilder, Reference, RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
-import { notesOf, readOptions, readUtilization } from "./options.js";
-import { isKeyword, isThere, readPairs, readSections, readValues, sectionsOf } from "./pairs.js";
+import { pairPositions, readOptions, readUtilization } from "./options.js";
+import { expectWord, findSections, isKeyword, readPairs, readSections, readValues } from "./pairs.js";
 
 const BODY_KEYWORDS = ["params", "meta", "utilization"];
 
@@ -25,8 +25,8 @@ export class CrmResources {
   private readonly byId: Map<string, Template>;
 
   constructor(
-    private readonly draft: CrmDraft,
-    private readonly places: Places,
+    private readonly builder: CrmBuilder,
+    private readonly sourceMap: SourceMap,
     private readonly report: Report,
     templates: readonly Template[],
   ) {
@@ -42,61 +42,61 @@ export class CrmResources {
     return withAgents(resource, this.byId);
   }
 
-  private note(above: Path, notes: readonly Note[]): void {
-    for (const { path, key, value } of notes) this.places.note([...above, ...path], key, value);
+  private recordPositions(parentPath: Path, positions: readonly RelativePosition[]): void {
+    for (const { path, key, value } of positions) this.sourceMap.record([...parentPath, ...path], key, value);
   }
 
-  primitive(first: Word, words: readonly Word[]): void {
-    const body = this.body(first, words);
+  readPrimitive(first: Word, words: readonly Word[]): void {
+    const body = this.readBody(first, words);
     if (!body) return;
-    const { id, notes, parts, template } = body;
-    this.draft.define({ kind: "primitive", ...parts, ...defined({ template }) }, id.at, notes);
+    const { id, positions, parts, template } = body;
+    this.builder.addResource({ kind: "primitive", ...parts, ...defined({ template }) }, id.at, positions);
   }
 
-  template(first: Word, words: readonly Word[]): void {
-    const body = this.body(first, words);
+  readTemplate(first: Word, words: readonly Word[]): void {
+    const body = this.readBody(first, words);
     if (!body) return;
-    const { id, notes, parts, template } = body;
+    const { id, positions, parts, template } = body;
     if (template !== undefined) this.report(id.at, "a template cannot be of another template");
-    if (!this.draft.claim(id.text, id.at)) return;
-    this.places.note(["templates", id.text], id.at);
-    this.note(["templates", id.text], notes);
+    if (!this.builder.reserveId(id.text, id.at)) return;
+    this.sourceMap.record(["templates", id.text], id.at);
+    this.recordPositions(["templates", id.text], positions);
     this.byId.set(id.text, { kind: "template", ...parts });
   }
 
   /** `ID AGENT|@TEMPLATE [description=T] [params ...] [meta ...] [utilization ...] [op ...]` */
-  private body(first: Word, words: readonly Word[]) {
+  private readBody(first: Word, words: readonly Word[]) {
     const [id, agentWord, ...rest] = words;
-    if (!isThere(id, first, "an id", this.report) || !isThere(agentWord, first, "an agent", this.report))
+    if (!expectWord(id, first, "an id", this.report) || !expectWord(agentWord, first, "an agent", this.report))
       return undefined;
     const template = !agentWord.quoted && agentWord.text.startsWith("@") ? agentWord.text.slice(1) : undefined;
     const agent = template === undefined ? parseAgent(agentWord.text) : undefined;
-    if (!agent && template === undefined) this.report(agentWord.at, agentComplaint(agentWord.text));
-    const { description, others } = this.description(rest);
+    if (!agent && template === undefined) this.report(agentWord.at, invalidAgentMessage(agentWord.text));
+    const { description, others } = this.readDescription(rest);
     const { plain, operations } = this.splitOperations(others);
     const sections = readSections(plain, "params", BODY_KEYWORDS);
-    const params = readOptions(sectionsOf(sections, "params"), ["params"], this.report);
-    const meta = readOptions(sectionsOf(sections, "meta"), ["meta"], this.report);
+    const params = readOptions(findSections(sections, "params"), ["params"], this.report);
+    const meta = readOptions(findSections(sections, "meta"), ["meta"], this.report);
     const utilization = readUtilization(sections, this.report);
-    const notes = [
+    const positions = [
       { path: [template === undefined ? "agent" : "template"], key: agentWord.at, value: agentWord.at },
-      ...[params, meta, utilization].flatMap((options) => options.notes),
-      ...operations.flatMap((operation) => operation.notes),
+      ...[params, meta, utilization].flatMap((options) => options.positions),
+      ...operations.flatMap((operation) => operation.positions),
     ];
     const parts = {
       id: id.text,
-      agent: agent ?? UNREADABLE_AGENT,
+      agent: agent ?? INVALID_AGENT,
       params: params.plain,
       meta: meta.plain,
       operations: operations.map(({ config }) => config),
       ...defined({ paramSets: params.sets, metaSets: meta.sets, ...utilization.parts }),
       ...description,
     };
-    return { id, notes, parts, template };
+    return { id, positions, parts, template };
   }
 
   /** Extracts `description=`. After the first keyword, `description` is an ordinary parameter name. */
-  private description(words: readonly Word[]): { description: { description?: string }; others: readonly Word[] } {
+  private readDescription(words: readonly Word[]): { description: { description?: string }; others: readonly Word[] } {
     const end = words.findIndex((word) => isKeyword(word));
     const index = words.findIndex(
       (word, at) => (end < 0 || at < end) && word.equals > 0 && word.text.slice(0, word.equals) === "description",
@@ -134,18 +134,18 @@ export class CrmResources {
         into.push(word);
       }
     }
-    return { plain, operations: this.operations(operations) };
+    return { plain, operations: this.readOperations(operations) };
   }
 
-  private operations(found: readonly { name: Word; words: readonly Word[] }[]) {
-    return found.map(({ name, words }, index): { config: OperationConfig; notes: Note[] } => {
+  private readOperations(found: readonly { name: Word; words: readonly Word[] }[]) {
+    return found.map(({ name, words }, index): { config: OperationConfig; positions: RelativePosition[] } => {
       const same = found.filter((other) => other.name.text === name.text);
       const number = found.slice(0, index).filter((other) => other.name.text === name.text).length;
       const path = ["op", name.text, ...(same.length > 1 ? [String(number)] : [])];
       const sections = readSections(words, "op", ["op_params", "op_meta"]);
-      const params = readOptions(sectionsOf(sections, "op_params"), [...path, "params"], this.report);
-      const meta = readOptions(sectionsOf(sections, "op_meta"), [...path, "meta"], this.report);
-      const pairs = sectionsOf(sections, "op").flatMap((section) => readPairs(section.words, this.report));
+      const params = readOptions(findSections(sections, "op_params"), [...path, "params"], this.report);
+      const meta = readOptions(findSections(sections, "op_meta"), [...path, "meta"], this.report);
+      const pairs = findSections(sections, "op").flatMap((section) => readPairs(section.words, this.report));
       const { interval, ...options } = readValues(pairs, this.report);
       const ms = parseDuration(interval ?? "0");
       if (ms === undefined) {
@@ -158,47 +158,56 @@ export class CrmResources {
         options: { ...options, ...params.plain, ...meta.plain },
         ...defined({ paramSets: params.sets, metaSets: meta.sets }),
       };
-      const notes = [{ path, key: name.at, value: name.at }, ...notesOf(path, pairs), ...params.notes, ...meta.notes];
-      return { config, notes };
+      const positions = [
+        { path, key: name.at, value: name.at },
+        ...pairPositions(path, pairs),
+        ...params.positions,
+        ...meta.positions,
+      ];
+      return { config, positions };
     });
   }
 
-  group(first: Word, words: readonly Word[]): void {
+  readGroup(first: Word, words: readonly Word[]): void {
     const [id, ...rest] = words;
-    if (!isThere(id, first, "an id", this.report)) return;
+    if (!expectWord(id, first, "an id", this.report)) return;
     const end = rest.findIndex((word) => word.equals > 0 || (isKeyword(word) && /^(meta|params)$/.test(word.text)));
     const members = end < 0 ? rest : rest.slice(0, end);
     if (members.length === 0) this.report(id.at, `group ${id.text} has no members`);
-    const { parts, notes } = this.wrapping(end < 0 ? [] : rest.slice(end));
-    this.draft.define({ kind: "group", id: id.text, members: members.map(reference), ...parts }, id.at, notes);
+    const { parts, positions } = this.readCollectiveOptions(end < 0 ? [] : rest.slice(end));
+    this.builder.addResource(
+      { kind: "group", id: id.text, members: members.map(reference), ...parts },
+      id.at,
+      positions,
+    );
   }
 
-  clone(first: Word, words: readonly Word[], extra: Values): void {
+  readClone(first: Word, words: readonly Word[], extra: Values): void {
     const [id, child, ...rest] = words;
-    if (!isThere(id, first, "an id", this.report) || !isThere(child, first, "the resource to clone", this.report))
+    if (!expectWord(id, first, "an id", this.report) || !expectWord(child, first, "the resource to clone", this.report))
       return;
-    const { parts, notes } = this.wrapping(rest);
+    const { parts, positions } = this.readCollectiveOptions(rest);
     const meta = parts.metaSets ? {} : { ...extra, ...parts.meta };
-    this.draft.define({ kind: "clone", id: id.text, child: reference(child), ...parts, meta }, id.at, notes);
+    this.builder.addResource({ kind: "clone", id: id.text, child: reference(child), ...parts, meta }, id.at, positions);
   }
 
   /** Parses the options of a group or clone. */
-  private wrapping(words: readonly Word[]) {
-    const { description, others } = this.description(words);
+  private readCollectiveOptions(words: readonly Word[]) {
+    const { description, others } = this.readDescription(words);
     const sections = readSections(others, "params", ["params", "meta"]);
-    const written = sectionsOf(sections, "params");
-    const params = readOptions(written, ["params"], this.report);
-    const meta = readOptions(sectionsOf(sections, "meta"), ["meta"], this.report);
+    const paramSections = findSections(sections, "params");
+    const params = readOptions(paramSections, ["params"], this.report);
+    const meta = readOptions(findSections(sections, "meta"), ["meta"], this.report);
     const parts = {
       meta: meta.plain,
       ...defined({
-        params: written.length > 0 && !params.sets ? params.plain : undefined,
+        params: paramSections.length > 0 && !params.sets ? params.plain : undefined,
         paramSets: params.sets,
         metaSets: meta.sets,
       }),
       ...description,
     };
-    return { parts, notes: [...params.notes, ...meta.notes] };
+    return { parts, positions: [...params.positions, ...meta.positions] };
   }
 }
 

@@ -43,18 +43,18 @@ export const DATE_PARTS: readonly string[] = [
   ...["days", "minutes", "seconds", "start", "end"],
 ];
 
-export interface ReadRule {
+export interface ParsedRule {
   readonly rule: Rule;
   /** The index of the first word after the rule. */
   readonly next: number;
 }
 
 /** Parses from index `start`, which follows the keyword `before`. Returns undefined after reporting a syntax error. */
-export function readRule(words: readonly Word[], start: number, before: Word, report: Report): ReadRule | undefined {
-  return new RuleReader(words, start, before, report).whole();
+export function readRule(words: readonly Word[], start: number, before: Word, report: Report): ParsedRule | undefined {
+  return new RuleReader(words, start, before, report).read();
 }
 
-class Unreadable extends Error {}
+class RuleSyntaxError extends Error {}
 
 class RuleReader {
   constructor(
@@ -64,11 +64,11 @@ class RuleReader {
     private readonly report: Report,
   ) {}
 
-  whole(): ReadRule | undefined {
+  read(): ParsedRule | undefined {
     try {
-      return { rule: this.rule(), next: this.next };
+      return { rule: this.readRule(), next: this.next };
     } catch (error) {
-      if (error instanceof Unreadable) return undefined;
+      if (error instanceof RuleSyntaxError) return undefined;
       throw error;
     }
   }
@@ -77,45 +77,45 @@ class RuleReader {
     return this.words[this.next];
   }
 
-  private take(what: string): Word {
+  private take(description: string): Word {
     const word = this.words[this.next++];
-    if (!word) this.refuse(this.last.at, `${what} is missing after ${this.last.text}`);
+    if (!word) this.fail(this.last.at, `${description} is missing after ${this.last.text}`);
     this.last = word;
     return word;
   }
 
-  private refuse(at: Position, message: string, hint?: string): never {
+  private fail(at: Position, message: string, hint?: string): never {
     this.report(at, message, hint);
-    throw new Unreadable();
+    throw new RuleSyntaxError();
   }
 
-  private rule(): Rule {
-    const { id, role } = this.header();
-    const weight = this.weight();
-    const conditions = [this.condition()];
+  private readRule(): Rule {
+    const { id, role } = this.readHeader();
+    const weight = this.readScore();
+    const conditions = [this.readCondition()];
     let boolean: Rule["boolean"] | undefined;
     for (let word = this.peek(); isWord(word, "and") || isWord(word, "or"); word = this.peek()) {
       const { text, at } = this.take("and");
       if (boolean !== undefined && boolean !== text)
-        this.refuse(at, "and and or cannot be mixed in one rule: put some of it in ( )");
+        this.fail(at, "and and or cannot be mixed in one rule: put some of it in ( )");
       boolean = text as Rule["boolean"];
-      conditions.push(this.condition());
+      conditions.push(this.readCondition());
     }
     return { kind: "rule", id: id ?? "", boolean: boolean ?? "and", ...weight, ...defined({ role }), conditions };
   }
 
-  private header(): { id?: string; role?: Role } {
+  private readHeader(): { id?: string; role?: Role } {
     const header: { id?: string; role?: Role } = {};
     for (let word = this.peek(); word && isPair(word) && word.text.startsWith("$"); word = this.peek()) {
-      const { name, value, at } = this.pair();
+      const { name, value, at } = this.readPair();
       if (name === "$id") header.id = value;
-      else if (name === "$role") header.role = parseRole(value) ?? this.refuse(at, `${quoted(value)} is no role`);
-      else this.refuse(at, `${quoted(name)} is not known in a rule`, nearestName(name, ["$id", "$role"]));
+      else if (name === "$role") header.role = parseRole(value) ?? this.fail(at, `${quoted(value)} is no role`);
+      else this.fail(at, `${quoted(name)} is not known in a rule`, nearestName(name, ["$id", "$role"]));
     }
     return header;
   }
 
-  private weight(): { score?: Score; scoreAttribute?: string } {
+  private readScore(): { score?: Score; scoreAttribute?: string } {
     const word = this.peek();
     if (!word || word.quoted || !word.text.endsWith(":")) return {};
     const text = this.take("a score").text.slice(0, -1);
@@ -123,62 +123,60 @@ class RuleReader {
     return score === undefined ? { scoreAttribute: text } : { score };
   }
 
-  private condition(): Condition {
+  private readCondition(): Condition {
     const word = this.peek();
-    if (isWord(word, "(")) return this.nested();
-    if (isWord(word, "date")) return this.date();
-    if (isWord(word, "resource")) return this.resource();
-    if (isWord(word, "operation")) return this.operation();
-    return this.attribute();
+    if (isWord(word, "(")) return this.readNestedRule();
+    if (isWord(word, "date")) return this.readDate();
+    if (isWord(word, "resource")) return this.readResource();
+    if (isWord(word, "operation")) return this.readOperation();
+    return this.readAttribute();
   }
 
-  private nested(): Rule {
+  private readNestedRule(): Rule {
     this.take("(");
-    const rule = this.rule();
+    const rule = this.readRule();
     const end = this.take(")");
-    if (!isWord(end, ")")) this.refuse(end.at, `${quoted(end.text)} stands where ) is due`);
+    if (!isWord(end, ")")) this.fail(end.at, `${quoted(end.text)} stands where ) is due`);
     return rule;
   }
 
-  private attribute(): AttributeCondition {
+  private readAttribute(): AttributeCondition {
     const first = this.take("an expression");
     const definition = isKeyword(first) ? DEFINITIONS.find((word) => word === first.text) : undefined;
     if (definition) {
       const attribute = this.take("an attribute").text;
       return { kind: "attribute", id: "", attribute, operation: definition };
     }
-    const comparison = this.comparison(this.take("a comparison"));
+    const comparison = this.readComparison(this.take("a comparison"));
     const value = this.take("a value").text;
-    const valueSource = this.source();
+    const valueSource = this.readValueSource();
     return { kind: "attribute", id: "", attribute: first.text, ...comparison, value, ...defined({ valueSource }) };
   }
 
   /** Parses `[TYPE:]OPERATION`, such as `eq` or `number:gt`. */
-  private comparison(word: Word): Pick<AttributeCondition, "operation" | "type"> {
+  private readComparison(word: Word): Pick<AttributeCondition, "operation" | "type"> {
     const [, typeText, operationText = ""] = /^(?:([^:]*):)?(.*)$/s.exec(word.text) ?? [];
     const type = TYPES.find((name) => name === typeText);
     const operation = COMPARISONS.find((name) => name === operationText);
     if (operation && (type || typeText === undefined)) return { operation, ...defined({ type }) };
     const known = [...COMPARISONS, ...DEFINITIONS];
     const message = `${quoted(word.text)} should be a comparison: ${COMPARISONS.join(", ")}, perhaps with ${TYPES.join(": or ")}: in front`;
-    return this.refuse(word.at, message, nearestName(operationText, known));
+    return this.fail(word.at, message, nearestName(operationText, known));
   }
 
-  private source(): AttributeCondition["valueSource"] | undefined {
-    if (!isPairOf(this.peek(), "value-source")) return undefined;
-    const { value, at } = this.pair();
-    return (
-      SOURCES.find((name) => name === value) ?? this.refuse(at, `value-source must be one of ${SOURCES.join(", ")}`)
-    );
+  private readValueSource(): AttributeCondition["valueSource"] | undefined {
+    if (!isPairNamed(this.peek(), "value-source")) return undefined;
+    const { value, at } = this.readPair();
+    return SOURCES.find((name) => name === value) ?? this.fail(at, `value-source must be one of ${SOURCES.join(", ")}`);
   }
 
-  private date(): DateCondition {
+  private readDate(): DateCondition {
     this.take("date");
     const word = this.take("lt, gt, in or spec");
     const operation = Object.hasOwn(DATE_OPERATIONS, word.text) ? DATE_OPERATIONS[word.text] : undefined;
     if (!operation) {
       const words = ["lt", "gt", "in", "spec"];
-      this.refuse(word.at, `${quoted(word.text)} should be one of ${words.join(", ")}`, nearestName(word.text, words));
+      this.fail(word.at, `${quoted(word.text)} should be one of ${words.join(", ")}`, nearestName(word.text, words));
     }
     const limit: Values =
       operation === "lt"
@@ -186,49 +184,49 @@ class RuleReader {
         : operation === "gt"
           ? { start: this.take("a time").text }
           : {};
-    const { start, end, ...parts } = { ...this.dateParts(), ...limit };
+    const { start, end, ...parts } = { ...this.readDateParts(), ...limit };
     const more = Object.keys(parts).length > 0 ? { [operation === "date_spec" ? "spec" : "duration"]: parts } : {};
     return { kind: "date", id: "", operation, ...defined({ start, end }), ...more };
   }
 
-  private dateParts(): Values {
+  private readDateParts(): Values {
     const parts: Record<string, string> = {};
     for (let word = this.peek(); word && isDatePart(word); word = this.peek()) {
-      const { name, value } = this.pair();
+      const { name, value } = this.readPair();
       parts[name] = value;
     }
     return parts;
   }
 
   /** `CLASS:PROVIDER:TYPE`, where `*` matches anything. */
-  private resource(): ResourceCondition {
+  private readResource(): ResourceCondition {
     this.take("resource");
     const { text, at } = this.take("CLASS:PROVIDER:TYPE");
     const parts = text.split(":");
-    if (parts.length !== 3) this.refuse(at, `${quoted(text)} should be CLASS:PROVIDER:TYPE, with * for any`);
+    if (parts.length !== 3) this.fail(at, `${quoted(text)} should be CLASS:PROVIDER:TYPE, with * for any`);
     const [standard, provider, type] = parts.map((part) => (part === "*" ? undefined : part));
     return { kind: "resource", id: "", ...defined({ class: standard, provider, type }) };
   }
 
-  private operation(): Condition {
+  private readOperation(): Condition {
     this.take("operation");
     const name = this.take("the name of an operation").text;
-    if (!isPairOf(this.peek(), "interval")) return { kind: "operation", id: "", name };
-    const { value, at } = this.pair();
-    const interval = parseDuration(value) ?? this.refuse(at, `interval is ${quoted(value)}, which is no duration`);
+    if (!isPairNamed(this.peek(), "interval")) return { kind: "operation", id: "", name };
+    const { value, at } = this.readPair();
+    const interval = parseDuration(value) ?? this.fail(at, `interval is ${quoted(value)}, which is no duration`);
     return { kind: "operation", id: "", name, interval };
   }
 
-  private pair() {
+  private readPair() {
     const { text, equals, at } = this.take("NAME=VALUE");
     return { name: text.slice(0, equals), value: text.slice(equals + 1), at };
   }
 }
 
-function isPairOf(word: Word | undefined, name: string): boolean {
+function isPairNamed(word: Word | undefined, name: string): boolean {
   return word !== undefined && isPair(word) && word.text.slice(0, word.equals) === name;
 }
 
 function isDatePart(word: Word): boolean {
-  return DATE_PARTS.some((part) => isPairOf(word, part));
+  return DATE_PARTS.some((part) => isPairNamed(word, part));
 }

@@ -3,7 +3,7 @@
  */
 import type { Primitive } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
-import type { Draft, Member } from "./builder.js";
+import type { ImportBuilder, Member } from "./builder.js";
 import { monitor } from "./programs.js";
 import type { Address, Instance } from "./settings.js";
 import type { Statement } from "./statements.js";
@@ -15,15 +15,15 @@ const ROUTE_PARAMS: Readonly<Record<string, string>> = {
   ...{ to: "destination", src: "source", via: "gateway", gw: "gateway", dev: "device", table: "table" },
 };
 
-export function membersOf(instance: Instance, isLeased: boolean, draft: Draft): readonly Member[] {
-  const alike = new Map<string, Address[]>();
+export function instanceMembers(instance: Instance, isLeased: boolean, builder: ImportBuilder): readonly Member[] {
+  const groups = new Map<string, Address[]>();
   for (const address of instance.addresses) {
     const key = `${address.nic ?? ""} ${address.prefix ?? ""}`;
-    alike.set(key, [...(alike.get(key) ?? []), address]);
+    groups.set(key, [...(groups.get(key) ?? []), address]);
   }
   return [
-    ...[...alike.values()].flatMap((addresses) => addressMember(addresses, instance, isLeased)),
-    ...instance.routes.flatMap((route) => routeMember(route, instance, draft)),
+    ...[...groups.values()].flatMap((addresses) => addressMember(addresses, instance, isLeased)),
+    ...instance.routes.flatMap((route) => routeMember(route, instance, builder)),
   ];
 }
 
@@ -38,12 +38,12 @@ function addressMember(addresses: readonly Address[], instance: Instance, isLeas
     meta: isLeased ? { requires: "lease" } : {},
     operations: [monitor("1")],
   };
-  const details = first.nic === undefined ? [[["params", "nic"], instance.interface] as const] : [];
-  return [{ name: `${instance.name}-ip`, primitive, from: first.from, details }];
+  const sources = first.nic === undefined ? [[["params", "nic"], instance.interface] as const] : [];
+  return [{ name: `${instance.name}-ip`, primitive, from: first.from, sources }];
 }
 
 /** Supports `[src A] [to] NETWORK via GATEWAY dev NIC table N`. Any other route is dropped with a note. */
-function routeMember(from: Statement, instance: Instance, draft: Draft): readonly Member[] {
+function routeMember(from: Statement, instance: Instance, builder: ImportBuilder): readonly Member[] {
   const words = [from.keyword, ...from.values].filter((word) => word !== "no_track");
   const params: Record<string, string> = {};
   for (let at = 0; at < words.length; at++) {
@@ -54,7 +54,7 @@ function routeMember(from: Statement, instance: Instance, draft: Draft): readonl
       params.destination = word;
     else {
       const instead = "let a resource of its own make it, such as ocf:quorate:process";
-      draft.remark("lost", from, `ocf:heartbeat:Route makes no route with \`${word}\`: ${instead}`);
+      builder.addNote("unsupported", from, `ocf:heartbeat:Route makes no route with \`${word}\`: ${instead}`);
       return [];
     }
   }

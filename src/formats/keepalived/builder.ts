@@ -9,7 +9,7 @@ import {
   type Values,
 } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
-import type { Remark } from "../common/import-notes.js";
+import type { ImportNote } from "../common/import-notes.js";
 import { Sources } from "../common/source-comments.js";
 import type { Statement } from "./statements.js";
 
@@ -19,14 +19,14 @@ export interface Member {
   readonly primitive: Omit<Primitive, "id">;
   readonly from: Statement;
   /** The sources of individual settings, where they differ from `from`. */
-  readonly details?: readonly Detail[];
+  readonly sources?: readonly PathSource[];
 }
 
-export type Detail = readonly [path: Path, from: Statement | undefined];
+export type PathSource = readonly [path: Path, from: Statement | undefined];
 
-export class Draft {
+export class ImportBuilder {
   readonly sources = new Sources();
-  readonly remarks: Remark[] = [];
+  readonly notes: ImportNote[] = [];
   private readonly ids = new Set<string>();
   private readonly resources: Resource[] = [];
   private readonly constraints: Constraint[] = [];
@@ -36,8 +36,8 @@ export class Draft {
   constructor(private readonly labels: ReadonlyMap<string, string>) {}
 
   /** Turns a name into a valid, unused id, with a numeric suffix if necessary. */
-  id(wanted: string): string {
-    const plain = wanted.replace(/[^A-Za-z0-9_.-]/g, "_").slice(0, 60);
+  uniqueId(name: string): string {
+    const plain = name.replace(/[^A-Za-z0-9_.-]/g, "_").slice(0, 60);
     const base = /^[A-Za-z_]/.test(plain) ? plain : `r-${plain}`;
     let id = base;
     for (let number = 2; this.ids.has(id); number++) id = `${base}-${number}`;
@@ -45,62 +45,62 @@ export class Draft {
     return id;
   }
 
-  resource(resource: Resource, from: Statement): void {
+  addResource(resource: Resource, from: Statement): void {
     this.resources.push(resource);
-    this.from(["resources", resource.id], from);
+    this.recordSource(["resources", resource.id], from);
   }
 
   /** Adds a group, or a plain primitive if there is only one member. Returns its id and the id of its first member. */
-  together(name: string, members: readonly Member[], meta: Values, from: Statement): readonly [string, string] {
-    const id = this.id(name);
+  addGroup(name: string, members: readonly Member[], meta: Values, from: Statement): readonly [string, string] {
+    const id = this.uniqueId(name);
     const [only] = members;
     if (only && members.length === 1) {
-      this.resource({ ...only.primitive, id, meta: { ...only.primitive.meta, ...meta } }, from);
-      this.details(["resources", id], [[["params"], only.from], ...(only.details ?? [])]);
+      this.addResource({ ...only.primitive, id, meta: { ...only.primitive.meta, ...meta } }, from);
+      this.recordSources(["resources", id], [[["params"], only.from], ...(only.sources ?? [])]);
       return [id, id];
     }
     const named = members.map((member) => ({
       ...member,
-      primitive: { ...member.primitive, id: this.id(member.name) },
+      primitive: { ...member.primitive, id: this.uniqueId(member.name) },
     }));
-    this.resource({ kind: "group", id, members: named.map(({ primitive }) => primitive), meta }, from);
-    for (const { primitive, from: source, details = [] } of named)
-      this.details(["resources", id, primitive.id], [[[], source], ...details]);
+    this.addResource({ kind: "group", id, members: named.map(({ primitive }) => primitive), meta }, from);
+    for (const { primitive, from: source, sources = [] } of named)
+      this.recordSources(["resources", id, primitive.id], [[[], source], ...sources]);
     return [id, named[0]?.primitive.id ?? id];
   }
 
-  constraint(constraint: Constraint, from: Statement): void {
+  addConstraint(constraint: Constraint, from: Statement): void {
     this.constraints.push(constraint);
-    this.from(["constraints", constraint.id], from);
+    this.recordSource(["constraints", constraint.id], from);
   }
 
-  alert(alert: Alert, from: Statement): void {
+  addAlert(alert: Alert, from: Statement): void {
     this.alerts.push(alert);
-    this.from(["alerts", alert.id], from);
+    this.recordSource(["alerts", alert.id], from);
   }
 
   /** Records the statement that the setting at `path` comes from. */
-  from(path: Path, { at, keyword, values }: Statement): void {
+  recordSource(path: Path, { at, keyword, values }: Statement): void {
     const label = this.labels.get(at.file) ?? at.file.replace(/^.*\//, "");
-    this.sources.note(path, { at: `${label}:${at.line}`, words: shortened([keyword, ...values].join(" ")) });
+    this.sources.record(path, { at: `${label}:${at.line}`, text: truncate([keyword, ...values].join(" ")) });
   }
 
-  details(above: Path, details: readonly Detail[]): void {
-    for (const [path, from] of details) if (from) this.from([...above, ...path], from);
+  recordSources(parentPath: Path, sources: readonly PathSource[]): void {
+    for (const [path, from] of sources) if (from) this.recordSource([...parentPath, ...path], from);
   }
 
-  remark(kind: Remark["kind"], { at, keyword, values }: Statement, message: string): void {
-    this.remarks.push({ kind, at, subject: [keyword, ...values].join(" "), message });
+  addNote(kind: ImportNote["kind"], { at, keyword, values }: Statement, message: string): void {
+    this.notes.push({ kind, at, subject: [keyword, ...values].join(" "), message });
   }
 
   /** `isLeased` is true if the addresses use leases, which keep them on one node at a time without fencing. */
-  configuration(isLeased: boolean): Configuration {
+  build(isLeased: boolean): Configuration {
     const { resources, constraints, alerts } = this;
     const safety = isLeased ? "an address is given up by lease" : "two nodes that lose each other both hold an address";
-    this.sources.note(["properties", "stonith-enabled"], { at: "", words: `keepalived has no fencing: ${safety}` });
-    this.sources.note(["rsc_defaults", "failure-timeout"], {
+    this.sources.record(["properties", "stonith-enabled"], { at: "", text: `keepalived has no fencing: ${safety}` });
+    this.sources.record(["rsc_defaults", "failure-timeout"], {
       at: "",
-      words: "where something failed it is tried again then",
+      text: "where something failed it is tried again then",
     });
     return {
       ...EMPTY_CONFIGURATION,
@@ -113,7 +113,7 @@ export class Draft {
   }
 }
 
-function shortened(text: string): string {
+function truncate(text: string): string {
   const line = text.replace(/\s+/g, " ");
   return line.length > 60 ? `${line.slice(0, 57)}...` : line;
 }

@@ -8,115 +8,119 @@
 import type { AttributeCondition, Constraint, Primitive, Rule } from "../../core/cib/configuration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
-import type { Detail, Draft } from "./builder.js";
-import { checkDetails, monitor, type Program, programPrimitive, type ReadScript } from "./programs.js";
-import { stops } from "./script-analysis.js";
+import type { ImportBuilder, PathSource } from "./builder.js";
+import { checkSources, monitor, type Program, programPrimitive, type ReadScript } from "./programs.js";
+import { stopsProgram } from "./script-analysis.js";
 import type { Check, Tracked } from "./settings.js";
 import type { Statement } from "./statements.js";
 
 const CHECK = { class: "ocf", provider: "quorate", type: "check" } as const;
 /** The monitor interval of the check that implements `preempt_delay`. */
-const PATIENCE = 10;
+const UPTIME_CHECK_SECONDS = 10;
 
 export class Checks {
-  private readonly made = new Map<string, string>();
+  private readonly created = new Map<string, string>();
 
   constructor(
-    private readonly draft: Draft,
+    private readonly builder: ImportBuilder,
     private readonly readScript: ReadScript,
   ) {}
 
   /** Colocates the address with the program. */
-  followProgram(address: ResourceId, program: Program, { check, from }: Tracked, score: Score): void {
-    const { draft } = this;
-    const clone = this.once(`program ${program.name}`, () =>
-      this.everywhere(
-        { ...programPrimitive(program, check), id: draft.id(program.name) },
+  colocateWithProgram(address: ResourceId, program: Program, { check, from }: Tracked, score: Score): void {
+    const { builder } = this;
+    const clone = this.getOrCreate(`program ${program.name}`, () =>
+      this.addClone(
+        { ...programPrimitive(program, check), id: builder.uniqueId(program.name) },
         check.from,
-        checkDetails(check),
+        checkSources(check),
       ),
     );
-    const id = draft.id(`${address}-with-${program.name}`);
-    draft.constraint({ kind: "colocation", id, resource: address, with: clone, score }, from);
+    const id = builder.uniqueId(`${address}-with-${program.name}`);
+    builder.addConstraint({ kind: "colocation", id, resource: address, with: clone, score }, from);
   }
 
   /** Makes the address prefer nodes where the check passes. A score of INFINITY bans all other nodes. */
-  followAttribute(address: ResourceId, { check, reverse, from }: Tracked, score: Score): void {
-    const attribute = this.once(`check ${check.name}`, () => this.ask(check));
-    const [well, ill] = reverse ? ["0", "1"] : ["1", "0"];
+  addCheckRule(address: ResourceId, { check, reverse, from }: Tracked, score: Score): void {
+    const attribute = this.getOrCreate(`check ${check.name}`, () => this.addCheck(check));
+    const [passing, failing] = reverse ? ["0", "1"] : ["1", "0"];
     const rule =
       score === INFINITY
-        ? anyOf(-INFINITY, [equals(attribute, ill), { ...about(attribute), operation: "not_defined" }])
-        : allOf(score, [equals(attribute, well)]);
-    this.draft.constraint(ruled(this.draft.id(`${address}-${check.name}`), address, rule), from);
+        ? anyOf(-INFINITY, [equals(attribute, failing), { ...attributeCondition(attribute), operation: "not_defined" }])
+        : allOf(score, [equals(attribute, passing)]);
+    this.builder.addConstraint(ruleConstraint(this.builder.uniqueId(`${address}-${check.name}`), address, rule), from);
   }
 
   /** Makes the address prefer `node` once that node has been up for `seconds`. */
-  followReturn(address: ResourceId, node: NodeName, seconds: number, score: Score, from: Statement): void {
-    const { draft } = this;
-    const attribute = this.once(`back ${seconds}`, () => {
-      const id = draft.id(`back-for-${seconds}s`);
-      const params = { command: "true", rise: String(Math.max(1, Math.ceil(seconds / PATIENCE))), init_fail: "true" };
-      this.everywhere(
-        { kind: "primitive", id, agent: CHECK, params, meta: {}, operations: [monitor(String(PATIENCE))] },
+  addPreemptDelay(address: ResourceId, node: NodeName, seconds: number, score: Score, from: Statement): void {
+    const { builder } = this;
+    const attribute = this.getOrCreate(`back ${seconds}`, () => {
+      const id = builder.uniqueId(`back-for-${seconds}s`);
+      const params = {
+        command: "true",
+        rise: String(Math.max(1, Math.ceil(seconds / UPTIME_CHECK_SECONDS))),
+        init_fail: "true",
+      };
+      this.addClone(
+        { kind: "primitive", id, agent: CHECK, params, meta: {}, operations: [monitor(String(UPTIME_CHECK_SECONDS))] },
         from,
       );
       return id;
     });
     const rule = allOf(score, [equals(attribute, "1"), equals("#uname", node)]);
-    draft.constraint(ruled(draft.id(`${address}-back-to-${node}`), address, rule), from);
+    builder.addConstraint(ruleConstraint(builder.uniqueId(`${address}-back-to-${node}`), address, rule), from);
   }
 
-  private once(what: string, make: () => string): string {
-    const name = this.made.get(what) ?? make();
-    this.made.set(what, name);
+  private getOrCreate(key: string, create: () => string): string {
+    const name = this.created.get(key) ?? create();
+    this.created.set(key, name);
     return name;
   }
 
   /** Clones the primitive and returns the clone's id. */
-  private everywhere(child: Primitive, from: Statement, details: readonly Detail[] = []): ResourceId {
-    const id = this.draft.id(`${child.id}-clone`);
-    this.draft.resource({ kind: "clone", id, child, meta: {} }, from);
-    this.draft.details(["resources", id, child.id], details);
+  private addClone(child: Primitive, from: Statement, sources: readonly PathSource[] = []): ResourceId {
+    const id = this.builder.uniqueId(`${child.id}-clone`);
+    this.builder.addResource({ kind: "clone", id, child, meta: {} }, from);
+    this.builder.recordSources(["resources", id, child.id], sources);
     return id;
   }
 
   /** Adds the check as a clone. Returns the name of its node attribute, which is the primitive's id. */
-  private ask(check: Check): string {
-    const { asks, rise, fall, initFail, interval, timeout } = check;
-    const script = this.readScript(asks.what, asks.from.at.file);
-    if (script !== undefined && stops(script, "keepalived")) {
+  private addCheck(check: Check): string {
+    const { probe, rise, fall, initFail, interval, timeout } = check;
+    const script = this.readScript(probe.target, probe.from.at.file);
+    if (script !== undefined && stopsProgram(script, "keepalived")) {
       const instead = "let it end with `exit 1` instead";
-      this.draft.remark(
-        "mistake",
-        asks.from,
+      this.builder.addNote(
+        "ineffective",
+        probe.from,
         `stops keepalived when something is wrong, which helps nobody here: ${instead}`,
       );
     }
-    if (script === undefined && /^\S*\//.test(asks.what) && asks.kind === "command") {
-      this.draft.remark(
+    if (script === undefined && /^\S*\//.test(probe.target) && probe.kind === "command") {
+      this.builder.addNote(
         "assumed",
-        asks.from,
+        probe.from,
         "is not here to be read: its exit code is taken to say whether all is well",
       );
     }
     const params = {
-      command: commandOf(asks),
+      command: checkCommand(probe),
       ...(rise > 1 ? { rise: String(rise) } : {}),
       ...(fall > 1 ? { fall: String(fall) } : {}),
       ...(initFail ? { init_fail: "true" } : {}),
       ...(timeout === undefined ? {} : { patience: timeout }),
     };
-    const id = this.draft.id(check.name);
+    const id = this.builder.uniqueId(check.name);
     const child: Primitive = { kind: "primitive", id, agent: CHECK, params, meta: {}, operations: [monitor(interval)] };
-    this.everywhere(child, check.from, checkDetails(check));
+    this.addClone(child, check.from, checkSources(check));
     return id;
   }
 }
 
 // ---- rules ----
 
-function ruled(id: string, address: ResourceId, rule: Rule): Constraint {
+function ruleConstraint(id: string, address: ResourceId, rule: Rule): Constraint {
   return { kind: "location-rule", id, of: { kind: "resource", id: address }, rules: [rule] };
 }
 
@@ -128,28 +132,30 @@ function anyOf(score: Score, conditions: readonly AttributeCondition[]): Rule {
   return { kind: "rule", id: "", boolean: "or", score, conditions };
 }
 
-function about(attribute: string) {
+function attributeCondition(attribute: string) {
   return { kind: "attribute", id: "", attribute } as const;
 }
 
 function equals(attribute: string, value: string | undefined): AttributeCondition {
-  return { ...about(attribute), operation: "eq", value: value ?? "" };
+  return { ...attributeCondition(attribute), operation: "eq", value: value ?? "" };
 }
 
 /** A location constraint that gives `score` to every node except `node`. */
-export function elsewhere(id: string, address: ResourceId, node: NodeName, score: Score): Constraint {
-  return ruled(id, address, allOf(score, [{ ...about("#uname"), operation: "ne", value: node }]));
+export function otherNodesConstraint(id: string, address: ResourceId, node: NodeName, score: Score): Constraint {
+  return ruleConstraint(id, address, allOf(score, [{ ...attributeCondition("#uname"), operation: "ne", value: node }]));
 }
 
 // ---- commands ----
 
 /** Wraps commands with bash syntax in `bash -c`, because many were written on systems where sh is bash. */
-function commandOf({ kind, what }: Check["asks"]): string {
-  if (kind === "interface") return `grep -qx 1 /sys/class/net/${oneWord(what)}/carrier`;
-  if (kind === "program") return `pidof ${oneWord(what)}`;
-  return /\[\[|\/dev\/tcp\//.test(what) && !/^\s*(\S*\/)?bash\s/.test(what) ? `bash -c ${oneWord(what)}` : what;
+function checkCommand({ kind, target }: Check["probe"]): string {
+  if (kind === "interface") return `grep -qx 1 /sys/class/net/${shellQuote(target)}/carrier`;
+  if (kind === "program") return `pidof ${shellQuote(target)}`;
+  return /\[\[|\/dev\/tcp\//.test(target) && !/^\s*(\S*\/)?bash\s/.test(target)
+    ? `bash -c ${shellQuote(target)}`
+    : target;
 }
 
-function oneWord(text: string): string {
+function shellQuote(text: string): string {
   return /^[\w./:@%+-]+$/.test(text) ? text : `'${text.replace(/'/g, `'\\''`)}'`;
 }

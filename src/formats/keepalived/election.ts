@@ -19,7 +19,7 @@ export interface Candidate {
   /** The node does not take the address back when it returns. */
   readonly nopreempt: boolean;
   /** The node takes the address back only after `preempt_delay`. */
-  readonly returnsLater: boolean;
+  readonly hasPreemptDelay: boolean;
   /** Weights by check name. A weight of 0 means that the check must pass. */
   readonly weights: ReadonlyMap<string, number>;
 }
@@ -27,49 +27,61 @@ export interface Candidate {
 export interface Election {
   readonly locations: ReadonlyMap<NodeName, Score>;
   /** The resource-stickiness of the address. */
-  readonly staying: Score;
+  readonly stickiness: Score;
   /** The score that the preferred node gains when its `preempt_delay` expires. */
-  readonly returning?: { readonly node: NodeName; readonly score: Score };
+  readonly preemption?: { readonly node: NodeName; readonly score: Score };
   /** The score that each check adds where it passes. INFINITY means that it must pass. */
   readonly checks: ReadonlyMap<string, Score>;
   /** Checks whose failure on the preferred node is not enough to move the address. */
-  readonly idle: ReadonlySet<string>;
+  readonly ineffectiveChecks: ReadonlySet<string>;
 }
 
 /** Exceeds any sum of priority and weights. */
-const STAYING = 1000;
-const BACK = 2000;
-const WELL = 10_000;
+const STICKINESS_SCORE = 1000;
+const PREEMPTION_SCORE = 2000;
+const CHECK_SCORE = 10_000;
 
-export function elect(candidates: readonly Candidate[]): Election {
+export function computeScores(candidates: readonly Candidate[]): Election {
   const names = new Set(candidates.flatMap(({ weights }) => [...weights.keys()]));
-  const usual = candidates.reduce((best, one) => (whenWell(one) > whenWell(best) ? one : best));
-  const others = candidates.filter((one) => one !== usual);
-  const isBelow = (one: Candidate) => candidates.some(({ priority }) => priority < one.priority);
-  const stays = candidates.some((one) => (one.nopreempt || one.returnsLater) && isBelow(one));
+  const preferred = candidates.reduce((best, candidate) =>
+    healthyPriority(candidate) > healthyPriority(best) ? candidate : best,
+  );
+  const others = candidates.filter((candidate) => candidate !== preferred);
+  const outranksAnother = (candidate: Candidate) => candidates.some(({ priority }) => priority < candidate.priority);
+  const isSticky = candidates.some(
+    (candidate) => (candidate.nopreempt || candidate.hasPreemptDelay) && outranksAnother(candidate),
+  );
   const outweighs = (name: string) =>
-    others.some((one) => !one.nopreempt && whenWell(one) > whenWell(usual) - weightOf(usual, name));
+    others.some(
+      (candidate) =>
+        !candidate.nopreempt &&
+        healthyPriority(candidate) > healthyPriority(preferred) - absoluteWeight(preferred, name),
+    );
   const score = (name: string): Score => {
     if (candidates.some(({ weights }) => weights.get(name) === 0)) return INFINITY;
-    return stays && outweighs(name) ? WELL : Math.max(...candidates.map((one) => weightOf(one, name)));
+    return isSticky && outweighs(name)
+      ? CHECK_SCORE
+      : Math.max(...candidates.map((candidate) => absoluteWeight(candidate, name)));
   };
   const checks = new Map([...names].map((name) => [name, score(name)]));
-  const areEqual = others.some(({ priority }) => priority === usual.priority);
+  const areEqual = others.some(({ priority }) => priority === preferred.priority);
   return {
-    locations: locations(candidates),
-    staying: stays ? STAYING : areEqual ? 1 : 0,
-    ...(usual.returnsLater && stays ? { returning: { node: usual.node, score: BACK } } : {}),
+    locations: locationScores(candidates),
+    stickiness: isSticky ? STICKINESS_SCORE : areEqual ? 1 : 0,
+    ...(preferred.hasPreemptDelay && isSticky ? { preemption: { node: preferred.node, score: PREEMPTION_SCORE } } : {}),
     checks,
-    idle: new Set([...names].filter((name) => others.length > 0 && checks.get(name) !== INFINITY && !outweighs(name))),
+    ineffectiveChecks: new Set(
+      [...names].filter((name) => others.length > 0 && checks.get(name) !== INFINITY && !outweighs(name)),
+    ),
   };
 }
 
 /** The effective priority when all checks pass. */
-function whenWell({ priority, weights }: Candidate): number {
+function healthyPriority({ priority, weights }: Candidate): number {
   return [...weights.values()].reduce((sum, weight) => sum + Math.max(0, weight), priority);
 }
 
-function weightOf({ weights }: Candidate, name: string): number {
+function absoluteWeight({ weights }: Candidate, name: string): number {
   return Math.abs(weights.get(name) ?? 0);
 }
 
@@ -77,12 +89,15 @@ function weightOf({ weights }: Candidate, name: string): number {
  * A negative weight becomes a bonus for passing, so it is subtracted from the priority to compensate. The part that all
  * nodes have in common is not subtracted.
  */
-function locations(candidates: readonly Candidate[]): ReadonlyMap<NodeName, Score> {
-  const less = candidates.map(({ weights }) =>
+function locationScores(candidates: readonly Candidate[]): ReadonlyMap<NodeName, Score> {
+  const penalties = candidates.map(({ weights }) =>
     [...weights.values()].reduce((sum, weight) => sum - Math.min(0, weight), 0),
   );
-  const least = Math.min(...less);
+  const commonPenalty = Math.min(...penalties);
   return new Map(
-    candidates.map(({ node, priority }, index) => [node, Math.max(1, priority - ((less[index] ?? 0) - least))]),
+    candidates.map(({ node, priority }, index) => [
+      node,
+      Math.max(1, priority - ((penalties[index] ?? 0) - commonPenalty)),
+    ]),
   );
 }

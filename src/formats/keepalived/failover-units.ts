@@ -4,53 +4,53 @@
  *
  * Instances on different nodes are matched by name or, failing that, by `virtual_router_id`.
  */
-import type { Instance, Settings, SyncGroup, Tracked } from "./settings.js";
+import type { Instance, NodeSettings, SyncGroup, Tracked } from "./settings.js";
 import type { Statement } from "./statements.js";
 
 /** One node's definition of an instance. */
-export interface Part {
-  readonly machine: Settings;
+export interface InstanceDefinition {
+  readonly settings: NodeSettings;
   readonly instance: Instance;
 }
 
-export interface Unit {
+export interface FailoverUnit {
   readonly name: string;
   readonly from: Statement;
   /** Never empty. */
-  readonly parts: readonly Part[];
-  readonly groups: readonly (readonly [Settings, SyncGroup])[];
+  readonly definitions: readonly InstanceDefinition[];
+  readonly groups: readonly (readonly [NodeSettings, SyncGroup])[];
 }
 
-export function unitsOf(machines: readonly Settings[]): readonly Unit[] {
+export function findFailoverUnits(nodes: readonly NodeSettings[]): readonly FailoverUnit[] {
   const seen = new Set<Instance>();
-  return machines.flatMap((machine) =>
-    machine.instances.flatMap((instance): readonly Unit[] => {
+  return nodes.flatMap((settings) =>
+    settings.instances.flatMap((instance): readonly FailoverUnit[] => {
       if (seen.has(instance)) return [];
-      const unit = unitOf(machine, instance, machines);
-      for (const part of unit.parts) seen.add(part.instance);
+      const unit = buildUnit(settings, instance, nodes);
+      for (const definition of unit.definitions) seen.add(definition.instance);
       return [unit];
     }),
   );
 }
 
-function unitOf(machine: Settings, instance: Instance, machines: readonly Settings[]): Unit {
-  const group = groupOf(machine, instance);
-  const together = group ? machine.instances.filter(({ name }) => group.members.includes(name)) : [instance];
-  const parts = machines.flatMap((other) =>
-    together.flatMap((one) => {
-      const same = other === machine ? one : sameInstance(one, other.instances);
-      return same ? [{ machine: other, instance: same }] : [];
+function buildUnit(settings: NodeSettings, instance: Instance, nodes: readonly NodeSettings[]): FailoverUnit {
+  const group = findSyncGroup(settings, instance);
+  const members = group ? settings.instances.filter(({ name }) => group.members.includes(name)) : [instance];
+  const definitions = nodes.flatMap((other) =>
+    members.flatMap((one) => {
+      const same = other === settings ? one : sameInstance(one, other.instances);
+      return same ? [{ settings: other, instance: same }] : [];
     }),
   );
-  const groups = machines.flatMap((other) => {
-    const [part] = parts.filter((one) => one.machine === other);
-    const same = part && groupOf(other, part.instance);
+  const groups = nodes.flatMap((other) => {
+    const [definition] = definitions.filter((one) => one.settings === other);
+    const same = definition && findSyncGroup(other, definition.instance);
     return same ? [[other, same] as const] : [];
   });
-  return { name: group?.name ?? instance.name, from: group?.from ?? instance.from, parts, groups };
+  return { name: group?.name ?? instance.name, from: group?.from ?? instance.from, definitions, groups };
 }
 
-function groupOf({ groups }: Settings, { name }: Instance): SyncGroup | undefined {
+function findSyncGroup({ groups }: NodeSettings, { name }: Instance): SyncGroup | undefined {
   return groups.find(({ members }) => members.includes(name));
 }
 
@@ -65,9 +65,11 @@ function sameInstance({ name, routerId }: Instance, others: readonly Instance[])
  * Returns each check once. Weights on the members of a sync group are ignored (keepalived.conf(5), "VRRP
  * synchronization group").
  */
-export function trackedOn({ parts, groups }: Unit, machine: Settings): readonly Tracked[] {
-  const group = groups.find(([other]) => other === machine)?.[1];
-  const own = parts.flatMap((part) => (part.machine === machine ? part.instance.tracked : []));
+export function trackedChecks({ definitions, groups }: FailoverUnit, settings: NodeSettings): readonly Tracked[] {
+  const group = groups.find(([other]) => other === settings)?.[1];
+  const own = definitions.flatMap((definition) =>
+    definition.settings === settings ? definition.instance.tracked : [],
+  );
   const all = [...(group?.tracked ?? []), ...own.map((each) => (group ? { ...each, weight: 0 } : each))];
   return all.filter((each, index) => all.findIndex(({ check }) => check.name === each.check.name) === index);
 }

@@ -4,98 +4,108 @@
  */
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
-import type { Remark } from "../common/import-notes.js";
+import type { ImportNote } from "../common/import-notes.js";
 import type { Statement } from "./statements.js";
 
-type Fate = { readonly kind: "used" } | { readonly kind: "lost" | "needless"; readonly message: string };
+type Handling = { readonly kind: "used" } | { readonly kind: "unsupported" | "unneeded"; readonly message: string };
 /** `block` names the table for the keyword's own block. It is absent if that block is a list of values. */
-type Entry = { readonly fate: Fate; readonly block?: Block };
+type Entry = { readonly handling: Handling; readonly block?: Block };
 type Block = "top" | "global" | "script" | "process" | "instance" | "group" | "lvs";
 type Entries = Readonly<Record<string, Entry>>;
 
-const USED: Fate = { kind: "used" };
-const needless = (message: string): Fate => ({ kind: "needless", message });
-const lost = (message: string): Fate => ({ kind: "lost", message });
+const USED: Handling = { kind: "used" };
+const unneeded = (message: string): Handling => ({ kind: "unneeded", message });
+const unsupported = (message: string): Handling => ({ kind: "unsupported", message });
 
-const VRRP = needless(
+const VRRP = unneeded(
   "there is no VRRP here: nodes know each other by quorate.yaml, and their messages are sealed with the cluster's key",
 );
-const TIMES = needless("how long a silent node is waited for is `token` in quorate.yaml, by default a second");
-const ANNOUNCED = needless(
+const TIMEOUTS = unneeded("how long a silent node is waited for is `token` in quorate.yaml, by default a second");
+const GRATUITOUS_ARP = unneeded(
   "a moved address is announced at once, after 1, 5 and 30 s, and when the network comes back",
 );
-const OWN = needless("this is about keepalived's own processes");
-const NAMED = needless("a node is known by its own name");
-const AS_ROOT = needless(
+const INTERNAL = unneeded("this is about keepalived's own processes");
+const ROUTER_ID = unneeded("a node is known by its own name");
+const SCRIPT_USER = unneeded(
   "agents run as root, alerts as hacluster: let a script that shall be somebody else call setpriv itself",
 );
-const WATCHERS = lost("whoever wants to know asks crm_mon --output-as=json or quorate-metrics, or is told by an alert");
-const MACHINE = lost("what every machine has all the time belongs into its own network configuration");
-const MAC = lost("an address moves without a MAC address of its own: its neighbours are told the new one");
-const LVS = lost(
+const MONITORING = unsupported(
+  "whoever wants to know asks crm_mon --output-as=json or quorate-metrics, or is told by an alert",
+);
+const STATIC_NETWORK = unsupported("what every machine has all the time belongs into its own network configuration");
+const MAC = unsupported("an address moves without a MAC address of its own: its neighbours are told the new one");
+const LVS = unsupported(
   "Quorate does not drive LVS: let HAProxy balance behind the address (ocf:quorate:haproxy, with `mode tcp`), or run ocf:heartbeat:ldirectord",
 );
-const LOOKED_AT = lost("let ocf:quorate:check run a command that looks at it, and a rule follow its attribute");
+const OTHER_TRACKING = unsupported(
+  "let ocf:quorate:check run a command that looks at it, and a rule follow its attribute",
+);
 
-function each(words: string, fate: Fate, block?: Block): Entries {
-  return Object.fromEntries(words.split(" ").map((word) => [word, { fate, ...(block && { block }) }]));
+function keywords(names: string, handling: Handling, block?: Block): Entries {
+  return Object.fromEntries(names.split(" ").map((word) => [word, { handling, ...(block && { block }) }]));
 }
 
 const TRACKING: Entries = {
-  ...each("track_interface track_script track_process", USED),
-  ...each("track_file track_bfd", LOOKED_AT),
+  ...keywords("track_interface track_script track_process", USED),
+  ...keywords("track_file track_bfd", OTHER_TRACKING),
 };
 const NOTIFYING: Entries = {
-  ...each("notify notify_master notify_backup notify_fault notify_stop smtp_alert", USED),
-  ...each("notify_deleted notify_master_rx_lower_pri notify_priority_changes", WATCHERS),
+  ...keywords("notify notify_master notify_backup notify_fault notify_stop smtp_alert", USED),
+  ...keywords("notify_deleted notify_master_rx_lower_pri notify_priority_changes", MONITORING),
 };
 
 const BLOCKS: Readonly<Record<Block, Entries>> = {
   top: {
-    ...each("global_defs", USED, "global"),
-    ...each("vrrp_script", USED, "script"),
-    ...each("vrrp_track_process", USED, "process"),
-    ...each("vrrp_instance", USED, "instance"),
-    ...each("vrrp_sync_group", USED, "group"),
-    ...each("static_ipaddress static_routes static_rules track_group", MACHINE),
-    ...each("track_file vrrp_track_file bfd_instance", LOOKED_AT),
-    ...each("virtual_server SSL", LVS, "lvs"),
-    ...each("virtual_server_group", LVS),
-    ...each("garp_group", ANNOUNCED),
-    ...each("interface_up_down_delays linkbeat_interfaces linkbeat_use_polling", TIMES),
-    ...each("net_namespace net_namespace_ipvs namespace_with_ipsets instance use_pid_dir child_wait_time", OWN),
+    ...keywords("global_defs", USED, "global"),
+    ...keywords("vrrp_script", USED, "script"),
+    ...keywords("vrrp_track_process", USED, "process"),
+    ...keywords("vrrp_instance", USED, "instance"),
+    ...keywords("vrrp_sync_group", USED, "group"),
+    ...keywords("static_ipaddress static_routes static_rules track_group", STATIC_NETWORK),
+    ...keywords("track_file vrrp_track_file bfd_instance", OTHER_TRACKING),
+    ...keywords("virtual_server SSL", LVS, "lvs"),
+    ...keywords("virtual_server_group", LVS),
+    ...keywords("garp_group", GRATUITOUS_ARP),
+    ...keywords("interface_up_down_delays linkbeat_interfaces linkbeat_use_polling", TIMEOUTS),
+    ...keywords(
+      "net_namespace net_namespace_ipvs namespace_with_ipsets instance use_pid_dir child_wait_time",
+      INTERNAL,
+    ),
   },
   global: {
-    ...each("notification_email notification_email_from smtp_server smtp_alert smtp_alert_vrrp", USED),
-    ...each("smtp_helo_name smtp_connect_timeout no_email_faults", OWN),
-    ...each("router_id", NAMED),
-    ...each(
+    ...keywords("notification_email notification_email_from smtp_server smtp_alert smtp_alert_vrrp", USED),
+    ...keywords("smtp_helo_name smtp_connect_timeout no_email_faults", INTERNAL),
+    ...keywords("router_id", ROUTER_ID),
+    ...keywords(
       "vrrp_mcast_group4 vrrp_mcast_group6 vrrp_version vrrp_strict vrrp_check_unicast_src vrrp_skip_check_adv_addr " +
         "vrrp_lower_prio_no_advert vrrp_higher_prio_send_advert log_unknown_vrids",
       VRRP,
     ),
-    ...each("vrrp_down_timer_adverts vrrp_startup_delay", TIMES),
-    ...each(
+    ...keywords("vrrp_down_timer_adverts vrrp_startup_delay", TIMEOUTS),
+    ...keywords(
       "vrrp_garp_master_delay vrrp_garp_master_repeat vrrp_garp_lower_prio_delay vrrp_garp_lower_prio_repeat " +
         "vrrp_garp_master_refresh vrrp_garp_master_refresh_repeat vrrp_garp_interval vrrp_gna_interval vrrp_min_garp vrrp_garp_extra_if",
-      ANNOUNCED,
+      GRATUITOUS_ARP,
     ),
-    ...each(
+    ...keywords(
       "lvs_sync_daemon lvs_timeouts lvs_flush lvs_flush_on_stop smtp_alert_checker checker_log_all_failures no_checker_emails " +
         "rs_init_notifies lvs_notify_fifo lvs_notify_fifo_script nftables_ipvs nftables_ipvs_priority nftables_ipvs_start_fwmark",
       LVS,
     ),
-    ...each("script_user enable_script_security", AS_ROOT),
-    ...each(
+    ...keywords("script_user enable_script_security", SCRIPT_USER),
+    ...keywords(
       "snmp_socket enable_snmp_vrrp enable_snmp_checker enable_snmp_rfc enable_snmp_rfcv2 enable_snmp_rfcv3 enable_traps enable_dbus " +
         "dbus_service_name notify_fifo notify_fifo_script vrrp_notify_fifo vrrp_notify_fifo_script fifo_write_vrrp_states_on_reload " +
         "vrrp_notify_priority_changes",
-      WATCHERS,
+      MONITORING,
     ),
-    ...each("startup_script shutdown_script", lost("let a resource of its own do that, such as ocf:quorate:process")),
-    ...each("vmac_prefix vmac_addr_prefix", MAC),
-    ...each("default_interface", needless("an address finds the interface whose network it is in")),
-    ...each(
+    ...keywords(
+      "startup_script shutdown_script",
+      unsupported("let a resource of its own do that, such as ocf:quorate:process"),
+    ),
+    ...keywords("vmac_prefix vmac_addr_prefix", MAC),
+    ...keywords("default_interface", unneeded("an address finds the interface whose network it is in")),
+    ...keywords(
       "tmp_config_directory config_save_dir process_names process_name vrrp_process_name checker_process_name bfd_process_name " +
         "startup_script_timeout shutdown_script_timeout nftables nftables_priority nftables_counters nftables_ifindex vrrp_iptables " +
         "vrrp_ipsets disable_local_igmp max_auto_priority min_auto_priority_delay vrrp_priority checker_priority bfd_priority vrrp_no_swap " +
@@ -105,59 +115,68 @@ const BLOCKS: Readonly<Record<Block, Entries>> = {
         "lvs_netlink_cmd_rcv_bufs_force lvs_netlink_monitor_rcv_bufs lvs_netlink_monitor_rcv_bufs_force process_monitor_rcv_bufs " +
         "process_monitor_rcv_bufs_force vrrp_rx_bufs_policy vrrp_rx_bufs_multiplier umask random_seed reload_check_config include_check " +
         "reload_time_file reload_repeat reload_file data_use_instance",
-      OWN,
+      INTERNAL,
     ),
   },
   script: {
-    ...each("script interval timeout weight rise fall init_fail", USED),
-    ...each("user", AS_ROOT),
+    ...keywords("script interval timeout weight rise fall init_fail", USED),
+    ...keywords("user", SCRIPT_USER),
   },
   process: {
-    ...each("process weight", USED),
-    ...each(
+    ...keywords("process weight", USED),
+    ...keywords(
       "param_match full_command quorum quorum_max fork_delay terminate_delay delay",
-      needless("only whether the program runs is asked"),
+      unneeded("only whether the program runs is asked"),
     ),
   },
   instance: {
-    ...each(
+    ...keywords(
       "state interface priority nopreempt preempt_delay virtual_ipaddress virtual_ipaddress_excluded virtual_routes",
       USED,
     ),
-    ...each("unicast_src_ip unicast_peer mcast_src_ip", USED),
+    ...keywords("unicast_src_ip unicast_peer mcast_src_ip", USED),
     ...TRACKING,
     ...NOTIFYING,
-    ...each("preempt", needless("that is so without a word")),
-    ...each(
+    ...keywords("preempt", unneeded("that is so without a word")),
+    ...keywords(
       "virtual_router_id authentication version mcast_dst_ip vrf track_src_ip check_unicast_src unicast_fault_no_peer unicast_ttl " +
         "old_unicast_checksum lower_prio_no_advert higher_prio_send_advert skip_check_adv_addr strict_mode native_ipv6 accept",
       VRRP,
     ),
-    ...each("advert_int down_timer_adverts linkbeat_use_polling", TIMES),
-    ...each(
+    ...keywords("advert_int down_timer_adverts linkbeat_use_polling", TIMEOUTS),
+    ...keywords(
       "garp_master_delay garp_master_repeat garp_lower_prio_delay garp_lower_prio_repeat garp_master_refresh garp_master_refresh_repeat " +
         "garp_extra_if",
-      ANNOUNCED,
+      GRATUITOUS_ARP,
     ),
-    ...each("use_vmac use_vmac_addr vmac_xmit_base use_ipvlan", MAC),
-    ...each("dont_track_primary", lost("an address on an interface without a carrier has failed, and moves")),
-    ...each("no_accept", lost("whoever holds an address answers for it: a firewall can keep packets away")),
-    ...each("promote_secondaries", lost("set it on each machine: sysctl net.ipv4.conf.all.promote_secondaries=1")),
-    ...each("virtual_rules", lost("put the rules on every machine: where the address is not they do nothing")),
-    ...each("lvs_sync_daemon_interface", LVS),
-    ...each("debug kernel_rx_buf_size", OWN),
+    ...keywords("use_vmac use_vmac_addr vmac_xmit_base use_ipvlan", MAC),
+    ...keywords(
+      "dont_track_primary",
+      unsupported("an address on an interface without a carrier has failed, and moves"),
+    ),
+    ...keywords("no_accept", unsupported("whoever holds an address answers for it: a firewall can keep packets away")),
+    ...keywords(
+      "promote_secondaries",
+      unsupported("set it on each machine: sysctl net.ipv4.conf.all.promote_secondaries=1"),
+    ),
+    ...keywords(
+      "virtual_rules",
+      unsupported("put the rules on every machine: where the address is not they do nothing"),
+    ),
+    ...keywords("lvs_sync_daemon_interface", LVS),
+    ...keywords("debug kernel_rx_buf_size", INTERNAL),
   },
   group: {
-    ...each("group", USED),
+    ...keywords("group", USED),
     ...TRACKING,
     ...NOTIFYING,
-    ...each(
+    ...keywords(
       "global_tracking sync_group_tracking_weight",
-      needless("what one address waits for the whole group waits for"),
+      unneeded("what one address waits for the whole group waits for"),
     ),
   },
   /** One table covers all nesting levels, because no LVS setting is imported. */
-  lvs: each(
+  lvs: keywords(
     "lvs_sched lb_algo lvs_method lb_kind flag-1 flag-2 flag-3 sh-port sh-fallback mh-port mh-fallback ops persistence_engine " +
       "persistence_timeout persistence_granularity protocol ha_suspend smtp_alert virtualhost snmp_name alpha omega quorum hysteresis " +
       "quorum_up quorum_down ip_family sorry_server sorry_server_inhibit sorry_server_lvs_method connect_timeout retry nb_get_retry " +
@@ -172,9 +191,9 @@ const BLOCKS: Readonly<Record<Block, Entries>> = {
 };
 
 /** Returns notes for statements that are unknown or not imported. A block that is not imported gets a single note. */
-export function remarksOn(statements: readonly Statement[], block: Block = "top"): readonly Remark[] {
+export function checkKeywords(statements: readonly Statement[], block: Block = "top"): readonly ImportNote[] {
   const known = BLOCKS[block];
-  return statements.flatMap((statement): readonly Remark[] => {
+  return statements.flatMap((statement): readonly ImportNote[] => {
     const { keyword, at } = statement;
     const entry = Object.hasOwn(known, keyword) ? known[keyword] : undefined;
     if (!entry) {
@@ -182,9 +201,9 @@ export function remarksOn(statements: readonly Statement[], block: Block = "top"
       const message = "is no keyword here: keepalived passes over it";
       return [{ kind: "unknown", at, subject: keyword, message, ...defined({ hint }) }];
     }
-    const inner = entry.block ? remarksOn(statement.block ?? [], entry.block) : [];
-    if (entry.fate.kind === "used") return inner;
+    const inner = entry.block ? checkKeywords(statement.block ?? [], entry.block) : [];
+    if (entry.handling.kind === "used") return inner;
     const subject = [keyword, ...statement.values].join(" ");
-    return [{ ...entry.fate, at, subject }, ...inner.filter(({ kind }) => kind === "unknown")];
+    return [{ ...entry.handling, at, subject }, ...inner.filter(({ kind }) => kind === "unknown")];
   });
 }

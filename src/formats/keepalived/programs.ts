@@ -4,9 +4,9 @@
  * Check scripts are inspected to find the service, and whether they restart it (script-analysis.ts).
  */
 import type { OperationConfig, Primitive } from "../../core/cib/configuration.js";
-import type { Detail } from "./builder.js";
-import type { Unit } from "./failover-units.js";
-import { isOnlyAsking, programAskedFor, startsProgram } from "./script-analysis.js";
+import type { PathSource } from "./builder.js";
+import type { FailoverUnit } from "./failover-units.js";
+import { findTestedProgram, isPlainProcessTest, startsProgram } from "./script-analysis.js";
 import type { Check } from "./settings.js";
 
 /** Maps process names to ocf:quorate agents. */
@@ -31,23 +31,25 @@ export interface Program {
 }
 
 /** Returns the program that a check watches, if Quorate has an agent for it. */
-export function programOf({ asks }: Check, readScript: ReadScript): Program | undefined {
-  if (asks.kind === "interface") return undefined;
-  if (asks.kind === "program") return known(asks.what.replace(/^.*\//, ""), false);
-  if (isOnlyAsking(asks.what)) return known(programAskedFor(asks.what), false);
-  const script = readScript(asks.what, asks.from.at.file) ?? "";
-  const name = programAskedFor(script);
-  return known(name, name !== undefined && startsProgram(script, name));
+export function detectProgram({ probe }: Check, readScript: ReadScript): Program | undefined {
+  if (probe.kind === "interface") return undefined;
+  if (probe.kind === "program") return withAgent(probe.target.replace(/^.*\//, ""), false);
+  if (isPlainProcessTest(probe.target)) return withAgent(findTestedProgram(probe.target), false);
+  const script = readScript(probe.target, probe.from.at.file) ?? "";
+  const name = findTestedProgram(script);
+  return withAgent(name, name !== undefined && startsProgram(script, name));
 }
 
-function known(name: string | undefined, restarts: boolean): Program | undefined {
+function withAgent(name: string | undefined, restarts: boolean): Program | undefined {
   const agent = name === undefined ? undefined : AGENTS.get(name);
   return name === undefined || agent === undefined ? undefined : { name, agent, restarts };
 }
 
 /** True if a `notify_master` script starts the program, which means that it runs only with the address. */
-export function isStartedWith({ parts }: Unit, program: Program, readScript: ReadScript): boolean {
-  const scripts = parts.flatMap(({ instance }) => instance.notify.filter(({ keyword }) => keyword === "notify_master"));
+export function isStartedByNotify({ definitions }: FailoverUnit, program: Program, readScript: ReadScript): boolean {
+  const scripts = definitions.flatMap(({ instance }) =>
+    instance.notify.filter(({ keyword }) => keyword === "notify_master"),
+  );
   return scripts.some(({ values, at }) => startsProgram(readScript(values.join(" "), at.file) ?? "", program.name));
 }
 
@@ -62,10 +64,10 @@ export function programPrimitive({ agent, restarts }: Program, { interval }: Che
 }
 
 /** The source statements of a check's agent, parameters and monitor. */
-export function checkDetails({ asks, intervalFrom }: Check): readonly Detail[] {
+export function checkSources({ probe, intervalFrom }: Check): readonly PathSource[] {
   return [
-    [["agent"], asks.from],
-    [["params"], asks.from],
+    [["agent"], probe.from],
+    [["params"], probe.from],
     [["op"], intervalFrom],
   ];
 }

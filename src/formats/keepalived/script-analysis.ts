@@ -6,46 +6,46 @@
  */
 
 const NAME = String.raw`["']?([\w.-]+?)(?:\.service)?["']?(?=[\s\`;|)&]|$)`;
-const QUESTIONS: readonly RegExp[] = [
+const PROCESS_TESTS: readonly RegExp[] = [
   String.raw`\bkillall\s+(?:-q\s+)?-(?:0|s\s*0)\s+`,
   String.raw`\b(?:pidof|pgrep)\s+(?:-\w+\s+)*`,
   String.raw`\bps\s+-C\s*`,
   String.raw`\bsystemctl\s+(?:-q\s+|--quiet\s+)*is-active\s+(?:-q\s+|--quiet\s+)*`,
   String.raw`\bkill\s+-0\s+(?:\$\(|\`)\s*cat\s+(?:\S*/)?(?=[\w-]+\.pid)`,
-].map((question) => new RegExp(question + NAME));
+].map((pattern) => new RegExp(pattern + NAME));
 
 /** Returns the name of the program that the script tests for. */
-export function programAskedFor(text: string): string | undefined {
+export function findTestedProgram(text: string): string | undefined {
   const commands = withoutComments(text);
-  for (const question of QUESTIONS) {
-    const name = question.exec(commands)?.[1]?.replace(/\.pid$/, "");
+  for (const pattern of PROCESS_TESTS) {
+    const name = pattern.exec(commands)?.[1]?.replace(/\.pid$/, "");
     if (name !== undefined) return name;
   }
   return undefined;
 }
 
 /** True if the command only tests whether a program is running. */
-export function isOnlyAsking(command: string): boolean {
+export function isPlainProcessTest(command: string): boolean {
   const rest = command
     .replace(/^\s*\S*\/(?=\w+\s)/, "")
     .replace(/\s*&&\s*exit 0\s*\|\|\s*exit [1-9]\d*\s*$/, "")
     .replace(/\s*&?\d?>\s*(&\d|\/dev\/null)/g, "");
-  return QUESTIONS.some((question) => question.exec(rest)?.index === rest.search(/\S/)) && !/[;|&]/.test(rest);
+  return PROCESS_TESTS.some((pattern) => pattern.exec(rest)?.index === rest.search(/\S/)) && !/[;|&]/.test(rest);
 }
 
 /** True if the script starts the program, as a service, by its init script or directly. */
 export function startsProgram(text: string, program: string): boolean {
   const name = program.replace(/[^\w]/g, "\\$&");
-  const ways = [
+  const patterns = [
     String.raw`\b(?:re)?start\s+${name}\b`,
     String.raw`\b${name}(?:\.service)?\s+(?:re)?start\b`,
     String.raw`^\s*(?:\S*/)?${name}(?:\s+-|\s*$|\s*[;&])`,
   ];
-  return new RegExp(ways.join("|"), "m").test(withoutComments(text));
+  return new RegExp(patterns.join("|"), "m").test(withoutComments(text));
 }
 
 /** True if the script stops or kills the program. */
-export function stops(text: string, program: string): boolean {
+export function stopsProgram(text: string, program: string): boolean {
   const name = program.replace(/[^\w]/g, "\\$&");
   const commands = withoutComments(text);
   const byName = String.raw`\bstop\s+${name}\b|\b${name}(?:\.service)?\s+stop\b|\bp?kill(?:all)?\s+(?:-(?!0\b)\w+\s+)*${name}\b`;

@@ -6,11 +6,11 @@ import { parseIpAddress } from "../../core/model/ip-address.js";
 import type { NodeName } from "../../core/model/names.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
-import type { Remark } from "../common/import-notes.js";
+import type { ImportNote } from "../common/import-notes.js";
 import { quoted } from "../common/problem.js";
 import type { Statement } from "./statements.js";
 
-export interface Settings {
+export interface NodeSettings {
   readonly node: NodeName;
   readonly instances: readonly Instance[];
   readonly groups: readonly SyncGroup[];
@@ -21,7 +21,7 @@ export interface Settings {
 }
 
 /** A `vrrp_instance`: addresses that are always on the same node. */
-export interface Instance extends Notifying {
+export interface Instance extends Notifications {
   readonly name: string;
   readonly from: Statement;
   /** The initial state is BACKUP. */
@@ -40,14 +40,14 @@ export interface Instance extends Notifying {
   readonly tracked: readonly Tracked[];
 }
 
-export interface SyncGroup extends Notifying {
+export interface SyncGroup extends Notifications {
   readonly name: string;
   readonly from: Statement;
   readonly members: readonly string[];
   readonly tracked: readonly Tracked[];
 }
 
-interface Notifying {
+interface Notifications {
   readonly notify: readonly Statement[];
   readonly smtpAlert?: Statement;
 }
@@ -71,9 +71,9 @@ export interface Tracked {
 export interface Check {
   readonly name: string;
   readonly from: Statement;
-  readonly asks: {
+  readonly probe: {
     readonly kind: "command" | "program" | "interface";
-    readonly what: string;
+    readonly target: string;
     readonly from: Statement;
   };
   /** In seconds. */
@@ -100,9 +100,9 @@ export interface MailSettings {
 export function readSettings(
   statements: readonly Statement[],
   node: NodeName,
-  remark: (remark: Remark) => void,
-): Settings {
-  return new SettingsReader(statements, remark).settings(node);
+  onNote: (onNote: ImportNote) => void,
+): NodeSettings {
+  return new SettingsReader(statements, onNote).read(node);
 }
 
 class SettingsReader {
@@ -112,76 +112,79 @@ class SettingsReader {
 
   constructor(
     private readonly statements: readonly Statement[],
-    private readonly remark: (remark: Remark) => void,
+    private readonly onNote: (note: ImportNote) => void,
   ) {
     const checks = [
-      ...this.named("vrrp_script").flatMap((each) => this.check(each, "script", "command", 0)),
-      ...this.named("vrrp_track_process").flatMap((each) => this.check(each, "process", "program", 1)),
+      ...this.findAll("vrrp_script").flatMap((each) => this.check(each, "script", "command", 0)),
+      ...this.findAll("vrrp_track_process").flatMap((each) => this.check(each, "process", "program", 1)),
     ];
     this.checks = new Map(checks.map((check) => [check.name, check]));
   }
 
-  settings(node: NodeName): Settings {
+  read(node: NodeName): NodeSettings {
     const global = this.statements.flatMap(({ keyword, block = [] }) => (keyword === "global_defs" ? block : []));
-    const alert = last(global, "smtp_alert_vrrp") ?? last(global, "smtp_alert");
-    const blocks = this.named("vrrp_instance").flatMap(({ block = [] }) => block);
-    const own = last(blocks, "unicast_src_ip") ?? last(blocks, "mcast_src_ip");
+    const alert = lastStatement(global, "smtp_alert_vrrp") ?? lastStatement(global, "smtp_alert");
+    const blocks = this.findAll("vrrp_instance").flatMap(({ block = [] }) => block);
+    const sourceAddress = lastStatement(blocks, "unicast_src_ip") ?? lastStatement(blocks, "mcast_src_ip");
     return {
       node,
-      ...defined({ address: own?.values[0] }),
-      peers: listed(blocks, "unicast_peer"),
-      instances: this.named("vrrp_instance").map((each) => this.instance(each)),
-      groups: this.named("vrrp_sync_group").map((each) => this.group(each)),
+      ...defined({ address: sourceAddress?.values[0] }),
+      peers: listItems(blocks, "unicast_peer"),
+      instances: this.findAll("vrrp_instance").map((each) => this.readInstance(each)),
+      groups: this.findAll("vrrp_sync_group").map((each) => this.readGroup(each)),
       mail: {
-        to: last(global, "notification_email")?.block ?? [],
+        to: lastStatement(global, "notification_email")?.block ?? [],
         ...defined({
-          sender: last(global, "notification_email_from")?.values[0],
-          server: last(global, "smtp_server")?.values.join(":"),
+          sender: lastStatement(global, "notification_email_from")?.values[0],
+          server: lastStatement(global, "smtp_server")?.values.join(":"),
           alert: alert && isOn(alert) ? alert : undefined,
         }),
       },
     };
   }
 
-  private named(keyword: string): readonly Statement[] {
+  private findAll(keyword: string): readonly Statement[] {
     return this.statements.filter((statement) => statement.keyword === keyword);
   }
 
   // ---- instances and sync groups ----
 
-  private instance(from: Statement): Instance {
+  private readInstance(from: Statement): Instance {
     const { block = [] } = from;
-    const priority = last(block, "priority");
-    const addresses = [...listed(block, "virtual_ipaddress"), ...listed(block, "virtual_ipaddress_excluded")];
-    if (addresses.length === 0) this.say("mistake", from, "has no address: there is nothing that could move");
+    const priority = lastStatement(block, "priority");
+    const addresses = [...listItems(block, "virtual_ipaddress"), ...listItems(block, "virtual_ipaddress_excluded")];
+    if (addresses.length === 0) this.addNote("ineffective", from, "has no address: there is nothing that could move");
     return {
       name: from.values[0] ?? "",
       from,
-      isBackup: last(block, "state")?.values[0]?.toUpperCase() === "BACKUP",
-      priority: this.number(priority, 100, 1, 255),
+      isBackup: lastStatement(block, "state")?.values[0]?.toUpperCase() === "BACKUP",
+      priority: this.readNumber(priority, 100, 1, 255),
       priorityFrom: priority ?? from,
-      ...this.preemption(block),
-      ...defined({ routerId: last(block, "virtual_router_id")?.values[0], interface: last(block, "interface") }),
-      addresses: addresses.flatMap((each) => this.address(each, from.values[0] ?? "")),
-      routes: listed(block, "virtual_routes"),
-      tracked: this.tracked(block),
-      ...notifying(block),
+      ...this.readPreemption(block),
+      ...defined({
+        routerId: lastStatement(block, "virtual_router_id")?.values[0],
+        interface: lastStatement(block, "interface"),
+      }),
+      addresses: addresses.flatMap((each) => this.readAddress(each, from.values[0] ?? "")),
+      routes: listItems(block, "virtual_routes"),
+      tracked: this.readTrackedChecks(block),
+      ...readNotifications(block),
     };
   }
 
   /** `nopreempt` and `preempt_delay` have no effect if the initial state is MASTER (keepalived.conf(5)). */
-  private preemption(block: readonly Statement[]): Pick<Instance, "nopreempt" | "preemptDelay"> {
-    const nopreempt = last(block, "nopreempt");
-    const delay = last(block, "preempt_delay");
-    const seconds = delay ? this.number(delay, 0, 0, 1000) : 0;
-    if (last(block, "state")?.values[0]?.toUpperCase() !== "MASTER") {
-      const waits = delay && seconds > 0 && !nopreempt;
-      return defined({ nopreempt, preemptDelay: waits ? { seconds, from: delay } : undefined });
+  private readPreemption(block: readonly Statement[]): Pick<Instance, "nopreempt" | "preemptDelay"> {
+    const nopreempt = lastStatement(block, "nopreempt");
+    const delay = lastStatement(block, "preempt_delay");
+    const seconds = delay ? this.readNumber(delay, 0, 0, 1000) : 0;
+    if (lastStatement(block, "state")?.values[0]?.toUpperCase() !== "MASTER") {
+      const hasDelay = delay && seconds > 0 && !nopreempt;
+      return defined({ nopreempt, preemptDelay: hasDelay ? { seconds, from: delay } : undefined });
     }
     for (const each of [nopreempt, delay]) {
       if (each)
-        this.say(
-          "mistake",
+        this.addNote(
+          "ineffective",
           each,
           "does nothing beside `state MASTER`: the address goes back at once, with keepalived and so here",
         );
@@ -189,17 +192,17 @@ class SettingsReader {
     return {};
   }
 
-  private address(from: Statement, instance: string): readonly Address[] {
+  private readAddress(from: Statement, instance: string): readonly Address[] {
     const [ip = "", prefix, ...more] = from.keyword.split("/");
     const address = parseIpAddress(ip);
     if (!address || more.length > 0 || !/^\d{1,3}$/.test(prefix ?? "0")) {
-      this.say("unknown", from, "is no address: it is left out");
+      this.addNote("unknown", from, "is no address: it is left out");
       return [];
     }
     const holder = this.holders.get(address.canonical);
     if (holder !== undefined) {
-      this.say(
-        "mistake",
+      this.addNote(
+        "ineffective",
         from,
         `is an address of ${holder} already, and can only be in one place: it is left out here`,
       );
@@ -209,102 +212,119 @@ class SettingsReader {
     return [{ ip, from, ...defined({ prefix, nic: wordAfter(from, "dev") }) }];
   }
 
-  private group(from: Statement): SyncGroup {
+  private readGroup(from: Statement): SyncGroup {
     const { block = [] } = from;
-    const members = listed(block, "group").flatMap((member) => {
-      if (this.named("vrrp_instance").some(({ values }) => values[0] === member.keyword)) return [member.keyword];
-      this.unknownName(
+    const members = listItems(block, "group").flatMap((member) => {
+      if (this.findAll("vrrp_instance").some(({ values }) => values[0] === member.keyword)) return [member.keyword];
+      this.noteUnknownName(
         member,
         "vrrp_instance",
-        this.named("vrrp_instance").map(({ values }) => values[0] ?? ""),
+        this.findAll("vrrp_instance").map(({ values }) => values[0] ?? ""),
       );
       return [];
     });
-    return { name: from.values[0] ?? "", from, members, tracked: this.tracked(block), ...notifying(block) };
+    return {
+      name: from.values[0] ?? "",
+      from,
+      members,
+      tracked: this.readTrackedChecks(block),
+      ...readNotifications(block),
+    };
   }
 
   // ---- checks ----
 
-  private tracked(block: readonly Statement[]): readonly Tracked[] {
-    const named = [...listed(block, "track_script"), ...listed(block, "track_process")];
+  private readTrackedChecks(block: readonly Statement[]): readonly Tracked[] {
+    const named = [...listItems(block, "track_script"), ...listItems(block, "track_process")];
     return [
       ...named.flatMap((from) => {
         const check = this.checks.get(from.keyword);
-        if (!check) this.unknownName(from, "vrrp_script", [...this.checks.keys()]);
-        return check ? [this.trackedCheck(check, from)] : [];
+        if (!check) this.noteUnknownName(from, "vrrp_script", [...this.checks.keys()]);
+        return check ? [this.readTrackedCheck(check, from)] : [];
       }),
-      ...listed(block, "track_interface").map((from) => this.trackedCheck(linkCheck(from), from)),
+      ...listItems(block, "track_interface").map((from) => this.readTrackedCheck(linkCheck(from), from)),
     ];
   }
 
-  private trackedCheck(check: Check, from: Statement): Tracked {
-    const written = wordAfter(from, "weight");
+  private readTrackedCheck(check: Check, from: Statement): Tracked {
+    const weightText = wordAfter(from, "weight");
     const weight =
-      written === undefined ? check.weight : this.number({ ...from, values: [written] }, check.weight, -254, 254);
-    return { check, from, weight, reverse: written === undefined ? check.reverse : from.values.includes("reverse") };
+      weightText === undefined
+        ? check.weight
+        : this.readNumber({ ...from, values: [weightText] }, check.weight, -254, 254);
+    return { check, from, weight, reverse: weightText === undefined ? check.reverse : from.values.includes("reverse") };
   }
 
-  private check(from: Statement, keyword: string, kind: "command" | "program", usualWeight: number): readonly Check[] {
+  private check(
+    from: Statement,
+    keyword: string,
+    kind: "command" | "program",
+    defaultWeight: number,
+  ): readonly Check[] {
     const { block = [] } = from;
-    const asked = last(block, keyword);
-    if (!asked || asked.values.length === 0) {
-      this.say("unknown", from, `has no ${keyword}: nothing is asked`);
+    const statement = lastStatement(block, keyword);
+    if (!statement || statement.values.length === 0) {
+      this.addNote("unknown", from, `has no ${keyword}: nothing is asked`);
       return [];
     }
-    const weight = last(block, "weight");
+    const weight = lastStatement(block, "weight");
     return [
       {
         name: from.values[0] ?? "",
         from,
-        asks: { kind, what: kind === "program" ? (asked.values[0] ?? "") : asked.values.join(" "), from: asked },
-        interval: this.seconds(last(block, "interval")) ?? "1",
-        ...defined({ intervalFrom: last(block, "interval") }),
-        ...defined({ timeout: this.seconds(last(block, "timeout")) }),
-        rise: this.number(last(block, "rise"), 1, 1, 1_000_000),
-        fall: this.number(last(block, "fall"), 1, 1, 1_000_000),
-        weight: this.number(weight, usualWeight, -254, 254),
+        probe: {
+          kind,
+          target: kind === "program" ? (statement.values[0] ?? "") : statement.values.join(" "),
+          from: statement,
+        },
+        interval: this.readSeconds(lastStatement(block, "interval")) ?? "1",
+        ...defined({ intervalFrom: lastStatement(block, "interval") }),
+        ...defined({ timeout: this.readSeconds(lastStatement(block, "timeout")) }),
+        rise: this.readNumber(lastStatement(block, "rise"), 1, 1, 1_000_000),
+        fall: this.readNumber(lastStatement(block, "fall"), 1, 1, 1_000_000),
+        weight: this.readNumber(weight, defaultWeight, -254, 254),
         reverse: weight?.values.includes("reverse") ?? false,
-        initFail: last(block, "init_fail") !== undefined,
+        initFail: lastStatement(block, "init_fail") !== undefined,
       },
     ];
   }
 
   // ---- values ----
 
-  private seconds(statement: Statement | undefined): string | undefined {
+  private readSeconds(statement: Statement | undefined): string | undefined {
     const value = statement?.values[0];
     if (statement === undefined || (value !== undefined && /^\d{1,6}(\.\d{1,6})?$/.test(value) && Number(value) > 0))
       return value;
-    this.say("unknown", statement, "is no time in seconds: the default is taken");
+    this.addNote("unknown", statement, "is no time in seconds: the default is taken");
     return undefined;
   }
 
-  private number(statement: Statement | undefined, usual: number, least: number, most: number): number {
-    if (!statement) return usual;
+  private readNumber(statement: Statement | undefined, fallback: number, min: number, max: number): number {
+    if (!statement) return fallback;
     const value = Number(statement.values[0] ?? Number.NaN);
-    if (value >= least && value <= most) return Math.round(value);
-    this.say("unknown", statement, `must be a number from ${least} to ${most}: ${usual} is taken`);
-    return usual;
+    if (value >= min && value <= max) return Math.round(value);
+    this.addNote("unknown", statement, `must be a number from ${min} to ${max}: ${fallback} is taken`);
+    return fallback;
   }
 
-  private unknownName(from: Statement, what: string, names: readonly string[]): void {
+  private noteUnknownName(from: Statement, keyword: string, names: readonly string[]): void {
     const hint = nearestName(from.keyword, names);
-    const message = `is not defined: there is no ${what} ${quoted(from.keyword)}, and keepalived passes over it`;
-    this.remark({ kind: "unknown", at: from.at, subject: from.keyword, message, ...defined({ hint }) });
+    const message = `is not defined: there is no ${keyword} ${quoted(from.keyword)}, and keepalived passes over it`;
+    this.onNote({ kind: "unknown", at: from.at, subject: from.keyword, message, ...defined({ hint }) });
   }
 
-  private say(kind: "unknown" | "mistake", from: Statement, message: string): void {
-    this.remark({ kind, at: from.at, subject: [from.keyword, ...from.values].join(" "), message });
+  private addNote(kind: "unknown" | "ineffective", from: Statement, message: string): void {
+    this.onNote({ kind, at: from.at, subject: [from.keyword, ...from.values].join(" "), message });
   }
 }
 
 /** A check that passes while the interface has a carrier. */
 function linkCheck(from: Statement): Check {
-  const asks = { kind: "interface", what: from.keyword, from } as const;
+  const probe = { kind: "interface", target: from.keyword, from } as const;
   return {
     name: `link-${from.keyword}`,
     from,
-    asks,
+    probe,
     interval: "1",
     rise: 1,
     fall: 1,
@@ -314,8 +334,8 @@ function linkCheck(from: Statement): Check {
   };
 }
 
-function notifying(block: readonly Statement[]): Notifying {
-  const alert = last(block, "smtp_alert");
+function readNotifications(block: readonly Statement[]): Notifications {
+  const alert = lastStatement(block, "smtp_alert");
   return {
     notify: block.filter(
       ({ keyword, values }) => /^notify(_master|_backup|_fault|_stop)?$/.test(keyword) && values.length > 0,
@@ -329,11 +349,11 @@ export function isOn({ values }: Statement): boolean {
 }
 
 /** If a keyword is repeated, the last statement wins. */
-function last(block: readonly Statement[], keyword: string): Statement | undefined {
+function lastStatement(block: readonly Statement[], keyword: string): Statement | undefined {
   return block.filter((statement) => statement.keyword === keyword).at(-1);
 }
 
-function listed(block: readonly Statement[], keyword: string): readonly Statement[] {
+function listItems(block: readonly Statement[], keyword: string): readonly Statement[] {
   return block.flatMap((statement) => (statement.keyword === keyword ? (statement.block ?? []) : []));
 }
 

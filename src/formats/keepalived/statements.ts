@@ -11,14 +11,14 @@
  * Parsing continues after an error. keywords.ts and settings.ts interpret the statements.
  */
 import type { NodeName } from "../../core/model/names.js";
-import type { Place } from "../common/import-notes.js";
+import type { FilePosition } from "../common/import-notes.js";
 import { quoted } from "../common/problem.js";
 
 export interface Statement {
   readonly keyword: string;
   /** With quotes removed. */
   readonly values: readonly string[];
-  readonly at: Place;
+  readonly at: FilePosition;
   readonly block?: readonly Statement[];
 }
 
@@ -27,19 +27,19 @@ export interface TextFile {
   readonly text: string;
 }
 
-export type Complain = (at: Place, message: string, hint?: string) => void;
+export type ReportError = (at: FilePosition, message: string, hint?: string) => void;
 
 export interface ReadingContext {
   /** The node that the file belongs to, for `@NAME` conditions. */
   readonly node: NodeName;
   /** Returns the files that match an include pattern in the file `from`. */
   readonly include: (pattern: string, from: string) => readonly TextFile[];
-  readonly complain: Complain;
+  readonly reportError: ReportError;
 }
 
 /** The limit for all files together. Files that include others repeatedly would grow exponentially. */
-const MOST_LINES = 100_000;
-const MOST_REPLACEMENTS = 100;
+const MAX_LINES = 100_000;
+const MAX_SUBSTITUTIONS = 100;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern detects control characters
 const CONTROL_CHARACTER = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/;
 
@@ -51,61 +51,62 @@ export function readStatements(file: TextFile, context: ReadingContext): readonl
 
 interface Word {
   readonly text: string;
-  readonly at: Place;
+  readonly at: FilePosition;
   readonly brace?: boolean;
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 class StatementReader {
-  private readonly whole: Statement[] = [];
+  private readonly topLevel: Statement[] = [];
   /** The open blocks, innermost last. */
-  private readonly open: { readonly at: Place; readonly keyword: string; readonly block: Statement[] }[] = [];
+  private readonly open: { readonly at: FilePosition; readonly keyword: string; readonly block: Statement[] }[] = [];
   private readonly parameters = new Map<string, string>();
-  private linesLeft = MOST_LINES;
+  private linesLeft = MAX_LINES;
 
   constructor(private readonly context: ReadingContext) {}
 
-  read({ file, text }: TextFile, above: readonly string[]): void {
-    const within = [...above, file];
-    let isLost = false;
+  read({ file, text }: TextFile, includedFrom: readonly string[]): void {
+    const includeStack = [...includedFrom, file];
+    let isSkipping = false;
     for (const [index, line] of text
       .replace(/^\ufeff/, "")
       .split(/\r\n?|\n/)
       .entries()) {
       if (this.linesLeft-- <= 0) return;
       const at = { file, line: index + 1, column: 1 };
-      if (this.linesLeft === 0) this.context.complain(at, `more than ${MOST_LINES} lines, with all that is included`);
+      if (this.linesLeft === 0) this.context.reportError(at, `more than ${MAX_LINES} lines, with all that is included`);
       const control = line.search(CONTROL_CHARACTER);
       if (control >= 0) {
-        this.context.complain({ ...at, column: control + 1 }, "a control character: this line is not read");
+        this.context.reportError({ ...at, column: control + 1 }, "a control character: this line is not read");
         continue;
       }
-      const goesOn = /\\\s*$/.test(line);
-      if (!isLost) isLost = !this.line(this.meant(wordsOf(line, at, this.context)), within, goesOn);
-      isLost &&= goesOn;
+      const continues = /\\\s*$/.test(line);
+      if (!isSkipping)
+        isSkipping = !this.readLine(this.applyCondition(splitWords(line, at, this.context)), includeStack, continues);
+      isSkipping &&= continues;
     }
   }
 
   end(): readonly Statement[] {
     for (const { at, keyword } of this.open)
-      this.context.complain(at, `the block of ${keyword} is never closed: a } is missing`);
-    return this.whole;
+      this.context.reportError(at, `the block of ${keyword} is never closed: a } is missing`);
+    return this.topLevel;
   }
 
   /** Evaluates a leading `@NAME` or `@^NAME`. Returns the remaining words, or none if the condition is false. */
-  private meant(words: readonly Word[]): readonly Word[] {
+  private applyCondition(words: readonly Word[]): readonly Word[] {
     const [, not, name] = /^@(\^?)(.*)$/.exec(words[0]?.text ?? "") ?? [];
     if (name === undefined) return words;
     return (name === this.context.node) === (not === "") ? words.slice(1) : [];
   }
 
   /** Returns false for an unsupported line, whose continuation lines must be skipped as well. */
-  private line(words: readonly Word[], within: readonly string[], goesOn: boolean): boolean {
+  private readLine(words: readonly Word[], includeStack: readonly string[], continues: boolean): boolean {
     const [first] = words;
     const [, parameter, beginning = ""] = /^\$(\w+)=(.*)$/s.exec(first?.text ?? "") ?? [];
-    if (first && (/^~(SEQ|LST)/.test(first.text) || (parameter !== undefined && goesOn))) {
-      this.context.complain(
+    if (first && (/^~(SEQ|LST)/.test(first.text) || (parameter !== undefined && continues))) {
+      this.context.reportError(
         first.at,
         `${quoted(first.text)} writes several lines at once: write them out, they are not read`,
       );
@@ -114,67 +115,74 @@ class StatementReader {
     if (parameter !== undefined) {
       this.parameters.set(parameter, [beginning, ...words.slice(1).map(({ text }) => text)].join(" ").trim());
     } else {
-      this.statements(this.meant(words.flatMap((word) => this.replaced(word, within.at(-1) ?? ""))), within);
+      this.addStatements(
+        this.applyCondition(words.flatMap((word) => this.substitute(word, includeStack.at(-1) ?? ""))),
+        includeStack,
+      );
     }
     return true;
   }
 
-  private statements(words: readonly Word[], within: readonly string[]): void {
+  private addStatements(words: readonly Word[], includeStack: readonly string[]): void {
     let statement: Word[] = [];
     for (const word of words) {
       if (!word.brace) statement.push(word);
       else {
-        this.add(statement, within);
+        this.add(statement, includeStack);
         if (word.text === "{") this.openBlock(word.at, statement.length > 0);
-        else if (!this.open.pop()) this.context.complain(word.at, "this } closes nothing: no block is open");
+        else if (!this.open.pop()) this.context.reportError(word.at, "this } closes nothing: no block is open");
         statement = [];
       }
     }
-    this.add(statement, within);
+    this.add(statement, includeStack);
   }
 
-  private add([first, ...values]: readonly Word[], within: readonly string[]): void {
+  private add([first, ...values]: readonly Word[], includeStack: readonly string[]): void {
     if (!first) return;
     const statement = { keyword: first.text, values: values.map(({ text }) => text), at: first.at };
-    if (/^include[rmwba]?$/.test(first.text)) this.include(statement, within);
+    if (/^include[rmwba]?$/.test(first.text)) this.include(statement, includeStack);
     else this.current.push(statement);
   }
 
   private get current(): Statement[] {
-    return this.open.at(-1)?.block ?? this.whole;
+    return this.open.at(-1)?.block ?? this.topLevel;
   }
 
   /** `follows` is true if the brace is on the same line as its statement. Otherwise it belongs to the previous one. */
-  private openBlock(at: Place, follows: boolean): void {
+  private openBlock(at: FilePosition, follows: boolean): void {
     const owner: Mutable<Statement> | undefined = this.current.at(-1);
     const block: Statement[] = [];
     if (!owner || owner.block)
-      this.context.complain(at, "this { opens the block of nothing: a keyword belongs in front of it");
+      this.context.reportError(at, "this { opens the block of nothing: a keyword belongs in front of it");
     else owner.block = block;
     this.open.push({ at: follows && owner ? owner.at : at, keyword: owner?.keyword ?? "{", block });
   }
 
-  private include({ keyword, values, at }: Statement, within: readonly string[]): void {
-    const { include, complain } = this.context;
+  private include({ keyword, values, at }: Statement, includeStack: readonly string[]): void {
+    const { include, reportError } = this.context;
     const pattern = values.join(" ");
     const found = include(pattern, at.file);
     if (found.length === 0 && !/[*?[{]/.test(pattern))
-      complain(at, `${keyword} ${pattern}: there is no such file to read`);
+      reportError(at, `${keyword} ${pattern}: there is no such file to read`);
     for (const file of found) {
-      const circle = within.indexOf(file.file);
-      if (circle < 0) this.read(file, within);
-      else complain(at, `files include each other in a circle: ${[...within.slice(circle), file.file].join(" -> ")}`);
+      const cycleStart = includeStack.indexOf(file.file);
+      if (cycleStart < 0) this.read(file, includeStack);
+      else
+        reportError(
+          at,
+          `files include each other in a circle: ${[...includeStack.slice(cycleStart), file.file].join(" -> ")}`,
+        );
     }
   }
 
   /** Substitutes parameters. The result may be several words. */
-  private replaced(word: Word, file: string): readonly Word[] {
+  private substitute(word: Word, file: string): readonly Word[] {
     if (!word.text.includes("$")) return [word];
     let { text } = word;
-    for (let round = 0; round < MOST_REPLACEMENTS; round++) {
+    for (let round = 0; round < MAX_SUBSTITUTIONS; round++) {
       const next = text.replace(
         /\$\{(\w+)\}|\$(\w+)(?=\s|$)/,
-        (found, braced, bare) => this.valueOf(braced ?? bare, file) ?? found,
+        (found, braced, bare) => this.parameterValue(braced ?? bare, file) ?? found,
       );
       if (next === text || next.length > 10_000) break;
       text = next;
@@ -184,7 +192,7 @@ class StatementReader {
       : text.split(/\s+/).flatMap((part) => (part === "" ? [] : [{ ...word, text: part }]));
   }
 
-  private valueOf(parameter: string, file: string): string | undefined {
+  private parameterValue(parameter: string, file: string): string | undefined {
     const known: Readonly<Record<string, string>> = {
       ...{ _HASH: "#", _BANG: "!", _INSTANCE: this.context.node },
       _PWD: file.includes("/") ? file.replace(/\/[^/]*$/, "") : ".",
@@ -197,28 +205,28 @@ class StatementReader {
 const TOKEN = /\s+|[#!].*|[{}]|(?:\$\{\w*\}|"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|\\.?|[^\s"'{}#!\\])+/gsu;
 const QUOTED = /"((?:\\.|[^"\\])*)("?)|'((?:\\.|[^'\\])*)('?)|\\(.?)/gsu;
 
-function wordsOf(line: string, at: Place, { complain }: ReadingContext): readonly Word[] {
+function splitWords(line: string, at: FilePosition, { reportError }: ReadingContext): readonly Word[] {
   return [...line.matchAll(TOKEN)].flatMap(({ 0: token, index }): Word[] => {
-    const place = { ...at, column: index + 1 };
+    const position = { ...at, column: index + 1 };
     if (/^([\s#!]|\\$)/.test(token)) return [];
-    if (token === "{" || token === "}") return [{ text: token, at: place, brace: true }];
+    if (token === "{" || token === "}") return [{ text: token, at: position, brace: true }];
     return [
       {
-        text: unquoted(token, () => complain(place, "a quoted text begins here and does not end in this line")),
-        at: place,
+        text: unquote(token, () => reportError(position, "a quoted text begins here and does not end in this line")),
+        at: position,
       },
     ];
   });
 }
 
-function unquoted(token: string, complain: () => void): string {
+function unquote(token: string, reportError: () => void): string {
   return token.replace(
     QUOTED,
     (_, double?: string, end?: string, single?: string, singleEnd?: string, escaped?: string) => {
       const inner = double ?? single;
       if (inner === undefined) return escaped ?? "";
-      if (!(end || singleEnd)) complain();
-      return inner.replace(/\\(.)/gsu, (__, letter: string) => ({ n: "\n", t: "\t" })[letter] ?? letter);
+      if (!(end || singleEnd)) reportError();
+      return inner.replace(/\\(.)/gsu, (__, character: string) => ({ n: "\n", t: "\t" })[character] ?? character);
     },
   );
 }

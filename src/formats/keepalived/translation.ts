@@ -10,83 +10,85 @@ import { DEFAULT_QUORUM, type MembershipConfig } from "../../core/cib/membership
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
-import type { Remark } from "../common/import-notes.js";
+import type { ImportNote } from "../common/import-notes.js";
 import type { Problem } from "../common/problem.js";
 import type { Sources } from "../common/source-comments.js";
-import { membersOf } from "./addresses.js";
-import { Draft, type Member } from "./builder.js";
-import { Checks, elsewhere } from "./checks.js";
-import { type Candidate, type Election, elect } from "./election.js";
-import { trackedOn, type Unit, unitsOf } from "./failover-units.js";
-import { remarksOn } from "./keywords.js";
-import { addAlerts, type Notifying } from "./notifications.js";
-import { checkDetails, isStartedWith, type Program, programOf, programPrimitive } from "./programs.js";
-import { type Instance, readSettings, type Settings, type Tracked } from "./settings.js";
+import { instanceMembers } from "./addresses.js";
+import { ImportBuilder, type Member } from "./builder.js";
+import { Checks, otherNodesConstraint } from "./checks.js";
+import { type Candidate, computeScores, type Election } from "./election.js";
+import { type FailoverUnit, findFailoverUnits, trackedChecks } from "./failover-units.js";
+import { checkKeywords } from "./keywords.js";
+import { type AlertContext, addAlerts } from "./notifications.js";
+import { checkSources, detectProgram, isStartedByNotify, type Program, programPrimitive } from "./programs.js";
+import { type Instance, type NodeSettings, readSettings, type Tracked } from "./settings.js";
 import { type ReadingContext, readStatements, type Statement, type TextFile } from "./statements.js";
 
-export interface MachineFile extends TextFile {
+export interface NodeFile extends TextFile {
   readonly node: NodeName;
 }
 
-export interface ImportContext extends Notifying {
+export interface ImportContext extends AlertContext {
   readonly include: ReadingContext["include"];
 }
 
 export interface ImportedCluster {
   readonly configuration: Configuration;
   /** Present if every file names its node's address. */
-  readonly layout?: MembershipConfig;
+  readonly membership?: MembershipConfig;
   readonly sources: Sources;
-  readonly remarks: readonly Remark[];
+  readonly notes: readonly ImportNote[];
   /** Syntax errors. If there are any, the configuration is incomplete. */
   readonly problems: readonly Problem[];
 }
 
-export function importKeepalived(files: readonly MachineFile[], context: ImportContext): ImportedCluster {
+export function importKeepalived(files: readonly NodeFile[], context: ImportContext): ImportedCluster {
   const problems: Problem[] = [];
-  const draft = new Draft(new Map(files.map(({ file, node }) => [file, files.length > 1 ? node : nameOf(file)])));
-  const machines = files.map((file) => {
+  const builder = new ImportBuilder(
+    new Map(files.map(({ file, node }) => [file, files.length > 1 ? node : baseName(file)])),
+  );
+  const nodes = files.map((file) => {
     const statements = readStatements(file, {
       node: file.node,
       include: context.include,
-      complain: (at, message, hint) => problems.push({ ...at, message, ...defined({ hint }) }),
+      reportError: (at, message, hint) => problems.push({ ...at, message, ...defined({ hint }) }),
     });
-    draft.remarks.push(...remarksOn(statements));
-    return readSettings(statements, file.node, (remark) => draft.remarks.push(remark));
+    builder.notes.push(...checkKeywords(statements));
+    return readSettings(statements, file.node, (note) => builder.notes.push(note));
   });
-  const translation = new Translation(machines, draft, context);
-  for (const unit of unitsOf(machines)) translation.unit(unit);
-  const configuration = draft.configuration(translation.isLeased);
+  const translation = new Translation(nodes, builder, context);
+  for (const unit of findFailoverUnits(nodes)) translation.addUnit(unit);
+  const configuration = builder.build(translation.isLeased);
   return {
     configuration,
-    sources: draft.sources,
-    remarks: draft.remarks,
+    sources: builder.sources,
+    notes: builder.notes,
     problems,
-    ...defined({ layout: layoutOf(machines) }),
+    ...defined({ membership: inferMembership(nodes) }),
   };
 }
 
 /** Returns undefined unless there are several nodes and the addresses of all are known. */
-function layoutOf(machines: readonly Settings[]): MembershipConfig | undefined {
-  const nodes = machines.flatMap(({ node, address }, index) =>
+function inferMembership(allSettings: readonly NodeSettings[]): MembershipConfig | undefined {
+  const nodes = allSettings.flatMap(({ node, address }, index) =>
     address === undefined ? [] : [[node, { id: index + 1, addresses: [address], votes: 1 }] as const],
   );
   const twoNode = nodes.length === 2;
   const quorum = { ...DEFAULT_QUORUM, twoNode, waitForAll: twoNode };
-  return nodes.length > 1 && nodes.length === machines.length
+  return nodes.length > 1 && nodes.length === allSettings.length
     ? { nodes: Object.fromEntries(nodes), quorum }
     : undefined;
 }
 
-function nameOf(file: string): string {
+function baseName(file: string): string {
   return file.replace(/^.*\//, "");
 }
 
-interface Watched {
+interface PlannedCheck {
   readonly tracked: Tracked;
   readonly program?: Program;
   /** The program runs only where the address is. */
-  readonly isWithIt: boolean;
+  readonly isGroupMember: boolean;
   readonly score: Score;
 }
 
@@ -96,114 +98,126 @@ class Translation {
   private readonly checks: Checks;
 
   constructor(
-    private readonly machines: readonly Settings[],
-    private readonly draft: Draft,
+    private readonly nodes: readonly NodeSettings[],
+    private readonly builder: ImportBuilder,
     private readonly context: ImportContext,
   ) {
-    this.isLeased = machines.length > 2;
-    this.checks = new Checks(draft, context.readScript);
+    this.isLeased = nodes.length > 2;
+    this.checks = new Checks(builder, context.readScript);
   }
 
-  unit(unit: Unit): void {
-    const { draft } = this;
-    const election = elect(this.candidates(unit));
-    const watched = this.watched(unit, election);
-    const members = this.members(unit, watched);
+  addUnit(unit: FailoverUnit): void {
+    const { builder } = this;
+    const election = computeScores(this.listCandidates(unit));
+    const planned = this.planChecks(unit, election);
+    const members = this.listMembers(unit, planned);
     if (members.length === 0) return;
-    const without = this.machines.filter((machine) => !unit.parts.some((part) => part.machine === machine));
-    if (without.length > 0)
-      draft.remark(
+    const nodesWithoutInstance = this.nodes.filter(
+      (settings) => !unit.definitions.some((definition) => definition.settings === settings),
+    );
+    if (nodesWithoutInstance.length > 0)
+      builder.addNote(
         "assumed",
         unit.from,
-        `${without.map(({ node }) => node).join(", ")} may have it, too: their files do not know it`,
+        `${nodesWithoutInstance.map(({ node }) => node).join(", ")} may have it, too: their files do not know it`,
       );
-    const pulling = watched.filter(({ isWithIt, score }) => isWithIt && score !== INFINITY);
-    const staying = pulling.reduce((sum, { score }) => sum + score, election.staying);
-    const meta: Values = staying > 0 ? { "resource-stickiness": String(staying) } : {};
-    const [id, address] = draft.together(unit.name, members, meta, unit.from);
-    draft.details(["resources", id], [[["meta"], stayingFrom(unit) ?? pulling[0]?.tracked.from]]);
-    this.locations(id, unit, election);
-    for (const each of watched) if (!each.isWithIt) this.follow(id, each, election);
-    const programs = watched.flatMap(({ program }) => program ?? []);
-    addAlerts(unit, address, programs, draft, this.context);
+    const weightedMembers = planned.filter(({ isGroupMember, score }) => isGroupMember && score !== INFINITY);
+    const stickiness = weightedMembers.reduce((sum, { score }) => sum + score, election.stickiness);
+    const meta: Values = stickiness > 0 ? { "resource-stickiness": String(stickiness) } : {};
+    const [id, address] = builder.addGroup(unit.name, members, meta, unit.from);
+    builder.recordSources(["resources", id], [[["meta"], stickinessSource(unit) ?? weightedMembers[0]?.tracked.from]]);
+    this.addLocations(id, unit, election);
+    for (const each of planned) if (!each.isGroupMember) this.addCheckConstraint(id, each, election);
+    const programs = planned.flatMap(({ program }) => program ?? []);
+    addAlerts(unit, address, programs, builder, this.context);
   }
 
   // ---- priorities ----
 
-  private candidates(unit: Unit): readonly Candidate[] {
-    const all = this.machines.flatMap((machine): readonly Candidate[] => {
-      const part = unit.parts.find((one) => one.machine === machine);
-      if (!part) return [];
-      const { priority, nopreempt, preemptDelay } = part.instance;
-      const weights = new Map(trackedOn(unit, machine).map(({ check, weight }) => [check.name, weight]));
-      const stays = { nopreempt: nopreempt !== undefined, returnsLater: preemptDelay !== undefined };
-      return [{ node: machine.node, priority, ...stays, weights }];
+  private listCandidates(unit: FailoverUnit): readonly Candidate[] {
+    const all = this.nodes.flatMap((settings): readonly Candidate[] => {
+      const definition = unit.definitions.find((one) => one.settings === settings);
+      if (!definition) return [];
+      const { priority, nopreempt, preemptDelay } = definition.instance;
+      const weights = new Map(trackedChecks(unit, settings).map(({ check, weight }) => [check.name, weight]));
+      const stays = { nopreempt: nopreempt !== undefined, hasPreemptDelay: preemptDelay !== undefined };
+      return [{ node: settings.node, priority, ...stays, weights }];
     });
     const [only] = all;
-    return only && this.machines.length === 1 ? [only, this.another(only, unit)] : all;
+    return only && this.nodes.length === 1 ? [only, this.assumePeer(only, unit)] : all;
   }
 
   /** With only one file, the other nodes are assumed to have a priority that is lower by 1, or higher for a BACKUP. */
-  private another(only: Candidate, { parts }: Unit): Candidate {
-    const [part] = parts;
-    const isBackup = part?.instance.isBackup === true && !only.nopreempt;
+  private assumePeer(only: Candidate, { definitions }: FailoverUnit): Candidate {
+    const [definition] = definitions;
+    const isBackup = definition?.instance.isBackup === true && !only.nopreempt;
     const priority = only.priority + (isBackup ? 1 : -1);
-    if (part) {
-      const how = `want ${part.instance.name} a little ${isBackup ? "more" : "less"}`;
-      const peers = part.machine.peers.map(({ keyword }) => keyword).join(", ");
+    if (definition) {
+      const how = `want ${definition.instance.name} a little ${isBackup ? "more" : "less"}`;
+      const peers = definition.settings.peers.map(({ keyword }) => keyword).join(", ");
       const others = peers === "" ? "the other nodes" : `the nodes at ${peers}`;
-      this.draft.remark(
+      this.builder.addNote(
         "assumed",
-        part.instance.priorityFrom,
+        definition.instance.priorityFrom,
         `${others} ${how}: their files would say it (NODE=FILE for each)`,
       );
     }
-    return { ...only, node: ANOTHER, priority, nopreempt: false, returnsLater: false };
+    return { ...only, node: OTHER_NODES, priority, nopreempt: false, hasPreemptDelay: false };
   }
 
-  private locations(id: ResourceId, { parts }: Unit, { locations, returning }: Election): void {
-    const { draft } = this;
+  private addLocations(id: ResourceId, { definitions }: FailoverUnit, { locations, preemption }: Election): void {
+    const { builder } = this;
     for (const [node, score] of locations) {
-      const instance = instanceOn(node, parts);
+      const instance = instanceOn(node, definitions);
       if (instance) {
-        const constraint = { kind: "location", id: draft.id(`${id}-on-${node}`), resource: id, node, score } as const;
-        draft.constraint(constraint, instance.priorityFrom);
+        const constraint = {
+          kind: "location",
+          id: builder.uniqueId(`${id}-on-${node}`),
+          resource: id,
+          node,
+          score,
+        } as const;
+        builder.addConstraint(constraint, instance.priorityFrom);
       } else {
-        const [only] = parts;
+        const [only] = definitions;
         if (only)
-          draft.constraint(
-            elsewhere(draft.id(`${id}-elsewhere`), id, only.machine.node, score),
+          builder.addConstraint(
+            otherNodesConstraint(builder.uniqueId(`${id}-elsewhere`), id, only.settings.node, score),
             only.instance.priorityFrom,
           );
       }
     }
-    const delay = returning && instanceOn(returning.node, parts)?.preemptDelay;
-    if (delay) this.checks.followReturn(id, returning.node, delay.seconds, returning.score, delay.from);
+    const delay = preemption && instanceOn(preemption.node, definitions)?.preemptDelay;
+    if (delay) this.checks.addPreemptDelay(id, preemption.node, delay.seconds, preemption.score, delay.from);
   }
 
   // ---- checks ----
 
-  private watched(unit: Unit, { checks }: Election): readonly Watched[] {
+  private planChecks(unit: FailoverUnit, { checks }: Election): readonly PlannedCheck[] {
     const { readScript } = this.context;
-    const all = this.machines.flatMap((machine) => trackedOn(unit, machine));
-    return all.flatMap((tracked, index): readonly Watched[] => {
+    const all = this.nodes.flatMap((settings) => trackedChecks(unit, settings));
+    return all.flatMap((tracked, index): readonly PlannedCheck[] => {
       const { check, reverse } = tracked;
       if (all.findIndex((other) => other.check.name === check.name) < index) return [];
-      const program = reverse ? undefined : programOf(check, readScript);
-      const isWithIt = program !== undefined && isStartedWith(unit, program, readScript);
-      return [{ tracked, isWithIt, score: checks.get(check.name) ?? INFINITY, ...defined({ program }) }];
+      const program = reverse ? undefined : detectProgram(check, readScript);
+      const isGroupMember = program !== undefined && isStartedByNotify(unit, program, readScript);
+      return [{ tracked, isGroupMember, score: checks.get(check.name) ?? INFINITY, ...defined({ program }) }];
     });
   }
 
-  private follow(id: ResourceId, { tracked, program, score }: Watched, { idle }: Election): void {
-    if (program) this.checks.followProgram(id, program, tracked, score);
-    else this.checks.followAttribute(id, tracked, score);
-    if (!idle.has(tracked.check.name)) return;
+  private addCheckConstraint(
+    id: ResourceId,
+    { tracked, program, score }: PlannedCheck,
+    { ineffectiveChecks }: Election,
+  ): void {
+    if (program) this.checks.colocateWithProgram(id, program, tracked, score);
+    else this.checks.addCheckRule(id, tracked, score);
+    if (!ineffectiveChecks.has(tracked.check.name)) return;
     const constraint = program ? `with-${program.name}` : tracked.check.name;
     const why =
       "does not move the address when it fails: its weight is too small, or nopreempt keeps the others from taking it";
-    this.draft.remark(
-      "mistake",
+    this.builder.addNote(
+      "ineffective",
       tracked.from,
       `${why}. It is the same here; a larger score of ${id}-${constraint} changes it`,
     );
@@ -211,18 +225,18 @@ class Translation {
 
   // ---- group members ----
 
-  private members({ parts }: Unit, watched: readonly Watched[]): readonly Member[] {
-    const [first] = parts;
-    const instances = parts.flatMap(({ machine, instance }) => (machine === first?.machine ? [instance] : []));
-    const addresses = instances.flatMap((instance) => membersOf(instance, this.isLeased, this.draft));
-    const programs = watched.flatMap(({ isWithIt, program, tracked: { check } }): readonly Member[] =>
-      isWithIt && program
+  private listMembers({ definitions }: FailoverUnit, planned: readonly PlannedCheck[]): readonly Member[] {
+    const [first] = definitions;
+    const instances = definitions.flatMap(({ settings, instance }) => (settings === first?.settings ? [instance] : []));
+    const addresses = instances.flatMap((instance) => instanceMembers(instance, this.isLeased, this.builder));
+    const programs = planned.flatMap(({ isGroupMember, program, tracked: { check } }): readonly Member[] =>
+      isGroupMember && program
         ? [
             {
               name: program.name,
               primitive: programPrimitive(program, check),
               from: check.from,
-              details: checkDetails(check),
+              sources: checkSources(check),
             },
           ]
         : [],
@@ -232,14 +246,16 @@ class Translation {
 }
 
 /** The name of the candidate that represents the nodes without a file. */
-const ANOTHER = "";
+const OTHER_NODES = "";
 
 /** The statement that causes the address to be sticky. */
-function stayingFrom({ parts }: Unit): Statement | undefined {
-  const [first] = parts.flatMap(({ instance: { nopreempt, preemptDelay } }) => nopreempt ?? preemptDelay?.from ?? []);
+function stickinessSource({ definitions }: FailoverUnit): Statement | undefined {
+  const [first] = definitions.flatMap(
+    ({ instance: { nopreempt, preemptDelay } }) => nopreempt ?? preemptDelay?.from ?? [],
+  );
   return first;
 }
 
-function instanceOn(node: NodeName, parts: Unit["parts"]): Instance | undefined {
-  return parts.find(({ machine }) => machine.node === node)?.instance;
+function instanceOn(node: NodeName, definitions: FailoverUnit["definitions"]): Instance | undefined {
+  return definitions.find(({ settings }) => settings.node === node)?.instance;
 }

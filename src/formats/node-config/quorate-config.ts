@@ -15,7 +15,7 @@ export interface QuorateConfig {
   /** `passive` sends over the best working link, `active` over all working links. */
   readonly linkMode: "passive" | "active";
   /** The initial membership configuration, used until the cluster has stored one. */
-  readonly layout: MembershipConfig;
+  readonly membership: MembershipConfig;
   /** Holds epochs and configuration revisions. Must survive a reboot. */
   readonly stateDir: string;
   /** Holds sockets, pid files and the temporary files of agents. */
@@ -33,12 +33,12 @@ export interface WatchdogConfig {
   readonly timeoutMs?: Millis;
 }
 
-export const STANDARD_PLACES = {
+export const DEFAULT_PATHS = {
   configFile: "/etc/quorate/quorate.yaml",
   keyFile: "/etc/quorate/key",
   stateDir: "/var/lib/quorate",
   runDir: "/run/quorate",
 } as const;
 
-export const STANDARD_PORT = 5405;
-export const STANDARD_TOKEN_MS: Millis = 1000;
+export const DEFAULT_PORT = 5405;
+export const DEFAULT_TOKEN_MS: Millis = 1000;

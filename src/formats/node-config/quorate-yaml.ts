@@ -30,7 +30,7 @@ import {
 } from "../../core/quorum/membership-validation.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
-import { type QuorateConfig, STANDARD_PLACES, STANDARD_PORT, STANDARD_TOKEN_MS } from "./quorate-config.js";
+import { DEFAULT_PATHS, DEFAULT_PORT, DEFAULT_TOKEN_MS, type QuorateConfig } from "./quorate-config.js";
 import {
   ABSOLUTE_PATH,
   duration,
@@ -77,14 +77,14 @@ const QUORUM_FIELDS = {
 const SETTINGS = mapping({
   cluster: NAME,
   node: z.optional(NAME),
-  key: z._default(ABSOLUTE_PATH, STANDARD_PLACES.keyFile),
-  token: z._default(duration(60, 60_000), STANDARD_TOKEN_MS),
-  port: z._default(PORT, STANDARD_PORT),
+  key: z._default(ABSOLUTE_PATH, DEFAULT_PATHS.keyFile),
+  token: z._default(duration(60, 60_000), DEFAULT_TOKEN_MS),
+  port: z._default(PORT, DEFAULT_PORT),
   link_mode: z._default(oneOf(["passive", "active"]), "passive"),
   nodes: nonEmptyList(mapping(NODE_FIELDS)),
   quorum: z.nullish(mapping(QUORUM_FIELDS, [...QUORUM_OPTION_NAMES])),
-  state: z._default(ABSOLUTE_PATH, STANDARD_PLACES.stateDir),
-  run: z._default(ABSOLUTE_PATH, STANDARD_PLACES.runDir),
+  state: z._default(ABSOLUTE_PATH, DEFAULT_PATHS.stateDir),
+  run: z._default(ABSOLUTE_PATH, DEFAULT_PATHS.runDir),
   watchdog: z.optional(mapping({ device: ABSOLUTE_PATH, timeout: z.optional(duration(1000)) })),
   reboot: z.optional(scalar("a command, such as systemctl reboot --force --force", (text) => text.trim() || undefined)),
   log: LOG_LEVEL,
@@ -108,7 +108,7 @@ function joinScalars(value: unknown): unknown {
 export function parseQuorateYaml(text: string, file: string): SettingsResult<QuorateConfig> {
   return parseSettings(text, file, "quorate.yaml", (document) => {
     const settings = document.validate(SETTINGS);
-    const layout = readMembership(document);
+    const membership = readMembership(document);
     if (!settings) return undefined;
     const { cluster, node, watchdog, reboot } = settings;
     return {
@@ -118,7 +118,7 @@ export function parseQuorateYaml(text: string, file: string): SettingsResult<Quo
       tokenMs: settings.token,
       port: settings.port,
       linkMode: settings.link_mode,
-      layout,
+      membership,
       stateDir: settings.state,
       runDir: settings.run,
       ...(watchdog && { watchdog: { device: watchdog.device, ...defined({ timeoutMs: watchdog.timeout }) } }),

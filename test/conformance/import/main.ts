@@ -7,9 +7,9 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { remarksOn } from "../../../src/formats/keepalived/keywords.js";
+import { checkKeywords } from "../../../src/formats/keepalived/keywords.js";
 import { readStatements, type Statement, type TextFile } from "../../../src/formats/keepalived/statements.js";
-import { importKeepalived, type MachineFile } from "../../../src/formats/keepalived/translation.js";
+import { importKeepalived, type NodeFile } from "../../../src/formats/keepalived/translation.js";
 import {
   haproxyWithoutFailback,
   mysqlProxy,
@@ -21,22 +21,22 @@ import { alignedLines } from "../ocf/table.js";
 
 const SAMPLES = "/usr/share/doc/keepalived/samples";
 
-type Fate = "used" | "needless" | "lost" | "unknown";
+type Fate = "used" | "unneeded" | "unsupported" | "unknown";
 
 /** Of each line that says something. */
-function fatesOf(file: MachineFile): ReadonlyMap<number, Fate> {
+function fatesOf(file: NodeFile): ReadonlyMap<number, Fate> {
   const context = { include: () => [], readScript: () => undefined, alertAgents: "/usr/lib/quorate/alert-agents" };
-  const { remarks, problems } = importKeepalived([file], context);
-  const statements = readStatements(file, { node: file.node, include: () => [], complain: () => undefined });
+  const { notes: remarks, problems } = importKeepalived([file], context);
+  const statements = readStatements(file, { node: file.node, include: () => [], reportError: () => undefined });
   const unknown = new Set(
     [...problems, ...remarks.filter(({ kind }) => kind === "unknown").map(({ at }) => at)].map(({ line }) => line),
   );
   const fates = new Map<number, Fate>();
-  const judged = new Map(remarksOn(statements).map(({ at, kind }) => [at.line, kind]));
+  const judged = new Map(checkKeywords(statements).map(({ at, kind }) => [at.line, kind]));
   const judge = (all: readonly Statement[], around: Fate) => {
     for (const { at, block = [] } of all) {
       const own = judged.get(at.line);
-      const fate = own === "needless" || own === "lost" ? own : around;
+      const fate = own === "unneeded" || own === "unsupported" ? own : around;
       fates.set(at.line, unknown.has(at.line) ? "unknown" : fate);
       judge(block, fate);
     }
@@ -45,7 +45,7 @@ function fatesOf(file: MachineFile): ReadonlyMap<number, Fate> {
   return fates;
 }
 
-function row(name: string, file: MachineFile): readonly string[] {
+function row(name: string, file: NodeFile): readonly string[] {
   const fates = [...fatesOf(file).values()];
   const count = (fate: Fate) => fates.filter((each) => each === fate).length;
   total.understood += fates.length - count("unknown");
@@ -53,7 +53,7 @@ function row(name: string, file: MachineFile): readonly string[] {
   return [
     name,
     `${fates.length - count("unknown")}/${fates.length}`,
-    ...(["used", "needless", "lost"] as const).map((fate) => String(count(fate))),
+    ...(["used", "unneeded", "unsupported"] as const).map((fate) => String(count(fate))),
   ];
 }
 
@@ -63,7 +63,7 @@ function read(file: string): TextFile {
   return { file, text: readFileSync(file, "utf8") };
 }
 
-function filesToRead(): readonly (readonly [string, MachineFile])[] {
+function filesToRead(): readonly (readonly [string, NodeFile])[] {
   const given = process.argv.slice(2);
   if (given.length > 0) return given.map((file) => [file, { ...read(file), node: "lb1" }]);
   const samples = readdirSync(SAMPLES).filter((name) => name.startsWith("keepalived.conf"));

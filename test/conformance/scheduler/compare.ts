@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { timeOf } from "../../../src/cli/operations/simulation/time.js";
 import type { ScheduleInput } from "../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../src/core/scheduler/pipeline.js";
-import { readCib, schedulingOf } from "../../../src/formats/cib-xml/reader.js";
+import { readCib, toSchedulerInput } from "../../../src/formats/cib-xml/reader.js";
 import { formatProblem } from "../../../src/formats/common/problem.js";
 import { type Case, inputOf, readExpected } from "../suite.js";
 import { ORDERING_EXCEPTIONS } from "./differences.js";
@@ -15,7 +15,7 @@ export function readCase({ name, args }: Case, text = readFileSync(inputOf(name)
   const document = readCib(text, name, { notes: false });
   if (document.problems.length > 0) throw new Error(document.problems.map(formatProblem).join("\n"));
   const { now } = timeOf(args[0] === "-t" ? args[1] : undefined, document.executionDate);
-  return schedulingOf(document, now ?? Date.now());
+  return toSchedulerInput(document, now ?? Date.now());
 }
 
 /** Orderings are compared only if the outcomes agree. */

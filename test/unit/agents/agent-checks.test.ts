@@ -112,7 +112,7 @@ describe("checkAgainstAgents", () => {
     const result = parseCrmText(text, "f", { nodeIds: { lb1: 1 } });
     assert.ok(result.kind === "ok", JSON.stringify(result));
     const issues = checkAgainstAgents(result.configuration, await lookUpAgents(result.configuration));
-    return issues.map((issue) => `${issue.severity}: ${formatProblem(result.place(issue))}`);
+    return issues.map((issue) => `${issue.severity}: ${formatProblem(result.locate(issue))}`);
   }
 
   it("accepts valid parameters", async () => {

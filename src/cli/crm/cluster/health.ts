@@ -108,7 +108,7 @@ function diskTroubles({ freeBytes, config }: MachineFacts): readonly string[] {
 }
 
 function fileTroubles({ layout }: ClusterState, { config }: MachineFacts): readonly string[] {
-  const differences = config ? describeMembershipChanges(config.layout, layout) : [];
+  const differences = config ? describeMembershipChanges(config.membership, layout) : [];
   return differences.length === 0
     ? []
     : [`differs from the cluster's membership configuration, which takes precedence: ${differences.join("; ")}`];

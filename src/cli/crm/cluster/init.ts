@@ -8,7 +8,7 @@ import type { MembershipConfig } from "../../../core/cib/membership-config.js";
 import { DEFAULT_QUORUM } from "../../../core/cib/membership-config.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
 import { isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
-import { type QuorateConfig, STANDARD_PORT, STANDARD_TOKEN_MS } from "../../../formats/node-config/quorate-config.js";
+import { DEFAULT_PORT, DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";
 import { CommandError, notSupported, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -92,7 +92,7 @@ async function init(call: Call): Promise<number> {
   refuseOtherWatchdog(found, options.watchdog);
   if (found) refuseWithoutKey(found);
   const config = found ?? (await newConfig(options));
-  const [node, place] = Object.entries(config.layout.nodes)[0] ?? [];
+  const [node, place] = Object.entries(config.membership.nodes)[0] ?? [];
   const question = `Do you want to create the cluster ${config.cluster} with this machine as node ${node} (${place?.addresses.join(", ")})`;
   const dryRun = options.dryRun === true;
   if (!found && !dryRun && !(await session.confirm(question))) {
@@ -129,10 +129,17 @@ async function newConfig(options: Readonly<Record<string, unknown>>): Promise<Pi
     quorum: DEFAULT_QUORUM,
   };
   const watchdog = options.watchdog === undefined ? {} : { watchdog: { device: String(options.watchdog) } };
-  return { cluster, tokenMs: STANDARD_TOKEN_MS, port: STANDARD_PORT, linkMode: "passive", layout, ...watchdog };
+  return {
+    cluster,
+    tokenMs: DEFAULT_TOKEN_MS,
+    port: DEFAULT_PORT,
+    linkMode: "passive",
+    membership: layout,
+    ...watchdog,
+  };
 }
 
-type NewKeys = "cluster" | "tokenMs" | "port" | "linkMode" | "layout" | "watchdog";
+type NewKeys = "cluster" | "tokenMs" | "port" | "linkMode" | "membership" | "watchdog";
 
 function hostAddress(text: string): string {
   const address = parseIpAddress(text);

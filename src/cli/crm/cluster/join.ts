@@ -92,7 +92,7 @@ async function join(call: Call): Promise<number> {
   const steps = [
     { what, isDone: () => hasJoined(session), run: ask },
     keyStep(() => welcomed().key),
-    configStep(() => printQuorateYaml({ ...welcomed(), ...watchdog })),
+    configStep(() => printQuorateYaml({ ...welcomed(), membership: welcomed().layout, ...watchdog })),
     startStep(),
   ];
   await takeSteps(say, steps, dryRun);

@@ -3,13 +3,13 @@ import { execFile } from "node:child_process";
 import { statSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { promisify } from "node:util";
-import { STANDARD_PLACES } from "../../../formats/node-config/quorate-config.js";
+import { DEFAULT_PATHS } from "../../../formats/node-config/quorate-config.js";
 import type { MachineFacts } from "./health.js";
 import { readNodeConfig } from "./node-files.js";
 
 export async function machineFacts(): Promise<MachineFacts> {
   const config = readNodeConfig();
-  const { keyFile, stateDir } = config ?? STANDARD_PLACES;
+  const { keyFile, stateDir } = config ?? DEFAULT_PATHS;
   const disk = await statfs(stateDir).catch(() => statfs("/"));
   return {
     config,

@@ -9,14 +9,14 @@ import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, wri
 import { dirname } from "node:path";
 import { keyId, type Welcome } from "../../../client/joining.js";
 import { formatProblem } from "../../../formats/common/problem.js";
-import { type QuorateConfig, STANDARD_PLACES } from "../../../formats/node-config/quorate-config.js";
+import { DEFAULT_PATHS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { answers } from "./service.js";
 import type { Step } from "./steps.js";
 
-const { configFile, keyFile, stateDir } = STANDARD_PLACES;
+const { configFile, keyFile, stateDir } = DEFAULT_PATHS;
 
 /** Parses the local quorate.yaml. Returns undefined if there is none; throws CommandError if it is invalid. */
 export function readNodeConfig(): QuorateConfig | undefined {

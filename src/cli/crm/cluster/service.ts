@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { ClusterClient } from "../../../client/cluster-client.js";
 import type { Millis } from "../../../core/model/duration.js";
-import { STANDARD_PLACES } from "../../../formats/node-config/quorate-config.js";
+import { DEFAULT_PATHS } from "../../../formats/node-config/quorate-config.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { QUORATED, QUORATED_UNIT } from "../../common/installation.js";
@@ -32,7 +32,7 @@ export interface Service {
 const UNIT = "quorated.service";
 const START_MS: Millis = 30_000;
 const POLL_MS: Millis = 50;
-const LOG = join(STANDARD_PLACES.runDir, "quorated.log");
+const LOG = join(DEFAULT_PATHS.runDir, "quorated.log");
 const run = promisify(execFile);
 
 export function localService(): Service {
@@ -68,7 +68,7 @@ const BACKGROUND: Service = {
   survivesBoot: false,
   log: LOG,
   start: async () => {
-    mkdirSync(STANDARD_PLACES.runDir, { recursive: true, mode: 0o755 });
+    mkdirSync(DEFAULT_PATHS.runDir, { recursive: true, mode: 0o755 });
     const log = openSync(LOG, "a", 0o600);
     const before = fstatSync(log).size;
     const daemon = spawn(process.execPath, [QUORATED], { detached: true, stdio: ["ignore", log, log], cwd: "/" });

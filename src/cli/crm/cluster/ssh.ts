@@ -63,7 +63,7 @@ async function nodeList(session: Session) {
 
 function localConfig() {
   const config = readNodeConfig();
-  if (config) return { self: config.node ?? machineName(), layout: config.layout };
+  if (config) return { self: config.node ?? machineName(), layout: config.membership };
   throw new CommandError(ExitCode.noInput, "this machine is not a cluster node; run the command on a cluster node");
 }
 

@@ -9,9 +9,9 @@ import { lookup } from "node:dns/promises";
 import { hostname } from "node:os";
 import type { MembershipConfig } from "../../../core/cib/membership-config.js";
 import { isNodeName } from "../../../core/quorum/membership-validation.js";
-import { type Remark, remarkLines } from "../../../formats/common/import-notes.js";
+import { formatImportNotes, type ImportNote } from "../../../formats/common/import-notes.js";
 import { formatProblem, type Problem } from "../../../formats/common/problem.js";
-import type { MachineFile } from "../../../formats/keepalived/translation.js";
+import type { NodeFile } from "../../../formats/keepalived/translation.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { ALERT_AGENTS } from "../../common/installation.js";
@@ -52,7 +52,13 @@ async function importMachines(call: Call, files: readonly NamedFile[]): Promise<
   const { session } = call;
   const { importKeepalived } = await import("../../../formats/keepalived/translation.js");
   const { printWithSources } = await import("../../../formats/cluster-yaml/parser.js");
-  const { configuration, layout, sources, problems, remarks } = importKeepalived(machineFiles(files), {
+  const {
+    configuration,
+    membership: layout,
+    sources,
+    problems,
+    notes: remarks,
+  } = importKeepalived(machineFiles(files), {
     include: includedFiles,
     readScript: scriptText,
     alertAgents: ALERT_AGENTS,
@@ -68,10 +74,10 @@ async function importMachines(call: Call, files: readonly NamedFile[]): Promise<
 /** The node list belongs in quorate.yaml rather than in the configuration, so it is printed as a comment. */
 async function membershipComment(layout: MembershipConfig): Promise<readonly string[]> {
   const { printQuorateYaml } = await import("../../../formats/node-config/quorate-yaml-printer.js");
-  const { STANDARD_PORT: port, STANDARD_TOKEN_MS: tokenMs } = await import(
+  const { DEFAULT_PORT: port, DEFAULT_TOKEN_MS: tokenMs } = await import(
     "../../../formats/node-config/quorate-config.js"
   );
-  const text = printQuorateYaml({ cluster: "web", tokenMs, port, linkMode: "passive", layout });
+  const text = printQuorateYaml({ cluster: "web", tokenMs, port, linkMode: "passive", membership: layout });
   const lines = text.split("\n").filter((line) => line !== "" && !line.startsWith("#"));
   return [
     "# A quorate.yaml for these nodes (`crm cluster init` and `crm cluster join` also create one):",
@@ -80,7 +86,7 @@ async function membershipComment(layout: MembershipConfig): Promise<readonly str
 }
 
 /** A single file without a node name is assumed to belong to this machine. */
-function machineFiles(files: readonly NamedFile[]): readonly MachineFile[] {
+function machineFiles(files: readonly NamedFile[]): readonly NodeFile[] {
   const names = files.flatMap(({ node }) => node ?? []);
   if (new Set(names).size < names.length) throw usageError("the same node is specified for two files");
   return files.map(({ node, ...file }) => {
@@ -104,7 +110,7 @@ async function importMembership(call: Call, files: readonly NamedFile[]): Promis
   );
   const imported = importCorosync(text, file, (name) => addresses.get(name));
   refuse(session, imported.problems);
-  say(session, imported.remarks);
+  say(session, imported.notes);
   if (call.options.apply) {
     const { writeFirstFiles } = await import("../cluster/node-files.js");
     await writeFirstFiles(imported.text);
@@ -132,7 +138,7 @@ async function importConfiguration(call: Call, files: readonly NamedFile[]): Pro
   const { session } = call;
   const { text, file } = only(files);
   const { force } = session.options;
-  const reading = { file, method: "replace", askAgents: !force, leaveOut: force } as const;
+  const reading = { file, method: "replace", askAgents: !force, dropInvalid: force } as const;
   if (call.options.apply) return takeText(call, text, reading);
   const { configuration, warnings, place } = await readConfiguration(text, await session.draft.state(), reading);
   for (const warning of warnings) session.warn(warning);
@@ -161,9 +167,9 @@ function refuse(session: Session, problems: readonly Problem[]): void {
   for (const line of lines) session.warn(line);
 }
 
-function say(session: Session, remarks: readonly Remark[]): void {
-  for (const { kind, text } of remarkLines(remarks)) {
-    if (kind === "needless") session.info(text);
+function say(session: Session, remarks: readonly ImportNote[]): void {
+  for (const { kind, text } of formatImportNotes(remarks)) {
+    if (kind === "unneeded") session.info(text);
     else session.warn(text);
   }
 }

@@ -28,7 +28,7 @@ export interface ReadOptions {
   /** Whether to check parameters against the metadata of the locally installed agents. */
   readonly askAgents: boolean;
   /** Whether to skip unsupported or invalid objects with a warning instead of failing. */
-  readonly leaveOut?: boolean;
+  readonly dropInvalid?: boolean;
   /** The required format. By default it is detected from the text. */
   readonly form?: TextForm;
 }
@@ -44,20 +44,21 @@ export interface ReadConfiguration {
 export async function readConfiguration(
   text: string,
   state: ClusterState,
-  { file, method, askAgents, leaveOut = false, form }: ReadOptions,
+  { file, method, askAgents, dropInvalid = false, form }: ReadOptions,
 ): Promise<ReadConfiguration> {
   const base = state.revision.configuration;
   const merge = method === "update" ? { merge: (read: Configuration) => mergeConfiguration(base, read) } : {};
-  const context = { nodeIds: nodeIdsByName(state.layout), base, leaveOut, ...merge };
+  const context = { nodeIds: nodeIdsByName(state.layout), base, dropInvalid, ...merge };
   const written = file === undefined ? problemText : formatProblem;
   const result = await parse(text, file === "-" ? "stdin" : (file ?? ""), form ?? textForm(text), context);
-  if (result.kind === "problems") throw refusal(result.problems, written, result.data ? ExitCode.data : undefined);
+  if (result.kind === "problems")
+    throw refusal(result.problems, written, result.wrongFormat ? ExitCode.data : undefined);
   const configuration = method === "push" ? pushed(base, result.configuration) : result.configuration;
   const issues = askAgents ? await agentIssues(changedResources(configuration, base), configuration) : [];
   const errors = issues.filter(({ severity }) => severity === "error");
-  if (errors.length > 0) throw refusal(errors.map(result.place), written);
-  const warnings = [...result.warnings, ...issues.map(result.place)];
-  const place = (path: Path) => result.place({ severity: "warning", path, part: "key", message: "" });
+  if (errors.length > 0) throw refusal(errors.map(result.locate), written);
+  const warnings = [...result.warnings, ...issues.map(result.locate)];
+  const place = (path: Path) => result.locate({ severity: "warning", path, part: "key", message: "" });
   return { configuration, warnings: sortedProblems(warnings).map(written), place };
 }
 

@@ -1,7 +1,7 @@
 /** Reads shell input and splits it into words. Quotes, comments and continuation lines follow crm syntax. */
 import { createReadStream } from "node:fs";
 import { createInterface } from "node:readline";
-import { goesOn, splitStatements } from "../../../formats/crm/lexer.js";
+import { continuesStatement, splitStatements } from "../../../formats/crm/lexer.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { refuseControlCharacters } from "../command-line/parser.js";
@@ -24,7 +24,7 @@ export async function nextWords(lines: Lines, prompt: string): Promise<readonly 
     const line = await lines.next(text === "" ? prompt : CONTINUED, text);
     if (line === GIVEN_UP) return [];
     if (line === undefined && text === "") return undefined;
-    open = line !== undefined && goesOn(line, text !== "");
+    open = line !== undefined && continuesStatement(line, text !== "");
     text += `${line ?? ""}\n`;
   }
   return wordsOf(text);

@@ -50,7 +50,7 @@ function pathOf(source: Source): string | undefined {
 }
 
 async function cibText({ document }: SimulatedSource, input: ScheduleInput): Promise<string> {
-  const { printQuestion } = await import("../../../formats/cib-xml/print-status.js");
+  const { printSchedulerInput: printQuestion } = await import("../../../formats/cib-xml/print-status.js");
   const configuration = withWatchdog(input.configuration, input.haveWatchdog);
   return printQuestion({ ...input, configuration }, document?.attributes ?? {});
 }

@@ -45,7 +45,7 @@ function isXml(text: string): boolean {
 }
 
 async function readXmlSource(text: string, name: string, notes: boolean): Promise<SimulatedSource> {
-  const { readCib, schedulingOf } = await import("../../../formats/cib-xml/reader.js");
+  const { readCib, toSchedulerInput: schedulingOf } = await import("../../../formats/cib-xml/reader.js");
   const document = readCib(text, name, { notes });
   if (document.problems.length > 0) {
     throw invalid(document.problems, document.problemKind === "data" ? ExitCode.data : ExitCode.invalidConfiguration);

@@ -18,7 +18,7 @@ export type YamlCluster =
 export function readYamlCluster(text: string, file: string, now: number): YamlCluster {
   const nodes = nodesFor(text, file);
   if (nodes.kind === "problems") return nodes;
-  const result = parseClusterYaml(text, file, { nodeIds: nodes.nodeIds, decideOnly: true });
+  const result = parseClusterYaml(text, file, { nodeIds: nodes.nodeIds, simulationOnly: true });
   if (result.kind === "problems") return result;
   const names = Object.entries(nodes.nodeIds).map(([name, id]) => ({ name, id: String(id) }));
   const input: ScheduleInput = {
@@ -45,7 +45,7 @@ function nodesFor(text: string, file: string): Nodes {
   if (result.kind === "problems") return result;
   return {
     kind: "ok",
-    nodeIds: Object.fromEntries(Object.entries(result.config.layout.nodes).map(([name, { id }]) => [name, id])),
+    nodeIds: Object.fromEntries(Object.entries(result.config.membership.nodes).map(([name, { id }]) => [name, id])),
   };
 }
 

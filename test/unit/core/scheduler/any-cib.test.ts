@@ -7,7 +7,7 @@ import { StatusEditor } from "../../../../src/core/planner/status-editor.js";
 import { transitionSummary } from "../../../../src/core/scheduler/explain/summary.js";
 import type { ScheduleInput } from "../../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
-import { readCib, schedulingOf } from "../../../../src/formats/cib-xml/reader.js";
+import { readCib, toSchedulerInput } from "../../../../src/formats/cib-xml/reader.js";
 import { anyCib } from "./any-cib.js";
 import { assertSettles } from "./settle.js";
 
@@ -47,7 +47,7 @@ test("after any faults, transitions are valid and deterministic, and the cluster
 function inputOf(xml: string): ScheduleInput {
   const document = readCib(xml, "any.xml");
   assert.deepEqual(document.problems, []);
-  return schedulingOf(document, NOW);
+  return toSchedulerInput(document, NOW);
 }
 
 function runWithFault(input: ScheduleInput, { failingAction, rc, node, membership }: Fault): ScheduleInput {

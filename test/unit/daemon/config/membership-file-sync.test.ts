@@ -19,7 +19,7 @@ async function syncFile(
 ) {
   const directory = temporaryDirectory(context);
   const path = join(directory, "quorate.yaml");
-  const config = { cluster: "web", tokenMs: 1000, port: 5405, linkMode: "passive", layout: written } as const;
+  const config = { cluster: "web", tokenMs: 1000, port: 5405, linkMode: "passive", membership: written } as const;
   writeFileSync(join(directory, "real.yaml"), printQuorateYaml(config), { mode: 0o640 });
   symlinkSync("real.yaml", path);
   const { logger, lines } = logLines();
@@ -29,7 +29,7 @@ async function syncFile(
   const parsed = parseQuorateYaml(readFileSync(join(directory, "real.yaml"), "utf8"), path);
   assert.ok(parsed.kind === "ok");
   assert.equal(statSync(path).mode & 0o777, 0o640);
-  return { layout: parsed.config.layout, lines };
+  return { layout: parsed.config.membership, lines };
 }
 
 test("a file that matched the cluster is kept up to date", async (context) => {

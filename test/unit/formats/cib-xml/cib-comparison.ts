@@ -6,19 +6,19 @@ import { childOf, type XmlElement } from "../../../../src/formats/xml/element.js
 import { readXml } from "../../../../src/formats/xml/reader.js";
 
 /** A comparable form that keeps the order of elements but ignores the order of attributes. */
-function shape(element: XmlElement): unknown {
-  return [element.tag, Object.entries(element.attributes).sort(), element.children.map(shape)];
+function comparable(element: XmlElement): unknown {
+  return [element.tag, Object.entries(element.attributes).sort(), element.children.map(comparable)];
 }
 
-export function configurationOf(text: string): unknown {
+export function configurationShape(text: string): unknown {
   const result = readXml(text);
   assert.ok(result.kind === "ok", JSON.stringify(result));
   const section = childOf(result.root, "configuration");
   assert.ok(section);
-  return shape(section);
+  return comparable(section);
 }
 
-export function readAll(text: string, name = "cib.xml"): Configuration {
+export function readValidCib(text: string, name = "cib.xml"): Configuration {
   const { configuration, problems } = readCib(text, name);
   assert.deepEqual(problems, []);
   return configuration;

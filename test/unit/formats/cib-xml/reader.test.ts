@@ -1,7 +1,7 @@
 /** Parsing of valid and invalid CIBs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readCib, schedulingOf } from "../../../../src/formats/cib-xml/reader.js";
+import { readCib, toSchedulerInput } from "../../../../src/formats/cib-xml/reader.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 
 function cib(configuration: string, options: { status?: string; attributes?: string } = {}): string {
@@ -9,8 +9,8 @@ function cib(configuration: string, options: { status?: string; attributes?: str
   return `<cib ${attributes}>\n<configuration>\n${configuration}\n</configuration>\n<status>${status}</status>\n</cib>\n`;
 }
 
-function read(...given: Parameters<typeof cib>) {
-  const document = readCib(cib(...given), "cib.xml");
+function read(...args: Parameters<typeof cib>) {
+  const document = readCib(cib(...args), "cib.xml");
   assert.deepEqual(document.problems, []);
   return document;
 }
@@ -161,8 +161,8 @@ test("parses node states, operation history and tickets", () => {
       <tickets><ticket_state id="t1" granted="true" standby="false" last-granted="5" owner="me"/></tickets>`,
     },
   );
-  const { states, ...question } = schedulingOf(document, document.executionDate ?? 0);
-  const { configuration: _, ...rest } = question;
+  const { states, ...input } = toSchedulerInput(document, document.executionDate ?? 0);
+  const { configuration: _, ...rest } = input;
   assert.deepEqual(rest, {
     nodes: [
       { name: "n1", id: "1" },

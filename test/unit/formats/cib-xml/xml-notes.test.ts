@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration, Values } from "../../../../src/core/cib/configuration.js";
 import { printCib } from "../../../../src/formats/cib-xml/printer.js";
-import { configurationOf, readAll } from "./cib-comparison.js";
+import { configurationShape, readValidCib } from "./cib-comparison.js";
 
 /** Replaces the parameters of the first primitive. */
 function withParams(configuration: Configuration, params: Values): Configuration {
@@ -29,11 +29,11 @@ const UNUSUAL = `<cib validate-with="pacemaker-3.9"><configuration>
 </configuration><status/></cib>`;
 
 test("preserves element order, spellings, empty and shared sets, and unmodelled attributes", () => {
-  assert.deepEqual(configurationOf(printCib(readAll(UNUSUAL))), configurationOf(UNUSUAL));
+  assert.deepEqual(configurationShape(printCib(readValidCib(UNUSUAL))), configurationShape(UNUSUAL));
 });
 
 test("prints changed parts with their new values and preserves the rest", () => {
-  const before = readAll(UNUSUAL);
+  const before = readValidCib(UNUSUAL);
   const [location, ...constraints] = before.constraints;
   assert.ok(location?.kind === "location");
   const [a, b] = before.resources;
@@ -52,12 +52,12 @@ test("prints changed parts with their new values and preserves the rest", () => 
   );
   assert.match(printed, /<meta_attributes id="odd"\/>/);
   assert.match(printed, /<op id="q" name="start" interval="0x"\/>/);
-  assert.deepEqual(readAll(printed).properties, { "cluster-name": "x" });
+  assert.deepEqual(readValidCib(printed).properties, { "cluster-name": "x" });
 });
 
 test("replaces an id-ref with a copy when its target changes", () => {
-  const before = readAll(UNUSUAL);
-  const [, b] = readAll(printCib(withParams(before, { b: "2", 1: "" }))).resources;
+  const before = readValidCib(UNUSUAL);
+  const [, b] = readValidCib(printCib(withParams(before, { b: "2", 1: "" }))).resources;
   assert.ok(b?.kind === "primitive");
   assert.deepEqual(b.params, { b: "1", 1: "" });
 });

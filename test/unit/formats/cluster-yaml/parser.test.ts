@@ -20,7 +20,7 @@ function problems(text: string): string[] {
   return result.problems.map(formatProblem);
 }
 
-const WHOLE = `properties:
+const EXAMPLE = `properties:
   stonith-enabled: true
   no-quorum-policy: stop
 rsc_defaults:
@@ -64,7 +64,7 @@ fencing_topology:
 
 describe("cluster YAML", () => {
   it("parses a configuration and keeps values as strings", () => {
-    const all = read(WHOLE);
+    const all = read(EXAMPLE);
     assert.deepEqual(all.nodes, { lb1: { attributes: { rack: "010" } } });
     assert.deepEqual(
       all.resources.map(({ id, kind }) => `${kind} ${id}`),
@@ -92,7 +92,7 @@ describe("cluster YAML", () => {
     assert.deepEqual(all.fencingTopology, [{ target: "lb1", index: 1, devices: ["power"] }]);
   });
 
-  it("prints a parsed document unchanged", () => assert.equal(printClusterYaml(read(WHOLE)), WHOLE));
+  it("prints a parsed document unchanged", () => assert.equal(printClusterYaml(read(EXAMPLE)), EXAMPLE));
 
   it("accepts an empty mapping but not an empty file", () => {
     assert.equal(printClusterYaml(EMPTY_CONFIGURATION), "{}\n");
@@ -101,7 +101,7 @@ describe("cluster YAML", () => {
   });
 
   it("defaults the second action of an order to the first, as Pacemaker does", () => {
-    const [order] = read(`${TWO}constraints: { o: { order: [a:stop, b] } }`).constraints;
+    const [order] = read(`${TWO_RESOURCES}constraints: { o: { order: [a:stop, b] } }`).constraints;
     assert.ok(order?.kind === "order");
     assert.equal(order.thenAction, "stop");
   });
@@ -116,7 +116,7 @@ describe("cluster YAML", () => {
   });
 
   it("warns once if there is no fence device", () => {
-    const result = parseClusterYaml(TWO, "c.yaml", CONTEXT);
+    const result = parseClusterYaml(TWO_RESOURCES, "c.yaml", CONTEXT);
     assert.ok(result.kind === "ok");
     assert.match(result.warnings.map(formatProblem).join("\n"), /^c.yaml:1:1: there is no fence device[^\n]*$/);
   });
@@ -142,7 +142,7 @@ constraints:
     ]);
   });
 
-  for (const [what, text, expected] of [
+  for (const [title, text, expected] of [
     ["an unknown section", "resource: {}", /1:1: unknown key "resource" .*mean "resources"/],
     ["a list instead of a mapping", "resources: [a]", /1:12: resources must be a mapping, but this is a list/],
     ["a resource without an agent", "resources: { a: { params: { x: 1 } } }", /1:14: resource a needs an agent/],
@@ -204,16 +204,16 @@ constraints:
     ["fencing levels that are not a list", "fencing_topology: { lb1: a }", /1:26: the levels of lb1 must be a list/],
     ["a tagged value", "properties: { stonith-enabled: !!bool true }", /1:32: /],
   ] as const) {
-    it(`rejects ${what}`, () => assert.match(problems(text).join("\n"), expected));
+    it(`rejects ${title}`, () => assert.match(problems(text).join("\n"), expected));
   }
 
   it("round-trips any configuration", () => {
     fc.assert(
-      fc.property(configuration, (whole) => {
-        const printed = printClusterYaml(whole);
-        const result = parseClusterYaml(printed, "c.yaml", { nodeIds: NODE_IDS, decideOnly: true });
+      fc.property(configuration, (original) => {
+        const printed = printClusterYaml(original);
+        const result = parseClusterYaml(printed, "c.yaml", { nodeIds: NODE_IDS, simulationOnly: true });
         assert.ok(result.kind === "ok", `${JSON.stringify(result)}\n${printed}`);
-        assert.deepEqual(result.configuration, whole);
+        assert.deepEqual(result.configuration, original);
         assert.equal(printClusterYaml(result.configuration), printed);
       }),
       { numRuns: 100 },
@@ -223,7 +223,7 @@ constraints:
   it("never throws, and gives every error a position", () => {
     const anything = fc.oneof(
       fc.string({ unit: "binary" }),
-      mutated(fc.constant(WHOLE)),
+      mutated(fc.constant(EXAMPLE)),
       mutated(configuration.map(printClusterYaml)),
     );
     fc.assert(
@@ -238,4 +238,4 @@ constraints:
   });
 });
 
-const TWO = "resources: { a: { agent: x }, b: { agent: y } }\n";
+const TWO_RESOURCES = "resources: { a: { agent: x }, b: { agent: y } }\n";

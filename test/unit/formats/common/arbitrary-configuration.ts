@@ -127,7 +127,7 @@ const date: fc.Arbitrary<Condition> = fc.oneof(
 );
 const leaf = fc.oneof(comparison, definition, date);
 const agentPart = fc.constantFrom("heartbeat", "Dummy", "x.y-z");
-const ofKinds: fc.Arbitrary<Condition> = fc.oneof(
+const defaultsCondition: fc.Arbitrary<Condition> = fc.oneof(
   optional({ class: fc.constant("ocf"), provider: agentPart, type: agentPart }).map(
     (parts): Condition => ({ kind: "resource", id: "", ...parts }),
   ),
@@ -136,7 +136,7 @@ const ofKinds: fc.Arbitrary<Condition> = fc.oneof(
   ),
 );
 
-function ruleOf(condition: fc.Arbitrary<Condition>, weight: fc.Arbitrary<object>): fc.Arbitrary<Rule> {
+function arbitraryRule(condition: fc.Arbitrary<Condition>, weight: fc.Arbitrary<object>): fc.Arbitrary<Rule> {
   return fc
     .tuple(fc.array(condition, { minLength: 1, maxLength: 3 }), fc.boolean(), weight)
     .map(([conditions, or, more]) => {
@@ -149,8 +149,8 @@ const weight = fc.oneof(
   score.map((points) => ({ score: points })),
   fc.constant({ scoreAttribute: "pingd" }),
 );
-const plainRule = ruleOf(fc.oneof(leaf, ruleOf(leaf, fc.constant({}))), fc.constant({}));
-const scoredRule = ruleOf(leaf, weight);
+const plainRule = arbitraryRule(fc.oneof(leaf, arbitraryRule(leaf, fc.constant({}))), fc.constant({}));
+const scoredRule = arbitraryRule(leaf, weight);
 
 /** Two or more sets, or one with a rule. Anything else would be parsed as plain values. */
 function sets(values: fc.Arbitrary<Values>, rule: fc.Arbitrary<Rule> = plainRule): fc.Arbitrary<AttributeSet[]> {
@@ -196,7 +196,7 @@ const operations = fc
 const described = <T extends object>(item: fc.Arbitrary<T>) =>
   fc
     .tuple(item, fc.option(text))
-    .map(([whole, description]) => (description === null ? whole : { ...whole, description }));
+    .map(([value, description]) => (description === null ? value : { ...value, description }));
 
 function primitive(id: string): fc.Arbitrary<Primitive> {
   const agent = fc.constantFrom(
@@ -280,13 +280,13 @@ function constraints(resources: readonly Resource[]): fc.Arbitrary<Constraint[]>
   }));
   const location = fc
     .tuple(fc.constantFrom(...anywhere), node, score, fc.boolean(), fc.boolean())
-    .map(([rsc, on, points, pinned, roled]) => ({
+    .map(([rsc, on, points, expires, hasRole]) => ({
       kind: "location" as const,
       resource: rsc,
       node: on,
       score: points,
-      ...(roled ? { role: "Started" as const } : {}),
-      ...(pinned ? { until: "2030-01-01T00:00:00Z" } : {}),
+      ...(hasRole ? { role: "Started" as const } : {}),
+      ...(expires ? { until: "2030-01-01T00:00:00Z" } : {}),
     }));
   const colocation = fc
     .tuple(pair, score, fc.boolean(), fc.boolean())
@@ -353,22 +353,22 @@ function constraints(resources: readonly Resource[]): fc.Arbitrary<Constraint[]>
   return fc
     .array(fc.oneof(location, colocation, order, locationRule, colocationSet, orderSet, ticket), { maxLength: 5 })
     .map((list) =>
-      withoutCircles(
+      withoutCycles(
         resources,
         list.map((each, index) => ({ ...each, id: `c${index}` })),
       ),
     );
 }
 
-function withoutCircles(resources: readonly Resource[], list: readonly Constraint[]): Constraint[] {
-  const taken: Constraint[] = [];
+function withoutCycles(resources: readonly Resource[], list: readonly Constraint[]): Constraint[] {
+  const accepted: Constraint[] = [];
   for (const each of list) {
-    const configuration = { ...EMPTY_CONFIGURATION, resources, constraints: [...taken, each] };
+    const configuration = { ...EMPTY_CONFIGURATION, resources, constraints: [...accepted, each] };
     const issues = new Issues();
     checkCycles(issues, configuration, knownNames(configuration, []));
-    if (issues.list.length === 0) taken.push(each);
+    if (issues.list.length === 0) accepted.push(each);
   }
-  return taken;
+  return accepted;
 }
 
 function topology(resources: readonly Resource[]): fc.Arbitrary<FencingLevel[]> {
@@ -462,18 +462,18 @@ export const configuration: fc.Arbitrary<Configuration> = fc
       tagged: fc.boolean(),
       alerts: fc.option(alert, { nil: undefined, freq: 2 }),
       permissions: fc.option(fc.subarray(PERMISSIONS, { minLength: 1 }), { nil: undefined, freq: 2 }),
-      rscDefaultSets: fc.option(sets(meta, ruleOf(fc.oneof(leaf, ofKinds), fc.constant({}))), {
+      rscDefaultSets: fc.option(sets(meta, arbitraryRule(fc.oneof(leaf, defaultsCondition), fc.constant({}))), {
         nil: undefined,
         freq: 3,
       }),
     }),
   )
-  .map(({ templates, tagged, alerts, permissions, rscDefaultSets, ...whole }): Configuration => {
-    const [first] = whole.resources;
+  .map(({ templates, tagged, alerts, permissions, rscDefaultSets, ...value }): Configuration => {
+    const [first] = value.resources;
     return {
-      ...whole,
+      ...value,
       ...(rscDefaultSets ? { rscDefaults: {}, rscDefaultSets } : {}),
-      ...(templates ? { templates: [templates], resources: withTemplate(whole.resources, templates) } : {}),
+      ...(templates ? { templates: [templates], resources: withTemplate(value.resources, templates) } : {}),
       ...(alerts ? { alerts: [alerts] } : {}),
       ...(permissions
         ? { aclRoles: [{ id: "role-1", permissions }], aclTargets: [{ id: "joe", roles: ["role-1"] }] }
@@ -482,7 +482,7 @@ export const configuration: fc.Arbitrary<Configuration> = fc
     };
   })
   // fast-check's records have no prototype, which would fail a strict comparison with parsed objects.
-  .map((whole) => structuredClone(whole));
+  .map((value) => structuredClone(value));
 
 /** Corrupts a text with random insertions and deletions. */
 export function mutated(base: fc.Arbitrary<string>): fc.Arbitrary<string> {
@@ -511,11 +511,11 @@ export function mutated(base: fc.Arbitrary<string>): fc.Arbitrary<string> {
     fc.string({ maxLength: 3, unit: "binary" }),
   );
   const edits = fc.array(fc.tuple(fc.nat(), fc.nat(12), piece), { minLength: 1, maxLength: 4 });
-  return fc.tuple(base, edits).map(([whole, list]) =>
-    list.reduce((sofar, [where, cut, put]) => {
-      const at = where % (sofar.length + 1);
-      return sofar.slice(0, at) + put + sofar.slice(at + cut);
-    }, whole),
+  return fc.tuple(base, edits).map(([value, list]) =>
+    list.reduce((current, [where, cut, put]) => {
+      const at = where % (current.length + 1);
+      return current.slice(0, at) + put + current.slice(at + cut);
+    }, value),
   );
 }
 

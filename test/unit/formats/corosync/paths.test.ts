@@ -1,16 +1,16 @@
 /** Reading and changing the membership configuration through corosync.conf(5) keys. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { corosyncChange, corosyncText, corosyncValues } from "../../../../src/formats/corosync/paths.js";
+import { corosyncValues, parseCorosyncChange, printCorosyncConf } from "../../../../src/formats/corosync/paths.js";
 import { membershipConfig } from "../../core/quorum/membership-configs.js";
 
-const LAYOUT = membershipConfig("lb1 lb2:2", {
+const MEMBERSHIP = membershipConfig("lb1 lb2:2", {
   autoTieBreaker: { kind: "nodes", nodes: ["lb2", "lb1"] },
   lastManStandingWindowMs: 20_000,
 });
 
 test("prints the sections of corosync.conf", () => {
-  assert.deepEqual(corosyncText("web", LAYOUT), [
+  assert.deepEqual(printCorosyncConf("web", MEMBERSHIP), [
     "totem {",
     "    cluster_name: web",
     "}",
@@ -43,7 +43,7 @@ test("prints the sections of corosync.conf", () => {
 test("prints a witness as a quorum device of model net", () => {
   const tieBreaker = { kind: "highest" } as const;
   const witness = { address: "198.18.0.9", port: 5403, algorithm: "lms", tieBreaker } as const;
-  const text = corosyncText("web", membershipConfig("lb1 lb2 lb3", { witness }));
+  const text = printCorosyncConf("web", membershipConfig("lb1 lb2 lb3", { witness }));
   assert.deepEqual(text.slice(text.indexOf("    device {")), [
     "    device {",
     "        model: net",
@@ -60,7 +60,7 @@ test("prints a witness as a quorum device of model net", () => {
 });
 
 test("looks up a value by its path", () => {
-  const values = corosyncValues("web", LAYOUT);
+  const values = corosyncValues("web", MEMBERSHIP);
   assert.equal(values.get("nodelist.node.1.quorum_votes"), "2");
   assert.equal(values.get("quorum.two_node"), "0");
 });
@@ -83,7 +83,7 @@ for (const [path, value, change] of [
   ["quorum.constructor", "1", "quorum.constructor cannot be set here: known are quorum.* and nodelist.node.N.*"],
 ] as const) {
   test(`set ${path} ${value}`, () => {
-    const result = corosyncChange(LAYOUT, path, value);
-    assert.deepEqual(result.kind === "edit" ? result.edit : result.why, change);
+    const result = parseCorosyncChange(MEMBERSHIP, path, value);
+    assert.deepEqual(result.kind === "edit" ? result.edit : result.reason, change);
   });
 }

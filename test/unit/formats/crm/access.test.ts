@@ -36,21 +36,21 @@ const XML = `<cib><configuration><crm_config/><nodes/><resources/><constraints/>
   </acl_role>
 </acls></configuration><status/></cib>`;
 
-function configurationOf(result: ConfigurationResult) {
+function expectOk(result: ConfigurationResult) {
   assert.ok(result.kind === "ok", result.kind === "problems" ? result.problems.map(formatProblem).join("\n") : "");
   return result.configuration;
 }
 
 test("crm syntax, YAML and XML parse to the same ACLs", () => {
-  const fromCrm = configurationOf(parseCrmText(CRM, "c.crm", CONTEXT));
+  const fromCrm = expectOk(parseCrmText(CRM, "c.crm", CONTEXT));
   assert.equal(printCrmText(fromCrm), CRM);
-  assert.deepEqual(configurationOf(parseClusterYaml(printClusterYaml(fromCrm), "c.yaml", CONTEXT)), fromCrm);
-  assert.deepEqual(configurationOf(parseClusterYaml(YAML, "c.yaml", CONTEXT)), fromCrm);
+  assert.deepEqual(expectOk(parseClusterYaml(printClusterYaml(fromCrm), "c.yaml", CONTEXT)), fromCrm);
+  assert.deepEqual(expectOk(parseClusterYaml(YAML, "c.yaml", CONTEXT)), fromCrm);
   const { configuration, warnings } = readCib(XML, "cib.xml", {});
   assert.deepEqual(warnings, []);
   assert.equal(printCrmText(configuration), CRM);
-  const squeezed = (xml: string) => xml.replace(/>\s+/g, ">").match(/<acls>.*<\/acls>/)?.[0];
-  assert.equal(squeezed(printCib(configuration)), squeezed(XML));
+  const extractSection = (xml: string) => xml.replace(/>\s+/g, ">").match(/<acls>.*<\/acls>/)?.[0];
+  assert.equal(extractSection(printCib(configuration)), extractSection(XML));
 });
 
 test("reports invalid ACLs with their position, and warns about ignored group ACLs", () => {

@@ -56,7 +56,7 @@ const XML = `<cib><configuration><crm_config/><nodes/><resources/><constraints/>
   </alert>
 </alerts></configuration><status/></cib>`;
 
-function configurationOf(result: ConfigurationResult) {
+function expectOk(result: ConfigurationResult) {
   assert.ok(result.kind === "ok", result.kind === "problems" ? result.problems.map(formatProblem).join("\n") : "");
   return result.configuration;
 }
@@ -67,28 +67,28 @@ function problems(text: string): readonly string[] {
 }
 
 test("crm syntax, YAML and XML parse to the same alerts, and printing hides passwords", () => {
-  const fromYaml = configurationOf(parseClusterYaml(YAML, "c.yaml", CONTEXT));
+  const fromYaml = expectOk(parseClusterYaml(YAML, "c.yaml", CONTEXT));
   assert.equal(printClusterYaml(fromYaml), YAML);
   assert.equal(printCrmText(fromYaml), CRM);
-  assert.deepEqual(configurationOf(parseCrmText(CRM.replace('"******"', "secret"), "c.crm", CONTEXT)), fromYaml);
+  assert.deepEqual(expectOk(parseCrmText(CRM.replace('"******"', "secret"), "c.crm", CONTEXT)), fromYaml);
 
   const { configuration, warnings } = readCib(XML, "cib.xml", {});
   assert.deepEqual(warnings, []);
   assert.equal(printCrmText(configuration), CRM);
-  const squeezed = (xml: string) => xml.replace(/>\s+/g, ">").match(/<alerts>.*<\/alerts>/)?.[0];
-  assert.equal(squeezed(printCib(configuration)), squeezed(XML));
+  const extractSection = (xml: string) => xml.replace(/>\s+/g, ">").match(/<alerts>.*<\/alerts>/)?.[0];
+  assert.equal(extractSection(printCib(configuration)), extractSection(XML));
 });
 
 test("loading printed text keeps recipient ids and passwords", () => {
   const base = readCib(XML, "cib.xml", {}).configuration;
-  const given = configurationOf(parseCrmText(CRM, "c.crm", { ...CONTEXT, base }));
-  assert.deepEqual(given.alerts, base.alerts);
-  assert.deepEqual(diffConfigurations(base, given), []);
+  const reloaded = expectOk(parseCrmText(CRM, "c.crm", { ...CONTEXT, base }));
+  assert.deepEqual(reloaded.alerts, base.alerts);
+  assert.deepEqual(diffConfigurations(base, reloaded), []);
 });
 
 test("a diff lists the changes without revealing passwords", () => {
-  const before = configurationOf(parseClusterYaml(YAML, "c.yaml", CONTEXT));
-  const after = configurationOf(parseClusterYaml(YAML.replace("secret", "other").replace("15s", "5s"), "c", CONTEXT));
+  const before = expectOk(parseClusterYaml(YAML, "c.yaml", CONTEXT));
+  const after = expectOk(parseClusterYaml(YAML.replace("secret", "other").replace("15s", "5s"), "c", CONTEXT));
   assert.deepEqual(diffConfigurations(before, after), [
     "~ alert mail: attribute password: ****** -> ******",
     "~ alert mail: meta timeout: 15s -> 5s",

@@ -21,7 +21,7 @@ function problems(text: string): string[] {
 }
 
 /** A cluster of three load balancers, as `crm configure show` prints it. */
-const SHOWN = `node 1: lb1 \\
+const EXAMPLE = `node 1: lb1 \\
 	attributes rack=r1
 node 2: lb2
 node 3: lb3
@@ -59,14 +59,14 @@ rsc_defaults rsc-options: \\
 
 describe("crm syntax", () => {
   it("prints in the format and order of crm configure show", () => {
-    const whole = read(SHOWN.replace("******", "secret"));
-    assert.equal(printCrmText(whole, CONTEXT.nodeIds), SHOWN);
-    assert.equal(printCrmText(whole, CONTEXT.nodeIds, { secrets: true }), SHOWN.replace('"******"', "secret"));
+    const config = read(EXAMPLE.replace("******", "secret"));
+    assert.equal(printCrmText(config, CONTEXT.nodeIds), EXAMPLE);
+    assert.equal(printCrmText(config, CONTEXT.nodeIds, { secrets: true }), EXAMPLE.replace('"******"', "secret"));
   });
 
   it("prints selected objects", () => {
-    const whole = read(SHOWN.replace("******", "secret"));
-    const chosen = printCrmText(whole, CONTEXT.nodeIds, { ids: ["lb2", "cl-api", "rsc-options"] });
+    const config = read(EXAMPLE.replace("******", "secret"));
+    const chosen = printCrmText(config, CONTEXT.nodeIds, { ids: ["lb2", "cl-api", "rsc-options"] });
     assert.equal(
       chosen,
       `node 2: lb2\nclone cl-api api \\\n\tmeta interleave=true\nrsc_defaults rsc-options: \\\n\tresource-stickiness=10\n`,
@@ -74,7 +74,7 @@ describe("crm syntax", () => {
   });
 
   it("accepts omitted keywords, short agent names, aliases, comments and quotes", () => {
-    const whole = read(
+    const config = read(
       `# two things
 resource a Dummy state='it is' op monitor interval=10 op_params OCF_CHECK_LEVEL=10 description="not the text"
 primitive b ocf:Dummy description="The \\"second\\" one" \\
@@ -90,7 +90,7 @@ property $id="x"
         .replace('property $id="x"\n', "property stonith-enabled=no\n")
         .replace(' description="not the text"', ""),
     );
-    assert.deepEqual(whole.resources, [
+    assert.deepEqual(config.resources, [
       {
         kind: "primitive",
         id: "b",
@@ -117,7 +117,7 @@ property $id="x"
       },
     ]);
     assert.deepEqual(
-      whole.constraints.map((each) =>
+      config.constraints.map((each) =>
         each.kind === "order" ? [each.orderKind, each.thenAction, each.symmetrical] : each,
       ),
       [
@@ -130,9 +130,9 @@ property $id="x"
   });
 
   it("applies a fencing topology without targets to every node", () => {
-    const whole = read("primitive f stonith:fence_x\nprimitive g stonith:fence_x\nfencing_topology f,g f");
+    const config = read("primitive f stonith:fence_x\nprimitive g stonith:fence_x\nfencing_topology f,g f");
     assert.deepEqual(
-      whole.fencingTopology.map(({ target, index, devices }) => `${target} ${index} ${devices}`),
+      config.fencingTopology.map(({ target, index, devices }) => `${target} ${index} ${devices}`),
       ["lb1 1 f,g", "lb1 2 f", "lb2 1 f,g", "lb2 2 f", "lb3 1 f,g", "lb3 2 f"],
     );
   });
@@ -141,25 +141,25 @@ property $id="x"
     const base = read(
       "primitive a X p=1\nprimitive b X\nprimitive c X\ngroup g b c\nlocation l a 5: lb1\nproperty cluster-name=x",
     );
-    const over = (text: string) => read(text, { ...CONTEXT, base, merge: () => assert.fail() } as typeof CONTEXT);
+    const merged = (text: string) => read(text, { ...CONTEXT, base, merge: () => assert.fail() } as typeof CONTEXT);
 
     it("replaces the named objects and keeps the others in order", () => {
-      const whole = over("primitive b Y\nlocation l a 7: lb2\nprimitive d X\nproperty stonith-enabled=no");
+      const config = merged("primitive b Y\nlocation l a 7: lb2\nprimitive d X\nproperty stonith-enabled=no");
       assert.deepEqual(
-        whole.resources.map(({ id }) => id),
+        config.resources.map(({ id }) => id),
         ["a", "g", "d"],
       );
       assert.equal(
-        printCrmText(whole, {}, { ids: ["b", "l", "g"] }),
+        printCrmText(config, {}, { ids: ["b", "l", "g"] }),
         "primitive b Y\ngroup g b c\nlocation l a 7: lb2\n",
       );
-      assert.deepEqual(whole.properties, { "cluster-name": "x", "stonith-enabled": "no" });
+      assert.deepEqual(config.properties, { "cluster-name": "x", "stonith-enabled": "no" });
     });
 
     it("can use existing resources in groups and clones, and keeps former members", () => {
-      const whole = over("group g b\nclone cl a");
+      const config = merged("group g b\nclone cl a");
       assert.deepEqual(
-        whole.resources.map(({ id }) => id),
+        config.resources.map(({ id }) => id),
         ["g", "c", "cl"],
       );
     });
@@ -199,7 +199,7 @@ property stonth-enabled=true
   });
 
   const A = "primitive a X\nprimitive b X\nprimitive z X\n";
-  for (const [what, text, expected] of [
+  for (const [title, text, expected] of [
     ["a file without any statement", "# nothing\n\n", /1:1: the file is empty/],
     ["an unterminated quote", 'primitive a X p="one\nprimitive b X', /1:17: this " is not closed on its line/],
     ["a duplicate id", "primitive a X\nprimitive a Y", /2:11: "a" is already defined in line 1/],
@@ -274,7 +274,7 @@ property stonth-enabled=true
     ["an invalid pattern", "fencing_topology pattern:[: f", /1:18: .*is not a valid regular expression/],
     ["an obscured password", "primitive f stonith:fence_x params passwd=******", /1:36: passwd is obscured/],
   ] as const) {
-    it(`rejects ${what}`, () => assert.match(problems(text).join("\n"), expected));
+    it(`rejects ${title}`, () => assert.match(problems(text).join("\n"), expected));
   }
 
   it("round-trips rules, attribute sets, resource sets, templates, tags and tickets", () => {
@@ -315,12 +315,12 @@ rsc_defaults rsc-options: \\
 op_defaults op-options: \\
 	rule operation monitor interval=10s timeout=7s
 `;
-    const withTickets = { ...CONTEXT, decideOnly: true };
-    const whole = read(text, withTickets);
-    assert.equal(printCrmText(whole, CONTEXT.nodeIds), text);
-    const [a] = whole.resources;
+    const withTickets = { ...CONTEXT, simulationOnly: true };
+    const config = read(text, withTickets);
+    assert.equal(printCrmText(config, CONTEXT.nodeIds), text);
+    const [a] = config.resources;
     assert.deepEqual(a?.kind === "primitive" && a.agent, { class: "ocf", provider: "quorate", type: "Dummy" });
-    const l1 = whole.constraints.find(({ id }) => id === "l1");
+    const l1 = config.constraints.find(({ id }) => id === "l1");
     assert.ok(l1?.kind === "location-rule");
     assert.deepEqual(l1.rules[0]?.scoreAttribute, "pingd");
   });
@@ -341,23 +341,23 @@ op_defaults op-options: \\
         },
       ],
     });
-    const inForce = { ...base, constraints: [named("l", "defined"), named("m", "not_defined")] };
-    const shown = printCrmText(inForce, CONTEXT.nodeIds).replace("rule 1: not_defined x", "rule 2: not_defined x");
-    const result = parseCrmText(shown, "f", { ...CONTEXT, base: inForce });
+    const current = { ...base, constraints: [named("l", "defined"), named("m", "not_defined")] };
+    const shown = printCrmText(current, CONTEXT.nodeIds).replace("rule 1: not_defined x", "rule 2: not_defined x");
+    const result = parseCrmText(shown, "f", { ...CONTEXT, base: current });
     assert.ok(result.kind === "ok");
     const [l, m] = result.configuration.constraints;
-    assert.deepEqual(l, inForce.constraints[0]);
+    assert.deepEqual(l, current.constraints[0]);
     assert.ok(m?.kind === "location-rule");
     assert.deepEqual([m.rules[0]?.score, m.rules[0]?.id], [2, ""]);
   });
 
   it("round-trips any configuration, taking order and passwords from the current one", () => {
     fc.assert(
-      fc.property(configuration, (whole) => {
-        const printed = printCrmText(whole, NODE_IDS);
-        const result = parseCrmText(printed, "c.crm", { nodeIds: NODE_IDS, base: whole, decideOnly: true });
+      fc.property(configuration, (config) => {
+        const printed = printCrmText(config, NODE_IDS);
+        const result = parseCrmText(printed, "c.crm", { nodeIds: NODE_IDS, base: config, simulationOnly: true });
         assert.ok(result.kind === "ok", `${JSON.stringify(result)}\n${printed}`);
-        assert.deepEqual(result.configuration, whole);
+        assert.deepEqual(result.configuration, config);
       }),
       { numRuns: 100 },
     );
@@ -365,14 +365,14 @@ op_defaults op-options: \\
 
   it("round-trips any configuration without a current one, apart from the order", () => {
     fc.assert(
-      fc.property(configuration, (whole) => {
-        const printed = printCrmText(whole, NODE_IDS, { secrets: true });
-        const result = parseCrmText(printed, "c.crm", { nodeIds: NODE_IDS, decideOnly: true });
+      fc.property(configuration, (config) => {
+        const printed = printCrmText(config, NODE_IDS, { secrets: true });
+        const result = parseCrmText(printed, "c.crm", { nodeIds: NODE_IDS, simulationOnly: true });
         assert.ok(result.kind === "ok", `${JSON.stringify(result)}\n${printed}`);
         assert.equal(printCrmText(result.configuration, NODE_IDS, { secrets: true }), printed);
         const byId = (list: readonly { readonly id: string }[]) => new Map(list.map((each) => [each.id, each]));
-        assert.deepEqual(byId(result.configuration.resources), byId(whole.resources));
-        assert.deepEqual(byId(result.configuration.constraints), byId(whole.constraints));
+        assert.deepEqual(byId(result.configuration.resources), byId(config.resources));
+        assert.deepEqual(byId(result.configuration.constraints), byId(config.constraints));
       }),
       { numRuns: 100 },
     );
@@ -381,14 +381,14 @@ op_defaults op-options: \\
   it("never throws, and gives every error a position", () => {
     const anything = fc.oneof(
       fc.string({ unit: "binary" }),
-      mutated(fc.constant(SHOWN)),
-      mutated(configuration.map((whole) => printCrmText(whole, NODE_IDS))),
+      mutated(fc.constant(EXAMPLE)),
+      mutated(configuration.map((config) => printCrmText(config, NODE_IDS))),
     );
     const base = fc.option(configuration, { nil: EMPTY_CONFIGURATION });
     fc.assert(
-      fc.property(anything, base, fc.boolean(), (text, inForce, update) => {
-        const merge = update ? { merge: (whole: Configuration) => whole } : {};
-        const result = parseCrmText(text, "f", { ...CONTEXT, base: inForce, ...merge });
+      fc.property(anything, base, fc.boolean(), (text, current, update) => {
+        const merge = update ? { merge: (config: Configuration) => config } : {};
+        const result = parseCrmText(text, "f", { ...CONTEXT, base: current, ...merge });
         if (result.kind === "ok") return;
         assert.ok(result.problems.length > 0);
         for (const { line, column } of result.problems) assert.ok(line >= 1 && column >= 1);

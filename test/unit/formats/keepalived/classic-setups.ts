@@ -7,14 +7,14 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import type { MachineFile } from "../../../../src/formats/keepalived/translation.js";
+import type { NodeFile } from "../../../../src/formats/keepalived/translation.js";
 
 const ARTICLES = process.env.CLASSIC_SETUPS ?? path.resolve("..", "shared", "classic-setups");
 
 export const noArticles = existsSync(ARTICLES) ? false : `${ARTICLES} is not there`;
 
 export interface ClassicSetup {
-  readonly files: readonly MachineFile[];
+  readonly files: readonly NodeFile[];
   /** Script contents by path. */
   readonly scripts: Readonly<Record<string, string>>;
 }
@@ -30,20 +30,23 @@ export function haproxyWithoutFailback(): ClassicSetup {
 /** A MySQL proxy. HAProxy runs only on the node that holds the address. */
 export function mysqlProxy(): ClassicSetup {
   const article = read("001_4e09ad8710065734.txt");
-  const shown = (what: string) =>
-    [...article.matchAll(new RegExp(`# cat ${what} +(\\S.*?)(?=  root@|$)`, "gm"))].map(([, text = ""]) => text);
-  const [active = "", backup = ""] = shown("/etc/keepalived/keepalived.conf");
+  const catOutput = (file: string) =>
+    [...article.matchAll(new RegExp(`# cat ${file} +(\\S.*?)(?=  root@|$)`, "gm"))].map(([, text = ""]) => text);
+  const [active = "", backup = ""] = catOutput("/etc/keepalived/keepalived.conf");
   const scripts = ["start_haproxy.sh", "stop_keepalived.sh", "stop_haproxy.sh"].map((name) => {
-    return [`/etc/keepalived/scripts/${name}`, (shown(name)[0] ?? "").replace(/ {2,}/g, "\n")];
+    return [`/etc/keepalived/scripts/${name}`, (catOutput(name)[0] ?? "").replace(/ {2,}/g, "\n")];
   });
-  return { files: pair(withLines(active, "  +"), withLines(backup, "  +")), scripts: Object.fromEntries(scripts) };
+  return {
+    files: pair(restoreLineBreaks(active, "  +"), restoreLineBreaks(backup, "  +")),
+    scripts: Object.fromEntries(scripts),
+  };
 }
 
 /** nginx with weighted checks, a maintenance file and e-mail notifications. */
 export function nginxWithWeights(): ClassicSetup {
   const article = read("002_15b3d38fa7bfbeb1.txt");
   const [active = "", backup = ""] = article.split("\n").filter((line) => line.startsWith("! Configuration File"));
-  return { files: pair(withLines(active, " +"), withLines(backup, " +")), scripts: {} };
+  return { files: pair(restoreLineBreaks(active, " +"), restoreLineBreaks(backup, " +")), scripts: {} };
 }
 
 /** A tutorial with one instance, and snippets that add a second instance and a delay. */
@@ -64,7 +67,7 @@ function read(name: string): string {
   return readFileSync(path.join(ARTICLES, name), "utf8");
 }
 
-function pair(active: string, backup: string): readonly MachineFile[] {
+function pair(active: string, backup: string): readonly NodeFile[] {
   return [
     { node: "lb1", file: "lb1/keepalived.conf", text: active },
     { node: "lb2", file: "lb2/keepalived.conf", text: backup },
@@ -117,7 +120,7 @@ const KEYWORDS = [
 ].join("|");
 
 /** `gap` is a pattern for the whitespace that replaced each line break. */
-function withLines(text: string, gap: string): string {
+function restoreLineBreaks(text: string, gap: string): string {
   return text
     .replace(/\{ /g, "{\n")
     .replace(new RegExp(`(?<!vrrp_script)${gap}(?=(?:${KEYWORDS})(?:\\s|$))`, "g"), "\n")

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { holders } from "./holders.js";
-import { imported } from "./run-import.js";
+import { runImport } from "./run-import.js";
 
 describe("failback", () => {
   const instance = (lines: string, check = "") => `
@@ -17,7 +17,7 @@ describe("failback", () => {
       track_script { chk }
     }`;
   const pair = (first: string, second: string, check = "") =>
-    imported([
+    runImport([
       { node: "lb1", file: "1.conf", text: instance(first, check) },
       { node: "lb2", file: "2.conf", text: instance(second, check) },
     ]).configuration;
@@ -30,11 +30,11 @@ describe("failback", () => {
   });
 
   test("with nopreempt on all nodes, only a check without a weight moves the address", () => {
-    const dies = ["kill-resource haproxy on lb1", "crm resource cleanup haproxy"];
-    const keeping = (check: string) => pair("priority 100\nnopreempt", "priority 90\nnopreempt", check);
-    assert.equal(holders(keeping("weight -20"), "VI", ...dies), "lb1 lb1 lb1");
-    assert.equal(holders(keeping(""), "VI", ...dies), "lb1 lb2 lb2");
-    const backupTakes = pair("priority 100\nnopreempt", "priority 90", "weight -20");
-    assert.equal(holders(backupTakes, "VI", ...dies), "lb1 lb2 lb2");
+    const killHaproxy = ["kill-resource haproxy on lb1", "crm resource cleanup haproxy"];
+    const withoutPreemption = (check: string) => pair("priority 100\nnopreempt", "priority 90\nnopreempt", check);
+    assert.equal(holders(withoutPreemption("weight -20"), "VI", ...killHaproxy), "lb1 lb1 lb1");
+    assert.equal(holders(withoutPreemption(""), "VI", ...killHaproxy), "lb1 lb2 lb2");
+    const backupPreempts = pair("priority 100\nnopreempt", "priority 90", "weight -20");
+    assert.equal(holders(backupPreempts, "VI", ...killHaproxy), "lb1 lb2 lb2");
   });
 });

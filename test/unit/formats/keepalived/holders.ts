@@ -4,11 +4,11 @@ import { playScenario } from "../../../../src/sim/scenario-run.js";
 
 /** Simulates the steps, given in scenario syntax. Returns the resource's node at the start and after each step. */
 export function holders(configuration: Configuration, resource: string, ...steps: readonly string[]): string {
-  const moments = ["config\n  the imported one\nrun until=idle", ...steps.map((step) => `${step}\nrun for=25s`)];
-  const story = [
+  const phases = ["config\n  the imported one\nrun until=idle", ...steps.map((step) => `${step}\nrun for=25s`)];
+  const scenario = [
     "cluster lb1 lb2 token=1s boot=never two_node",
-    ...moments.map((each) => `${each}\nholders ${resource}`),
+    ...phases.map((each) => `${each}\nholders ${resource}`),
   ];
-  const { text } = playScenario(`${story.join("\n")}\n`, productionCore, () => configuration);
+  const { text } = playScenario(`${scenario.join("\n")}\n`, productionCore, () => configuration);
   return [...text.matchAll(new RegExp(`^\\| ${resource}: (.*)$`, "gm"))].map(([, holder]) => holder).join(" ");
 }

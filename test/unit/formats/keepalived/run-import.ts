@@ -2,17 +2,20 @@
 import {
   type ImportedCluster,
   importKeepalived,
-  type MachineFile,
+  type NodeFile,
 } from "../../../../src/formats/keepalived/translation.js";
 
-export interface Given {
+export interface ImportFixtures {
   /** Script contents by path. */
   readonly scripts?: Readonly<Record<string, string>>;
   /** File contents by include pattern. */
   readonly included?: Readonly<Record<string, string>>;
 }
 
-export function imported(files: readonly MachineFile[], { scripts = {}, included = {} }: Given = {}): ImportedCluster {
+export function runImport(
+  files: readonly NodeFile[],
+  { scripts = {}, included = {} }: ImportFixtures = {},
+): ImportedCluster {
   return importKeepalived(files, {
     include: (file) => (included[file] === undefined ? [] : [{ file, text: included[file] }]),
     readScript: (command) => scripts[command.split(" ")[0] ?? ""],

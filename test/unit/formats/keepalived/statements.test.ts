@@ -3,28 +3,30 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { readStatements, type Statement } from "../../../../src/formats/keepalived/statements.js";
 
-interface Read {
+interface ReadResult {
   /** The statements on one line, such as `a 1 { b c }`. */
   readonly text: string;
-  readonly complaints: readonly string[];
+  readonly errors: readonly string[];
 }
 
-function read(text: string, files: Readonly<Record<string, string>> = {}, node = "lb1"): Read {
-  const complaints: string[] = [];
+function read(text: string, files: Readonly<Record<string, string>> = {}, node = "lb1"): ReadResult {
+  const errors: string[] = [];
   const statements = readStatements(
     { file: "k.conf", text },
     {
       node,
       include: (file) => (files[file] === undefined ? [] : [{ file, text: files[file] }]),
-      complain: ({ file, line, column }, message) => complaints.push(`${file}:${line}:${column}: ${message}`),
+      reportError: ({ file, line, column }, message) => errors.push(`${file}:${line}:${column}: ${message}`),
     },
   );
-  return { text: written(statements), complaints };
+  return { text: formatStatements(statements), errors };
 }
 
-function written(statements: readonly Statement[]): string {
+function formatStatements(statements: readonly Statement[]): string {
   return statements
-    .map(({ keyword, values, block }) => [keyword, ...values, ...(block ? [`{ ${written(block)} }`] : [])].join(" "))
+    .map(({ keyword, values, block }) =>
+      [keyword, ...values, ...(block ? [`{ ${formatStatements(block)} }`] : [])].join(" "),
+    )
     .join("; ");
 }
 
@@ -64,7 +66,7 @@ describe("keepalived.conf syntax", () => {
 });
 
 describe("syntax errors", () => {
-  const cases: readonly (readonly [what: string, text: string, complaint: string])[] = [
+  const cases: readonly (readonly [title: string, text: string, error: string])[] = [
     ["a missing closing brace", "a {\n  b {\n}\n", "k.conf:1:1: the block of a is never closed: a } is missing"],
     ["an extra closing brace", "a {\n} }", "k.conf:2:3: this } closes nothing: no block is open"],
     [
@@ -85,8 +87,8 @@ describe("syntax errors", () => {
       'k.conf:1:1: "$A=" writes several lines at once: write them out, they are not read',
     ],
   ];
-  for (const [what, text, complaint] of cases) {
-    test(what, () => assert.deepEqual(read(text).complaints, [complaint]));
+  for (const [title, text, error] of cases) {
+    test(title, () => assert.deepEqual(read(text).errors, [error]));
   }
 
   test("an include cycle", () => {
@@ -98,6 +100,6 @@ describe("syntax errors", () => {
   test("includes that would expand to millions of lines", () => {
     const names = Array.from({ length: 30 }, (_, index) => `f${index}`);
     const files = Object.fromEntries(names.map((name, index) => [name, `include f${index + 1}\n`.repeat(2)]));
-    assert.match(read("include f0", { ...files, f30: "a\n" }).complaints.join(), /more than 100000 lines/);
+    assert.match(read("include f0", { ...files, f30: "a\n" }).errors.join(), /more than 100000 lines/);
   });
 });

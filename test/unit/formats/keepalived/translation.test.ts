@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
 import { parseClusterYaml, printWithSources } from "../../../../src/formats/cluster-yaml/parser.js";
-import { remarkLines } from "../../../../src/formats/common/import-notes.js";
+import { formatImportNotes } from "../../../../src/formats/common/import-notes.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 import type { ImportedCluster } from "../../../../src/formats/keepalived/translation.js";
 import { mutated } from "../common/arbitrary-configuration.js";
-import { type Given, imported } from "./run-import.js";
+import { type ImportFixtures, runImport } from "./run-import.js";
 
 /** Uses every feature that the import translates. */
-const WHOLE = `global_defs {
+const EXAMPLE = `global_defs {
   notification_email {
     ops@example.com
   }
@@ -74,45 +74,45 @@ vrrp_sync_group G {
 }
 `;
 
-function onTwo(first: string, second: string, given?: Given): ImportedCluster {
+function importTwoNodes(first: string, second: string, fixtures?: ImportFixtures): ImportedCluster {
   const files = [
     { node: "lb1", file: "1/keepalived.conf", text: first },
     { node: "lb2", file: "2/keepalived.conf", text: second },
   ];
-  return imported(files, given);
+  return runImport(files, fixtures);
 }
 
-function said({ remarks }: ImportedCluster, ...kinds: readonly string[]): readonly string[] {
-  return remarkLines(remarks).flatMap(({ kind, text }) => (kinds.includes(kind) ? [text] : []));
+function noteLines({ notes }: ImportedCluster, ...kinds: readonly string[]): readonly string[] {
+  return formatImportNotes(notes).flatMap(({ kind, text }) => (kinds.includes(kind) ? [text] : []));
 }
 
-function printed({ configuration, sources }: ImportedCluster): string {
+function printImported({ configuration, sources }: ImportedCluster): string {
   return printWithSources(configuration, (path) => sources.find(path));
 }
 
 describe("the imported configuration", () => {
-  const whole = onTwo(WHOLE, WHOLE.replace("priority 100", "priority 90"));
+  const example = importTwoNodes(EXAMPLE, EXAMPLE.replace("priority 100", "priority 90"));
 
   test("names the source of each line", () => {
-    const lines = printed(whole).trimEnd().split("\n");
+    const lines = printImported(example).trimEnd().split("\n");
     // Only section headings and list dashes have no source.
     const plain = lines.filter((line) => !line.includes("  # ")).map((line) => line.trim());
     assert.deepEqual(
       [...new Set(plain)],
       ["properties:", "rsc_defaults:", "resources:", "constraints:", "-", "alerts:"],
     );
-    const squeezed = lines.map((line) => line.trim().replace(/ +/g, " "));
+    const normalized = lines.map((line) => line.trim().replace(/ +/g, " "));
     for (const line of [
       'params: { ip: "198.18.0.100 198.18.0.101", cidr_netmask: 24, nic: eth0 } # lb1:26, lb1:20 interface eth0',
       "VI_1-on-lb2: { location: VI_1, node: lb2, score: 90 } # lb2:22 priority 90",
       "VI_1-with-nginx: { colocation: VI_1, with: nginx-clone, score: INFINITY } # lb1:38 nginx weight 0",
     ]) {
-      assert.ok(squeezed.includes(line), `${line}\nis not in\n${squeezed.join("\n")}`);
+      assert.ok(normalized.includes(line), `${line}\nis not in\n${normalized.join("\n")}`);
     }
   });
 
   test("reports unsupported settings with an alternative", () => {
-    assert.deepEqual(said(whole, "lost", "mistake", "unknown"), [
+    assert.deepEqual(noteLines(example, "unsupported", "ineffective", "unknown"), [
       "1/keepalived.conf:32:5: blackhole 198.18.8.0/24: ocf:heartbeat:Route makes no route with `blackhole`: let a resource of its own make it, such as ocf:quorate:process",
     ]);
   });
@@ -120,8 +120,8 @@ describe("the imported configuration", () => {
   test("is valid even if the input is corrupted", () => {
     const scripts = { "/srv/notify.sh": "#!/bin/sh\nkillall keepalived" };
     fc.assert(
-      fc.property(mutated(fc.constant(WHOLE)), (text) => {
-        const result = parseClusterYaml(printed(onTwo(text, WHOLE, { scripts })), "made.yaml", {
+      fc.property(mutated(fc.constant(EXAMPLE)), (text) => {
+        const result = parseClusterYaml(printImported(importTwoNodes(text, EXAMPLE, { scripts })), "made.yaml", {
           nodeIds: { lb1: 1, lb2: 2 },
         });
         assert.ok(
@@ -136,18 +136,18 @@ describe("the imported configuration", () => {
 
 describe("a single file", () => {
   const instance = (lines: string) => `vrrp_instance VI {\n${lines}\nvirtual_ipaddress { 198.18.0.100 }\n}`;
-  const alone = (lines: string) => imported([{ node: "lb1", file: "keepalived.conf", text: instance(lines) }]);
+  const importOneNode = (lines: string) => runImport([{ node: "lb1", file: "keepalived.conf", text: instance(lines) }]);
 
   test("reports the priority assumed for the other nodes", () => {
-    const active = alone("state MASTER\npriority 101\nunicast_peer { 198.18.0.12 }");
-    assert.deepEqual(said(active, "assumed"), [
+    const active = importOneNode("state MASTER\npriority 101\nunicast_peer { 198.18.0.12 }");
+    assert.deepEqual(noteLines(active, "assumed"), [
       "keepalived.conf:3:1: priority 101: the nodes at 198.18.0.12 want VI a little less: their files would say it (NODE=FILE for each)",
     ]);
     assert.match(
-      printed(active),
+      printImported(active),
       /VI-elsewhere:[\s\S]*score: 100 [\s\S]*attribute: "#uname", operation: ne, value: lb1/,
     );
-    assert.match(printed(alone("state BACKUP\npriority 90")), /VI-elsewhere:[\s\S]*score: 91 /);
+    assert.match(printImported(importOneNode("state BACKUP\npriority 90")), /VI-elsewhere:[\s\S]*score: 91 /);
   });
 });
 
@@ -180,7 +180,7 @@ describe("invalid and ineffective settings", () => {
   ];
   for (const [text, expected] of cases) {
     test(expected, () => {
-      const [first = "", ...others] = said(onTwo(text, text), "unknown", "mistake");
+      const [first = "", ...others] = noteLines(importTwoNodes(text, text), "unknown", "ineffective");
       assert.ok(first.startsWith(`1/keepalived.conf:${expected}`), first);
       assert.deepEqual(others, []);
     });
@@ -201,8 +201,12 @@ vrrp_instance VI {
     "/srv/start.sh": "#!/bin/sh\nsystemctl start nginx",
     "/srv/tell.sh": "#!/bin/sh\nmail",
   };
-  const shape = ({ configuration: { resources, alerts = [] } }: ImportedCluster) =>
+  const objectIds = ({ configuration: { resources, alerts = [] } }: ImportedCluster) =>
     [...resources, ...alerts].map(({ id }) => id);
-  assert.deepEqual(shape(onTwo(text("start"), text("start"), { scripts })), ["VI"]);
-  assert.deepEqual(shape(onTwo(text("tell"), text("tell"), { scripts })), ["VI", "nginx-clone", "VI-notify"]);
+  assert.deepEqual(objectIds(importTwoNodes(text("start"), text("start"), { scripts })), ["VI"]);
+  assert.deepEqual(objectIds(importTwoNodes(text("tell"), text("tell"), { scripts })), [
+    "VI",
+    "nginx-clone",
+    "VI-notify",
+  ]);
 });

@@ -16,7 +16,7 @@ test("omits defaults from a new file, which parses back to the same settings", (
     tokenMs: 1000,
     port: 5405,
     linkMode: "passive",
-    layout: membershipConfig("lb1 lb2"),
+    membership: membershipConfig("lb1 lb2"),
   } as const;
   const text = printQuorateYaml(plain);
   assert.deepEqual(text.split("\n").slice(1), [
@@ -27,7 +27,7 @@ test("omits defaults from a new file, which parses back to the same settings", (
     "  - { name: lb2, id: 2, address: 198.18.0.2 }",
     "",
   ]);
-  const layout = membershipConfig("lb1:2 lb2:0 lb3", {
+  const membership = membershipConfig("lb1:2 lb2:0 lb3", {
     waitForAll: true,
     autoTieBreaker: { kind: "nodes", nodes: ["lb3", "lb1"] },
   });
@@ -36,11 +36,11 @@ test("omits defaults from a new file, which parses back to the same settings", (
     tokenMs: 2500,
     port: 5500,
     linkMode: "active",
-    layout,
+    membership,
     watchdog: { device: "/dev/watchdog" },
   } as const;
-  const { cluster, tokenMs, port, linkMode, layout: found, watchdog } = read(printQuorateYaml(special));
-  assert.deepEqual({ cluster, tokenMs, port, linkMode, layout: found, watchdog }, special);
+  const { cluster, tokenMs, port, linkMode, membership: found, watchdog } = read(printQuorateYaml(special));
+  assert.deepEqual({ cluster, tokenMs, port, linkMode, membership: found, watchdog }, special);
 });
 
 test("updating the membership preserves other settings and comments", () => {
@@ -56,7 +56,7 @@ test("updating the membership preserves other settings and comments", () => {
     "",
   ];
   const grown = withMembership(before.join("\n"), membershipConfig("lb1 lb2", { twoNode: true, waitForAll: true }));
-  assert.deepEqual(read(grown).layout, membershipConfig("lb1 lb2", { twoNode: true, waitForAll: true }));
+  assert.deepEqual(read(grown).membership, membershipConfig("lb1 lb2", { twoNode: true, waitForAll: true }));
   const kept = grown.split("\n");
   for (const line of ["# ours", "cluster: web # not the other one", "log: debug"])
     assert.ok(kept.includes(line), grown);

@@ -5,7 +5,7 @@ import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 import { parseQuorateYaml } from "../../../../src/formats/node-config/quorate-yaml.js";
 
-const GOOD = `cluster: web
+const MINIMAL = `cluster: web
 nodes:
   - { name: lb1, id: 1, address: 198.18.0.1 }
   - { name: lb2, id: 2, address: 198.18.0.2 }
@@ -25,13 +25,13 @@ function problems(text: string): string[] {
 
 describe("quorate.yaml", () => {
   it("needs only a cluster and its nodes; the rest has defaults", () => {
-    assert.deepEqual(config(GOOD), {
+    assert.deepEqual(config(MINIMAL), {
       cluster: "web",
       keyFile: "/etc/quorate/key",
       tokenMs: 1000,
       port: 5405,
       linkMode: "passive",
-      layout: {
+      membership: {
         nodes: {
           lb1: { id: 1, addresses: ["198.18.0.1"], votes: 1 },
           lb2: { id: 2, addresses: ["198.18.0.2"], votes: 1 },
@@ -45,7 +45,7 @@ describe("quorate.yaml", () => {
   });
 
   it("parses the optional settings", () => {
-    const all = config(`${GOOD}node: lb2
+    const all = config(`${MINIMAL}node: lb2
 key: /k
 token: 1.5s
 port: 6000
@@ -57,19 +57,22 @@ log: debug
     assert.equal(all.node, "lb2");
     assert.deepEqual([all.keyFile, all.stateDir, all.runDir, all.logLevel], ["/k", "/s", "/r", "debug"]);
     assert.deepEqual([all.tokenMs, all.port], [1500, 6000]);
-    assert.deepEqual(all.layout.quorum, { ...DEFAULT_QUORUM, expectedVotes: 3, waitForAll: true });
+    assert.deepEqual(all.membership.quorum, { ...DEFAULT_QUORUM, expectedVotes: 3, waitForAll: true });
   });
 
   it("parses the watchdog, with an optional timeout", () => {
-    assert.equal(config(GOOD).watchdog, undefined);
-    assert.deepEqual(config(`${GOOD}watchdog: { device: /dev/watchdog }`).watchdog, { device: "/dev/watchdog" });
-    const both = config(`${GOOD}watchdog: { device: /dev/watchdog1, timeout: 15s }`).watchdog;
+    assert.equal(config(MINIMAL).watchdog, undefined);
+    assert.deepEqual(config(`${MINIMAL}watchdog: { device: /dev/watchdog }`).watchdog, { device: "/dev/watchdog" });
+    const both = config(`${MINIMAL}watchdog: { device: /dev/watchdog1, timeout: 15s }`).watchdog;
     assert.deepEqual(both, { device: "/dev/watchdog1", timeoutMs: 15_000 });
   });
 
   it("parses the reboot command", () => {
-    assert.equal(config(GOOD).reboot, undefined);
-    assert.equal(config(`${GOOD}reboot: systemctl reboot --force --force`).reboot, "systemctl reboot --force --force");
+    assert.equal(config(MINIMAL).reboot, undefined);
+    assert.equal(
+      config(`${MINIMAL}reboot: systemctl reboot --force --force`).reboot,
+      "systemctl reboot --force --force",
+    );
   });
 
   it("accepts up to eight addresses per node", () => {
@@ -81,26 +84,26 @@ nodes:
   - { name: lb2, id: 2, addresses: [${eight(2).join(", ")}] }
 `);
     assert.equal(all.linkMode, "active");
-    assert.deepEqual(all.layout.nodes.lb2?.addresses, eight(2));
+    assert.deepEqual(all.membership.nodes.lb2?.addresses, eight(2));
   });
 
   it("lets two_node imply wait_for_all unless that is switched off", () => {
-    assert.equal(config(`${GOOD}quorum: { two_node: true }`).layout.quorum.waitForAll, true);
-    assert.equal(config(`${GOOD}quorum: { two_node: true, wait_for_all: no }`).layout.quorum.waitForAll, false);
+    assert.equal(config(`${MINIMAL}quorum: { two_node: true }`).membership.quorum.waitForAll, true);
+    assert.equal(config(`${MINIMAL}quorum: { two_node: true, wait_for_all: no }`).membership.quorum.waitForAll, false);
   });
 
   it("reads votes, and every option of votequorum(5)", () => {
-    const { layout } = config(`cluster: web
+    const { membership } = config(`cluster: web
 nodes:
   - { name: lb1, id: 1, address: 198.18.0.1, votes: 3 }
   - { name: lb2, id: 2, address: 198.18.0.2, votes: 0 }
 quorum: { auto_tie_breaker: 1, auto_tie_breaker_node: [2, lb1] }
 `);
-    assert.deepEqual([layout.nodes.lb1?.votes, layout.nodes.lb2?.votes], [3, 0]);
-    assert.deepEqual(layout.quorum.autoTieBreaker, { kind: "nodes", nodes: ["lb2", "lb1"] });
-    const lms = config(`${GOOD}quorum: { last_man_standing: 1, last_man_standing_window: 20000 }`).layout.quorum;
+    assert.deepEqual([membership.nodes.lb1?.votes, membership.nodes.lb2?.votes], [3, 0]);
+    assert.deepEqual(membership.quorum.autoTieBreaker, { kind: "nodes", nodes: ["lb2", "lb1"] });
+    const lms = config(`${MINIMAL}quorum: { last_man_standing: 1, last_man_standing_window: 20000 }`).membership.quorum;
     assert.deepEqual([lms.lastManStanding, lms.lastManStandingWindowMs], [true, 20_000]);
-    const witnessed = config(`${GOOD}quorum: { witness: 198.18.0.9, witness_tie_breaker: lb2 }`).layout.quorum;
+    const witnessed = config(`${MINIMAL}quorum: { witness: 198.18.0.9, witness_tie_breaker: lb2 }`).membership.quorum;
     assert.deepEqual(witnessed.witness, {
       address: "198.18.0.9",
       port: 5403,
@@ -110,10 +113,10 @@ quorum: { auto_tie_breaker: 1, auto_tie_breaker_node: [2, lb1] }
   });
 
   it("suggests the nearest key for an unknown one", () => {
-    assert.deepEqual(problems(`${GOOD}tokne: 1s\n`), [
+    assert.deepEqual(problems(`${MINIMAL}tokne: 1s\n`), [
       'q.yaml:5:1: unknown key "tokne" in quorate.yaml (did you mean "token"?)',
     ]);
-    assert.match(problems(`${GOOD}quorum: { twonode: 1 }`)[0] ?? "", /5:11: .*"twonode".*mean "two_node"/);
+    assert.match(problems(`${MINIMAL}quorum: { twonode: 1 }`)[0] ?? "", /5:11: .*"twonode".*mean "two_node"/);
     assert.match(problems("cluster: a\nnodes: [{ nam: a, id: 1, address: ::1 }]").join(), /2:11: .*mean "name"/);
   });
 
@@ -149,14 +152,14 @@ nodes:
     ]);
   });
 
-  for (const [what, text, expected] of [
+  for (const [title, text, expected] of [
     ["an empty file", "", /1:1: the file is empty/],
     ["a file with only a comment", "# nothing\n", /1:1: .*/],
     ["a list at the top level", "- a\n- b\n", /1:1: quorate.yaml must be a mapping, but this is a list/],
-    ["broken YAML", `${GOOD}quorum: { two_node: true\nport: 1`, /q.yaml:\d+:\d+: /],
-    ["a duplicate key", `${GOOD}cluster: b\n`, /5:1: "cluster" is already there in line 1/],
+    ["broken YAML", `${MINIMAL}quorum: { two_node: true\nport: 1`, /q.yaml:\d+:\d+: /],
+    ["a duplicate key", `${MINIMAL}cluster: b\n`, /5:1: "cluster" is already there in line 1/],
     ["a tag", "cluster: !secret x\n", /1:10: Unresolved tag/],
-    ["two documents", `${GOOD}---\n${GOOD}`, /5:\d: a second document/],
+    ["two documents", `${MINIMAL}---\n${MINIMAL}`, /5:\d: a second document/],
     ["an undefined alias", "cluster: *x\n", /1:10: no anchor &x/],
     ["no cluster", "nodes: [{ name: a, id: 1, address: ::1 }]", /missing key "cluster" in quorate.yaml/],
     ["no nodes", "cluster: a\n", /missing key "nodes"/],
@@ -167,11 +170,15 @@ nodes:
       /2:9: missing key "id" in entry 1 of nodes/,
     ],
     ["a node that is not a mapping", "cluster: a\nnodes: [a]", /2:9: entry 1 of nodes must be a mapping/],
-    ["a list instead of a value", `${GOOD}port: [1]`, /5:7: port must be a single value, but this is a list/],
-    ["a missing value", `${GOOD}port:\n`, /5:\d+: port must be a single value, but nothing is there/],
-    ["a token in milliseconds without a unit", `${GOOD}token: 1000`, /token is "1000", .*without a unit means seconds/],
-    ["an invalid duration", `${GOOD}token: fast`, /5:8: token is "fast"/],
-    ["an invalid boolean", `${GOOD}quorum: { wait_for_all: maybe }`, /5:25: wait_for_all is "maybe"/],
+    ["a list instead of a value", `${MINIMAL}port: [1]`, /5:7: port must be a single value, but this is a list/],
+    ["a missing value", `${MINIMAL}port:\n`, /5:\d+: port must be a single value, but nothing is there/],
+    [
+      "a token in milliseconds without a unit",
+      `${MINIMAL}token: 1000`,
+      /token is "1000", .*without a unit means seconds/,
+    ],
+    ["an invalid duration", `${MINIMAL}token: fast`, /5:8: token is "fast"/],
+    ["an invalid boolean", `${MINIMAL}quorum: { wait_for_all: maybe }`, /5:25: wait_for_all is "maybe"/],
     [
       "two_node with one node",
       "cluster: a\nnodes: [{ name: a, id: 1, address: ::1 }]\nquorum: { two_node: 1 }",
@@ -179,29 +186,33 @@ nodes:
     ],
     [
       "expected_votes below the sum of the votes",
-      `${GOOD}quorum: { expected_votes: 1 }`,
+      `${MINIMAL}quorum: { expected_votes: 1 }`,
       /5:27: expected_votes is 1, but the 2 nodes/,
     ],
-    ["three votes with two_node", `${GOOD}quorum: { expected_votes: 3, two_node: 1 }`, /5:27: .*must be 2/],
-    ["a list for a single-valued option", `${GOOD}quorum: { two_node: [1] }`, /5:21: two_node must be a single value/],
-    ["an unsupported option", `${GOOD}quorum: { allow_downscale: 1 }`, /5:28: allow_downscale is not supported: /],
+    ["three votes with two_node", `${MINIMAL}quorum: { expected_votes: 3, two_node: 1 }`, /5:27: .*must be 2/],
+    [
+      "a list for a single-valued option",
+      `${MINIMAL}quorum: { two_node: [1] }`,
+      /5:21: two_node must be a single value/,
+    ],
+    ["an unsupported option", `${MINIMAL}quorum: { allow_downscale: 1 }`, /5:28: allow_downscale is not supported: /],
     [
       "an unknown tie-breaker node",
-      `${GOOD}quorum: { auto_tie_breaker: 1, auto_tie_breaker_node: lb3 }`,
+      `${MINIMAL}quorum: { auto_tie_breaker: 1, auto_tie_breaker_node: lb3 }`,
       /5:55: auto_tie_breaker_node is "lb3", which is no node of this cluster \(did you mean "lb1"\?\)/,
     ],
     [
       "a tie-breaker node without auto_tie_breaker",
-      `${GOOD}quorum: { auto_tie_breaker_node: lowest }`,
+      `${MINIMAL}quorum: { auto_tie_breaker_node: lowest }`,
       /5:34: auto_tie_breaker_node needs auto_tie_breaker: true/,
     ],
     [
       "a witness together with auto_tie_breaker",
-      `${GOOD}quorum: { witness: 198.18.0.9, auto_tie_breaker: 1 }`,
+      `${MINIMAL}quorum: { witness: 198.18.0.9, auto_tie_breaker: 1 }`,
       /5:50: auto_tie_breaker cannot be combined with a witness/,
     ],
     ["too many votes", "cluster: a\nnodes: [{ name: a, id: 1, address: ::1, votes: 1001 }]", /2:48: votes is "1001"/],
-    ["an unknown local node", `${GOOD}node: lb`, /5:7: node is "lb", .*mean "lb1"/],
+    ["an unknown local node", `${MINIMAL}node: lb`, /5:7: node is "lb", .*mean "lb1"/],
     ["a multicast address", "cluster: a\nnodes: [{ name: a, id: 1, address: 239.1.1.1 }]", /must be a unicast/],
     [
       "different numbers of addresses",
@@ -233,22 +244,22 @@ nodes:
       "cluster: a\nnodes: [{ name: a, id: 1, address: ::1, addresses: [::2] }]",
       /2:52: a node must have "address" or "addresses", not both/,
     ],
-    ["a watchdog without a device", `${GOOD}watchdog: { timeout: 5s }`, /5:11: missing key "device" in watchdog/],
+    ["a watchdog without a device", `${MINIMAL}watchdog: { timeout: 5s }`, /5:11: missing key "device" in watchdog/],
     [
       "a watchdog timeout below one second",
-      `${GOOD}watchdog: { device: /dev/watchdog, timeout: 200ms }`,
+      `${MINIMAL}watchdog: { device: /dev/watchdog, timeout: 200ms }`,
       /5:45: timeout is "200ms", but must be a duration of at least 1s/,
     ],
-    ["an unknown link mode", `${GOOD}link_mode: activ`, /5:12: link_mode is "activ", .*mean "active"/],
-    ["the key __proto__", `${GOOD}__proto__: 1`, /5:1: unknown key "__proto__"/],
+    ["an unknown link mode", `${MINIMAL}link_mode: activ`, /5:12: link_mode is "activ", .*mean "active"/],
+    ["the key __proto__", `${MINIMAL}__proto__: 1`, /5:1: unknown key "__proto__"/],
     [
       "a duplicate id beside another error",
-      `${GOOD}  - { name: c, id: 1, address: 198.18.0.3, votes: x }`,
+      `${MINIMAL}  - { name: c, id: 1, address: 198.18.0.3, votes: x }`,
       /id 1 is already used.*\n.*votes is "x"/,
     ],
     ["a reserved name", "cluster: constructor\nnodes: [{ name: a, id: 1, address: ::1 }]", /1:10: cluster is/],
   ] as const) {
-    it(`rejects ${what}`, () => assert.match(problems(text).join("\n"), expected));
+    it(`rejects ${title}`, () => assert.match(problems(text).join("\n"), expected));
   }
 
   it("limits alias expansion", () => {
@@ -269,9 +280,9 @@ nodes:
   });
 
   it("never throws, and gives every error a position", () => {
-    const edits = fc.array(fc.tuple(fc.nat(GOOD.length), fc.nat(8), fc.string({ maxLength: 4 })), { maxLength: 4 });
+    const edits = fc.array(fc.tuple(fc.nat(MINIMAL.length), fc.nat(8), fc.string({ maxLength: 4 })), { maxLength: 4 });
     const mutated = edits.map((list) =>
-      list.reduce((text, [at, cut, put]) => text.slice(0, at) + put + text.slice(at + cut), GOOD),
+      list.reduce((text, [at, cut, put]) => text.slice(0, at) + put + text.slice(at + cut), MINIMAL),
     );
     const yamlish = fc.stringMatching(/^[a-c:\-[\]{}&*!|>'"#,?\n \t\0]*$/);
     fc.assert(

@@ -48,7 +48,7 @@ test("parses all settings and applies defaults", () => {
   });
 });
 
-const wrong: readonly [readonly string[], string][] = [
+const invalidFiles: readonly [readonly string[], string][] = [
   [["port: 5403"], '1:1: missing key "clusters" in witness.yaml'],
   [["clusters: []"], "1:11: clusters must not be empty"],
   [["clusters: [{ name: web }]"], '1:12: missing key "key" in entry 1 of clusters'],
@@ -72,7 +72,7 @@ const wrong: readonly [readonly string[], string][] = [
   [[CLUSTERS, "state: here"], '2:8: state is "here", but must be an absolute path'],
   [[CLUSTERS, "log: inf"], '2:6: log is "inf", but must be one of debug, info, warn, error (did you mean "info"?)'],
 ];
-for (const [lines, expected] of wrong) {
+for (const [lines, expected] of invalidFiles) {
   test(`refused: ${lines.join("; ")}`, () => {
     assert.deepEqual(problems(...lines), [`witness.yaml:${expected}`]);
   });

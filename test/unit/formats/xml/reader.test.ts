@@ -6,14 +6,14 @@ import { LineTable } from "../../../../src/formats/xml/element.js";
 import { printXml } from "../../../../src/formats/xml/printer.js";
 import { readXml, type XmlLimits } from "../../../../src/formats/xml/reader.js";
 
-function rootOf(text: string) {
+function parseRoot(text: string) {
   const result = readXml(text);
   assert.equal(result.kind, "ok", JSON.stringify(result));
   assert.ok(result.kind === "ok");
   return result.root;
 }
 
-function mistakeOf(text: string, limits?: XmlLimits): string {
+function parseError(text: string, limits?: XmlLimits): string {
   const result = readXml(text, limits && { limits });
   assert.ok(result.kind === "error", "expected a syntax error");
   const { line, column } = new LineTable(text).position(result.offset);
@@ -22,7 +22,7 @@ function mistakeOf(text: string, limits?: XmlLimits): string {
 
 test("parses elements, attributes, references, comments and processing instructions", () => {
   const text = `\ufeff<?xml version="1.0"?>\n<!-- <no/> --><a x='1 "&lt;&amp;&gt;&quot;&apos;&#65;&#x42;' ><b/>\n <c y = "z"></c></a>\n<!-- end -->`;
-  const root = rootOf(text);
+  const root = parseRoot(text);
   assert.deepEqual(root.attributes, { x: `1 "<&>"'AB` });
   assert.deepEqual(
     root.children.map(({ tag, attributes, offset }) => [tag, attributes, text.slice(offset, offset + 2)]),
@@ -34,7 +34,7 @@ test("parses elements, attributes, references, comments and processing instructi
 });
 
 test("line breaks in a value are spaces, unless they are written as references", () => {
-  assert.deepEqual(rootOf('<a x="1\n2\r\n3\t4&#10;5"/>').attributes, { x: "1 2 3 4\n5" });
+  assert.deepEqual(parseRoot('<a x="1\n2\r\n3\t4&#10;5"/>').attributes, { x: "1 2 3 4\n5" });
 });
 
 test("reports syntax errors with their position", () => {
@@ -59,24 +59,24 @@ test("reports syntax errors with their position", () => {
     ["<1/>", "1:2 a name is due"],
     ['<a __proto__="1"/>', "1:4 an attribute of this name is not allowed"],
   ] as const) {
-    assert.equal(mistakeOf(text), expected, text);
+    assert.equal(parseError(text), expected, text);
   }
 });
 
 test("rejects document types and CDATA by default", () => {
   const laughs =
     '<?xml version="1.0"?>\n<!DOCTYPE lolz [<!ENTITY lol "lol"><!ENTITY lol2 "&lol;&lol;">]>\n<cib x="&lol2;"/>';
-  assert.equal(mistakeOf(laughs), "2:1 a document type is not allowed");
-  assert.equal(mistakeOf("<a><![CDATA[x]]></a>"), "1:4 only elements and comments are allowed");
+  assert.equal(parseError(laughs), "2:1 a document type is not allowed");
+  assert.equal(parseError("<a><![CDATA[x]]></a>"), "1:4 only elements and comments are allowed");
 });
 
 test("limits length, depth and element count", () => {
   const limits = { length: 100, elements: 4, depth: 3 };
-  assert.equal(mistakeOf("<a>".padEnd(101), limits), "1:1 longer than 100 characters: too large to be read");
-  assert.equal(mistakeOf("<a><b><c><d/></c></b></a>", limits), "1:10 elements more than 3 levels deep");
-  assert.equal(mistakeOf("<a><b/><c/><d/><e/></a>", limits), "1:16 more than 4 elements");
-  assert.match(mistakeOf("<a>".repeat(100_000)), /levels deep/);
-  assert.match(mistakeOf(`<${"a".repeat(100_000)}/>`), /a name of more than 200 characters/);
+  assert.equal(parseError("<a>".padEnd(101), limits), "1:1 longer than 100 characters: too large to be read");
+  assert.equal(parseError("<a><b><c><d/></c></b></a>", limits), "1:10 elements more than 3 levels deep");
+  assert.equal(parseError("<a><b/><c/><d/><e/></a>", limits), "1:16 more than 4 elements");
+  assert.match(parseError("<a>".repeat(100_000)), /levels deep/);
+  assert.match(parseError(`<${"a".repeat(100_000)}/>`), /a name of more than 200 characters/);
 });
 
 test("printed attributes parse back unchanged", () => {
@@ -85,7 +85,7 @@ test("printed attributes parse back unchanged", () => {
     fc.property(fc.dictionary(fc.stringMatching(/^[a-z_][-a-z0-9_.]{0,8}$/), value), (attributes) => {
       const plain = { ...attributes };
       const children = [{ tag: "b", attributes: plain, children: [], offset: -1 }];
-      const read = rootOf(printXml({ tag: "a", attributes: plain, children, offset: -1 }));
+      const read = parseRoot(printXml({ tag: "a", attributes: plain, children, offset: -1 }));
       assert.deepEqual({ ...read.attributes }, plain);
       assert.deepEqual({ ...read.children[0]?.attributes }, plain);
     }),

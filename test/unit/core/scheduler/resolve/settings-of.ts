@@ -6,7 +6,7 @@ import { parseCrmText } from "../../../../../src/formats/crm/parser.js";
 
 /** `p` is the first primitive. */
 export function settingsOf(text: string, input: Partial<ScheduleInput> = {}) {
-  const parsed = parseCrmText(text.replace(/^ +/gm, ""), "test", { nodeIds: { a: 1, b: 2 }, decideOnly: true });
+  const parsed = parseCrmText(text.replace(/^ +/gm, ""), "test", { nodeIds: { a: 1, b: 2 }, simulationOnly: true });
   assert.ok(parsed.kind === "ok", JSON.stringify(parsed));
   const { configuration } = parsed;
   const nodes = ["a", "b"].map((name, index) => ({ name, id: String(index + 1) }));
