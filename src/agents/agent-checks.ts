@@ -19,7 +19,8 @@ import { resourcesWithPaths } from "../core/cib/validation/resource-paths.js";
 import { parseIpAddress } from "../core/model/ip-address.js";
 import { installedAgents } from "./agent-files.js";
 import type { AgentMetadata } from "./metadata.js";
-import { type MetadataLookup, readAgentMetadata } from "./metadata-run.js";
+import { readAgentMetadata } from "./metadata-run.js";
+import type { MetadataLookup } from "./metadata.js";
 
 export interface AgentLookup {
   /** By full agent name, such as `ocf:quorate:vip`. */

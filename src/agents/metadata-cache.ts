@@ -3,7 +3,8 @@
  */
 
 import { type AgentName, formatAgent } from "../core/cib/configuration.js";
-import { type MetadataLookup, readAgentMetadata } from "./metadata-run.js";
+import { readAgentMetadata } from "./metadata-run.js";
+import type { MetadataLookup } from "./metadata.js";
 
 const cache = new Map<string, Promise<MetadataLookup>>();
 

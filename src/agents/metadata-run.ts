@@ -6,13 +6,11 @@ import type { AgentName } from "../core/cib/configuration.js";
 import { agentEnvironment } from "./agent-environment.js";
 import { agentPath, isInstalled } from "./agent-files.js";
 import { runAgent } from "./agent-run.js";
-import { type AgentMetadata, type MetadataResult, parseMetadata } from "./metadata.js";
+import { type AgentMetadata, type MetadataLookup, parseMetadata } from "./metadata.js";
 import { readUnitMetadata } from "./systemd/unit-metadata.js";
 
 /** Generous, because a loaded machine can take seconds to start a process. */
 const TIME_LIMIT_MS = 15_000;
-
-export type MetadataLookup = MetadataResult | { readonly kind: "not-installed" };
 
 export async function readAgentMetadata(agent: AgentName, timeLimitMs = TIME_LIMIT_MS): Promise<MetadataLookup> {
   const path = agentPath(agent);

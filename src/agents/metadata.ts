@@ -1,8 +1,7 @@
 /**
- * An agent's meta-data: its parameters and actions, as it describes them in XML (OCF Resource Agent API 1.1,
- * "Metadata"; fence agents use the same form).
+ * Parses an agent's XML metadata (OCF Resource Agent API 1.1, "Metadata"; fence agents use the same format).
  *
- * Agents are not ours: what they print is read with a limit, no entity is expanded, and what is not there has a default.
+ * Agent output is untrusted: its size is limited, custom entities are not expanded, and missing parts get defaults.
  */
 import { childOf, childrenOf, LineTable, type XmlElement } from "../formats/xml/element.js";
 import { readXml } from "../formats/xml/reader.js";
@@ -18,24 +17,24 @@ export interface AgentMetadata {
 export interface AgentParameter {
   readonly name: string;
   readonly required: boolean;
-  /** No two resources may have the same. */
+  /** No two resources may have the same value. */
   readonly unique: boolean;
-  /** A change of it needs no restart where the agent has the action reload-agent (OCF 1.1). */
+  /** A change needs only `reload-agent`, if the agent supports that action (OCF 1.1). */
   readonly reloadable: boolean;
   /** `string`, `integer`, `boolean`, `select`... */
   readonly type: string;
-  /** Absent: none, or one that the agent works out. */
+  /** Absent if there is no default, or if the agent computes it at run time. */
   readonly byDefault?: string;
   readonly shortDescription: string;
-  /** Where the agent has more to say of it than that. */
+  /** Absent if it adds nothing to the short description. */
   readonly longDescription?: string;
-  /** The older name that it takes the place of. */
+  /** The deprecated parameter that this one replaces. */
   readonly obsoletes?: string;
 }
 
-export interface AgentAction {
+interface AgentAction {
   readonly name: string;
-  /** As advised: `20s`. */
+  /** The recommended value, such as `20s`. */
   readonly timeout?: string;
   readonly interval?: string;
 }
@@ -44,7 +43,9 @@ export type MetadataResult =
   | { readonly kind: "metadata"; readonly metadata: AgentMetadata }
   | { readonly kind: "unreadable"; readonly why: string };
 
-export const LARGEST_METADATA = 1024 * 1024;
+export type MetadataLookup = MetadataResult | { readonly kind: "not-installed" };
+
+const LARGEST_METADATA = 1024 * 1024;
 
 export function parseMetadata(text: string): MetadataResult {
   if (text.length > LARGEST_METADATA) return unreadable("its meta-data is larger than 1 MiB");
@@ -64,7 +65,7 @@ function unreadable(why: string): MetadataResult {
 function readAgent(agent: XmlElement): AgentMetadata {
   return {
     name: attribute(agent, "name") ?? "",
-    // Fence agents have it as an attribute.
+    // Fence agents put the short description in an attribute.
     shortDescription: childText(agent, "shortdesc") || collapseWhitespace(attribute(agent, "shortdesc")),
     longDescription: childText(agent, "longdesc"),
     parameters: childrenOf(childOf(agent, "parameters"), "parameter").flatMap(readParameter),

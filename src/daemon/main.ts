@@ -1,8 +1,4 @@
-/**
- * `quorated --config FILE [--check | --witness-key | --stop | --crash]`: reads its configuration, runs one node, and ends with a code that
- * says why (program.ts). After a fault of its own it stops at once, because the node's state can no longer be trusted,
- * and the cluster treats it as any lost node.
- */
+/** The `quorated` program: reads the configuration and runs one node. Exit codes are in program.ts. */
 
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
@@ -12,8 +8,8 @@ import { parseQuorateYaml } from "../formats/node-config/quorate-yaml.js";
 import { readClusterKey } from "./config/cluster-key.js";
 import { findLocalNode, thisMachine } from "./config/local-node.js";
 import { Daemon, type DaemonSettings } from "./daemon.js";
-import { type Log, openLog } from "./log.js";
-import { ExitCode, handleUncaught, programVersion, Refusal, readConfigFile, runProgram } from "./program.js";
+import { openLog } from "./log.js";
+import { ExitCode, failStop, handleUncaught, programVersion, Refusal, readConfigFile, runProgram } from "./program.js";
 import { holderOf, StateDirectoryInUse } from "./store/state-lock.js";
 import { StateRefused } from "./store/state-refused.js";
 import { setRealtimePriority } from "./system/priority.js";
@@ -101,7 +97,7 @@ async function run(settings: DaemonSettings): Promise<void> {
     daemon.shutDown();
   };
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, stop);
-  // A terminal that closes does not take the node with it.
+  // Keep running if the terminal closes.
   process.on("SIGHUP", () => undefined);
 }
 
@@ -118,11 +114,4 @@ function startRefusal(config: QuorateConfig, error: Error): Refusal {
         ? "; the address of this node in the configuration is not one of this machine's"
         : "";
   return new Refusal(ExitCode.system, `quorated: cannot start: ${error.message}${hint}`);
-}
-
-/** Nothing is tidied up: what is in memory is not to be trusted, and peers notice closed connections at once. */
-function failStop(log: Log, error: unknown): void {
-  log.logger.fatal({ err: error }, `stops at once, after a fault of this program: ${error}`);
-  log.flush();
-  process.exit(ExitCode.internal);
 }

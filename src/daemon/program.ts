@@ -1,27 +1,27 @@
-/**
- * What `quorated` and `quorate-witness` have in common as programs: options, the file that they are given, exit codes.
- *
- * 0 stopped as asked · 64 a wrong command line · 66 no configuration file · 78 a configuration or key of no use · 71 the
- * system is in the way (an address that is taken, a directory that cannot be written) · 70 a fault of the program ·
- * 75 the daemon needs to be restarted ·
- * 100 another daemon of this node is running, or the node was fenced (a service manager must not try again).
- */
+/** Code shared by `quorated` and `quorate-witness`: option parsing, exit codes and fatal errors. */
 import { readFile } from "node:fs/promises";
 import { type Command, CommanderError, type OptionValues } from "commander";
-import { type Logger, RateLimitedLog } from "./log.js";
+import { type Log, type Logger, RateLimitedLog } from "./log.js";
 
+/** The codes from 64 to 78 are those of sysexits(3). */
 export const ExitCode = {
   ok: 0,
   usage: 64,
+  /** The configuration file cannot be read. */
   noInput: 66,
+  /** A bug in the program. */
   internal: 70,
+  /** A system error, such as an address in use or an unwritable directory. */
   system: 71,
+  /** The daemon must be restarted. */
   restart: 75,
+  /** The configuration or a key is invalid. */
   configuration: 78,
+  /** Another daemon is running, or the node was fenced. A service manager must not restart the daemon. */
   doNotRespawn: 100,
 } as const;
 
-/** An end before anything has started: what to print, and the exit code. */
+/** An error that prevents startup. The message is printed as it is. */
 export class Refusal extends Error {
   constructor(
     readonly exitCode: number,
@@ -66,7 +66,7 @@ export async function readConfigFile(program: string, file: string): Promise<str
   });
 }
 
-/** Seen from the compiled code: dist/src/daemon. */
+/** The path is relative to the compiled file in dist/src/daemon. */
 export async function programVersion(): Promise<string> {
   const { version } = JSON.parse(await readFile(new URL("../../../package.json", import.meta.url), "utf8"));
   return version;
@@ -84,4 +84,11 @@ export function handleUncaught(logger: Logger, onFatal: (error: unknown) => void
     else onFatal(error);
   };
   process.on("uncaughtException", handle).on("unhandledRejection", handle);
+}
+
+/** Exits without cleanup: the state in memory cannot be trusted, and peers notice closed connections immediately. */
+export function failStop(log: Log, error: unknown): void {
+  log.logger.fatal({ err: error }, `stops at once, after a fault of this program: ${error}`);
+  log.flush();
+  process.exit(ExitCode.internal);
 }

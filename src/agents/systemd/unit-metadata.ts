@@ -1,5 +1,5 @@
 /** Synthesises agent metadata for a systemd unit: its description, and no parameters. */
-import type { MetadataLookup } from "../metadata-run.js";
+import type { MetadataLookup } from "../metadata.js";
 import { BusFailure } from "./systemd-bus.js";
 import { isSystemdRunning, unitName } from "./unit-name.js";
 import { SystemdUnits } from "./units.js";

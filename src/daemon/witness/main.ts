@@ -1,10 +1,10 @@
-/** `quorate-witness --config FILE [--check]`: one more vote for clusters with an even number of nodes. */
+/** The `quorate-witness` program: a tie-breaking vote for clusters with an even number of nodes. */
 import { Command } from "commander";
 import { formatProblem } from "../../formats/common/problem.js";
 import { parseWitnessYaml, type WitnessConfig } from "../../formats/node-config/witness-yaml.js";
 import { readClusterKey } from "../config/cluster-key.js";
 import { type Log, openLog } from "../log.js";
-import { ExitCode, handleUncaught, programVersion, Refusal, readConfigFile, runProgram } from "../program.js";
+import { ExitCode, failStop, handleUncaught, programVersion, Refusal, readConfigFile, runProgram } from "../program.js";
 import { setRealtimePriority } from "../system/priority.js";
 import { OldestFileRefused } from "./oldest-file.js";
 import { WitnessServer, type WitnessSettings } from "./server.js";
@@ -74,10 +74,4 @@ async function end(witness: WitnessServer, log: Log): Promise<void> {
 function hintFor(code: string | undefined, port: number): string {
   if (code === "EADDRINUSE") return `; does another program use port ${port}?`;
   return code === "EADDRNOTAVAIL" ? `; "listen" is not an address of this machine` : "";
-}
-
-function failStop(log: Log, error: unknown): void {
-  log.logger.fatal({ err: error }, `stops at once, after a fault of this program: ${error}`);
-  log.flush();
-  process.exit(ExitCode.internal);
 }

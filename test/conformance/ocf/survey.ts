@@ -9,7 +9,8 @@
  */
 import { installedAgents } from "../../../src/agents/agent-files.js";
 import type { AgentMetadata } from "../../../src/agents/metadata.js";
-import { type MetadataLookup, readAgentMetadata } from "../../../src/agents/metadata-run.js";
+import { readAgentMetadata } from "../../../src/agents/metadata-run.js";
+import type { MetadataLookup } from "../../../src/agents/metadata.js";
 import { type AgentName, formatAgent } from "../../../src/core/cib/configuration.js";
 import { describeExitCode, OcfRc } from "../../../src/core/model/ocf.js";
 import type { OperationResult } from "../../../src/core/protocol/host-io.js";

@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { before, describe, it } from "node:test";
 import { checkAgainstAgents } from "../../../src/agents/agent-checks.js";
 import { installedAgents } from "../../../src/agents/agent-files.js";
-import { type MetadataLookup, readAgentMetadata } from "../../../src/agents/metadata-run.js";
+import { readAgentMetadata } from "../../../src/agents/metadata-run.js";
+import type { MetadataLookup } from "../../../src/agents/metadata.js";
 import { formatAgent } from "../../../src/core/cib/configuration.js";
 import { parseCrmText } from "../../../src/formats/crm/parser.js";
 
