@@ -18,9 +18,8 @@ import { type Issue, Issues, reportUnknownName } from "../core/cib/validation/is
 import { resourcesWithPaths } from "../core/cib/validation/resource-paths.js";
 import { parseIpAddress } from "../core/model/ip-address.js";
 import { installedAgents } from "./agent-files.js";
-import type { AgentMetadata } from "./metadata.js";
+import type { AgentMetadata, MetadataLookup } from "./metadata.js";
 import { readAgentMetadata } from "./metadata-run.js";
-import type { MetadataLookup } from "./metadata.js";
 
 export interface AgentLookup {
   /** By full agent name, such as `ocf:quorate:vip`. */
@@ -68,7 +67,7 @@ export function checkAgainstAgents(
       case "unreadable":
         // Warn once per agent, not per resource.
         if (!warned.has(name))
-          issues.warning([...path, "agent"], `parameters of ${name} cannot be checked: ${result.why}`);
+          issues.warning([...path, "agent"], `parameters of ${name} cannot be checked: ${result.reason}`);
         warned.add(name);
         break;
       case "metadata":
@@ -128,8 +127,8 @@ function checkParameters(
 function missingParameters(agent: AgentName, params: readonly string[], { parameters }: AgentMetadata): string[] {
   const given = agent.class === "stonith" ? CLUSTER_SUPPLIED_PARAMS : [];
   const old = parameters.map(({ obsoletes }) => obsoletes);
-  return parameters.flatMap(({ name, required, byDefault, obsoletes }) => {
-    const needed = required && !byDefault && !given.includes(name) && !old.includes(name);
+  return parameters.flatMap(({ name, required, defaultValue, obsoletes }) => {
+    const needed = required && !defaultValue && !given.includes(name) && !old.includes(name);
     const set = params.includes(name) || (obsoletes !== undefined && params.includes(obsoletes));
     return needed && !set ? [name] : [];
   });

@@ -3,8 +3,8 @@
  */
 
 import { type AgentName, formatAgent } from "../core/cib/configuration.js";
-import { readAgentMetadata } from "./metadata-run.js";
 import type { MetadataLookup } from "./metadata.js";
+import { readAgentMetadata } from "./metadata-run.js";
 
 const cache = new Map<string, Promise<MetadataLookup>>();
 

@@ -20,7 +20,7 @@ export async function readAgentMetadata(agent: AgentName, timeLimitMs = TIME_LIM
   if (agent.class === "lsb" || agent.class === "service")
     return { kind: "metadata", metadata: initScriptMetadata(agent) };
   const result = await runMetadataAction(path, agent, timeLimitMs);
-  return result.kind === "failed" ? { kind: "unreadable", why: result.reason } : parseMetadata(result.output);
+  return result.kind === "failed" ? { kind: "unreadable", reason: result.reason } : parseMetadata(result.output);
 }
 
 /** Init scripts have no metadata action and take no parameters. */
@@ -30,11 +30,11 @@ function initScriptMetadata({ type }: AgentName): AgentMetadata {
 }
 
 /** The unparsed XML, as the agent prints it. */
-export async function readMetadataText(agent: AgentName): Promise<string | { readonly why: string }> {
+export async function readMetadataText(agent: AgentName): Promise<string | { readonly reason: string }> {
   const path = agentPath(agent);
-  if (path === undefined || !isInstalled(agent)) return { why: `agent ${agent.type} is not installed on this node` };
+  if (path === undefined || !isInstalled(agent)) return { reason: `agent ${agent.type} is not installed on this node` };
   const result = await runMetadataAction(path, agent, TIME_LIMIT_MS);
-  return result.kind === "failed" ? { why: result.reason } : result.output;
+  return result.kind === "failed" ? { reason: result.reason } : result.output;
 }
 
 type MetadataOutput =

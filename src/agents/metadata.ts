@@ -24,7 +24,7 @@ export interface AgentParameter {
   /** `string`, `integer`, `boolean`, `select`... */
   readonly type: string;
   /** Absent if there is no default, or if the agent computes it at run time. */
-  readonly byDefault?: string;
+  readonly defaultValue?: string;
   readonly shortDescription: string;
   /** Absent if it adds nothing to the short description. */
   readonly longDescription?: string;
@@ -41,14 +41,14 @@ interface AgentAction {
 
 export type MetadataResult =
   | { readonly kind: "metadata"; readonly metadata: AgentMetadata }
-  | { readonly kind: "unreadable"; readonly why: string };
+  | { readonly kind: "unreadable"; readonly reason: string };
 
 export type MetadataLookup = MetadataResult | { readonly kind: "not-installed" };
 
-const LARGEST_METADATA = 1024 * 1024;
+const MAX_METADATA_BYTES = 1024 * 1024;
 
 export function parseMetadata(text: string): MetadataResult {
-  if (text.length > LARGEST_METADATA) return unreadable("its meta-data is larger than 1 MiB");
+  if (text.length > MAX_METADATA_BYTES) return unreadable("its meta-data is larger than 1 MiB");
   const result = readXml(text, { lenient: true });
   if (result.kind === "error") {
     const { line } = new LineTable(text).position(result.offset);
@@ -58,8 +58,8 @@ export function parseMetadata(text: string): MetadataResult {
   return { kind: "metadata", metadata: readAgent(result.root) };
 }
 
-function unreadable(why: string): MetadataResult {
-  return { kind: "unreadable", why };
+function unreadable(reason: string): MetadataResult {
+  return { kind: "unreadable", reason };
 }
 
 function readAgent(agent: XmlElement): AgentMetadata {
@@ -77,7 +77,7 @@ function readParameter(item: XmlElement): AgentParameter[] {
   const name = attribute(item, "name");
   if (!name) return [];
   const content = childOf(item, "content");
-  const byDefault = attribute(content, "default") ?? attribute(item, "default");
+  const defaultValue = attribute(content, "default") ?? attribute(item, "default");
   const obsoletes = attribute(item, "obsoletes");
   const shortDescription = childText(item, "shortdesc");
   const longDescription = childText(item, "longdesc");
@@ -90,7 +90,7 @@ function readParameter(item: XmlElement): AgentParameter[] {
       type: attribute(content, "type") ?? "string",
       shortDescription,
       ...(["", shortDescription].includes(longDescription) ? {} : { longDescription }),
-      ...(byDefault === undefined ? {} : { byDefault }),
+      ...(defaultValue === undefined ? {} : { defaultValue }),
       ...(obsoletes === undefined ? {} : { obsoletes }),
     },
   ];

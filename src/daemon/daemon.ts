@@ -138,7 +138,7 @@ export class Daemon {
   private startExecutor(loop: Loop, lifetimes: AddressLifetimes): ExecutorProxy {
     const events: ExecutorEvents = {
       processGone: (resource) => loop.input({ kind: "process-gone", resource }),
-      addressGone: (resource, what) => loop.input({ kind: "address-gone", resource, what }),
+      addressGone: (resource, description) => loop.input({ kind: "address-gone", resource, what: description }),
       handoverData: (resource, text) => loop.input({ kind: "bequest", resource, text }),
       addressesChanged: async (resource, addresses) => lifetimes.track(resource, addresses),
     };

@@ -9,7 +9,15 @@ import { readClusterKey } from "./config/cluster-key.js";
 import { findLocalNode, thisMachine } from "./config/local-node.js";
 import { Daemon, type DaemonSettings } from "./daemon.js";
 import { openLog } from "./log.js";
-import { ExitCode, failStop, handleUncaught, programVersion, Refusal, readConfigFile, runProgram } from "./program.js";
+import {
+  ExitCode,
+  failStop,
+  handleUncaught,
+  programVersion,
+  readConfigFile,
+  runProgram,
+  StartupError,
+} from "./program.js";
 import { holderOf, StateDirectoryInUse } from "./store/state-lock.js";
 import { StateRefused } from "./store/state-refused.js";
 import { setRealtimePriority } from "./system/priority.js";
@@ -39,21 +47,21 @@ export async function quorated(argv: readonly string[]): Promise<number> {
   return runProgram<Options>(command, argv, async (options) => {
     const settings = await readSettings(options.config);
     if (options.check) process.stdout.write(`${options.config}: valid; this machine is ${settings.self}\n`);
-    else if (options.witnessKey) process.stdout.write(`${witnessKeyOf(settings)}\n`);
-    else if (options.stop) await endRunning(settings.config, "SIGTERM");
-    else if (options.crash) await endRunning(settings.config, "SIGKILL");
+    else if (options.witnessKey) process.stdout.write(`${formatWitnessKey(settings)}\n`);
+    else if (options.stop) await stopRunningDaemon(settings.config, "SIGTERM");
+    else if (options.crash) await stopRunningDaemon(settings.config, "SIGKILL");
     else await run(settings);
   });
 }
 
-async function endRunning({ stateDir }: QuorateConfig, signal: NodeJS.Signals): Promise<void> {
+async function stopRunningDaemon({ stateDir }: QuorateConfig, signal: NodeJS.Signals): Promise<void> {
   const pid = await holderOf(stateDir);
   if (pid === undefined) return;
   process.kill(pid, signal);
   while ((await holderOf(stateDir)) === pid) await delay(STOP_POLL_MS);
 }
 
-function witnessKeyOf({ config, clusterKey }: DaemonSettings): string {
+function formatWitnessKey({ config, clusterKey }: DaemonSettings): string {
   return witnessKey(config.cluster, clusterKey).toString("hex");
 }
 
@@ -61,12 +69,12 @@ async function readSettings(file: string): Promise<DaemonSettings> {
   const text = await readConfigFile(PROGRAM, file);
   const parsed = parseQuorateYaml(text, file);
   if (parsed.kind === "problems") {
-    throw new Refusal(ExitCode.configuration, parsed.problems.map(formatProblem).join("\n"));
+    throw new StartupError(ExitCode.configuration, parsed.problems.map(formatProblem).join("\n"));
   }
   const self = findLocalNode(parsed.config, thisMachine());
   const key = await readClusterKey(parsed.config.keyFile);
-  const wrong = [self, key].flatMap((each) => (each.ok ? [] : [`${file}: ${each.why}`]));
-  if (!self.ok || !key.ok) throw new Refusal(ExitCode.configuration, wrong.join("\n"));
+  const errors = [self, key].flatMap((each) => (each.ok ? [] : [`${file}: ${each.reason}`]));
+  if (!self.ok || !key.ok) throw new StartupError(ExitCode.configuration, errors.join("\n"));
   return {
     config: parsed.config,
     configFile: file,
@@ -80,17 +88,17 @@ async function run(settings: DaemonSettings): Promise<void> {
   const log = openLog(settings.config.logLevel, { node: settings.self });
   const onFatal = (error: unknown) => failStop(log, error);
   handleUncaught(log.logger, onFatal);
-  const mayBeLate = setRealtimePriority();
-  if (mayBeLate) log.logger.warn(mayBeLate);
+  const priorityWarning = setRealtimePriority();
+  if (priorityWarning) log.logger.warn(priorityWarning);
   let stopRequested = false;
-  const onExit = (why: string, final: boolean) => {
-    log.logger[final ? "error" : "info"](`quorated ends: ${why}`);
+  const onExit = (reason: string, final: boolean) => {
+    log.logger[final ? "error" : "info"](`quorated ends: ${reason}`);
     log.flush();
     // The unit has Restart=on-failure, so only a requested stop may exit with 0.
     process.exit(final ? ExitCode.doNotRespawn : stopRequested ? ExitCode.ok : ExitCode.restart);
   };
   const daemon = await Daemon.start(settings, log.logger, { onExit, onFatal }).catch((error: Error) => {
-    throw startRefusal(settings.config, error);
+    throw toStartupError(settings.config, error);
   });
   const stop = () => {
     stopRequested = true;
@@ -101,10 +109,12 @@ async function run(settings: DaemonSettings): Promise<void> {
   process.on("SIGHUP", () => undefined);
 }
 
-function startRefusal(config: QuorateConfig, error: Error): Refusal {
+function toStartupError(config: QuorateConfig, error: Error): StartupError {
   // Errors from the store worker keep their name, but not their class.
-  if (error.name === StateDirectoryInUse.name) return new Refusal(ExitCode.doNotRespawn, `quorated: ${error.message}`);
-  if (error.name === StateRefused.name) return new Refusal(ExitCode.system, `quorated: cannot start: ${error.message}`);
+  if (error.name === StateDirectoryInUse.name)
+    return new StartupError(ExitCode.doNotRespawn, `quorated: ${error.message}`);
+  if (error.name === StateRefused.name)
+    return new StartupError(ExitCode.system, `quorated: cannot start: ${error.message}`);
   const { code } = error as NodeJS.ErrnoException;
   if (code === undefined && error.name !== "Error") throw error;
   const hint =
@@ -113,5 +123,5 @@ function startRefusal(config: QuorateConfig, error: Error): Refusal {
       : code === "EADDRNOTAVAIL"
         ? "; the address of this node in the configuration is not one of this machine's"
         : "";
-  return new Refusal(ExitCode.system, `quorated: cannot start: ${error.message}${hint}`);
+  return new StartupError(ExitCode.system, `quorated: cannot start: ${error.message}${hint}`);
 }

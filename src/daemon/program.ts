@@ -22,7 +22,7 @@ export const ExitCode = {
 } as const;
 
 /** An error that prevents startup. The message is printed as it is. */
-export class Refusal extends Error {
+export class StartupError extends Error {
   constructor(
     readonly exitCode: number,
     message: string,
@@ -54,7 +54,7 @@ export async function runProgram<Options extends OptionValues>(
     return ExitCode.ok;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? ExitCode.ok : ExitCode.usage;
-    if (!(error instanceof Refusal)) throw error;
+    if (!(error instanceof StartupError)) throw error;
     process.stderr.write(`${error.message}\n`);
     return error.exitCode;
   }
@@ -62,7 +62,7 @@ export async function runProgram<Options extends OptionValues>(
 
 export async function readConfigFile(program: string, file: string): Promise<string> {
   return readFile(file, "utf8").catch((error: Error) => {
-    throw new Refusal(ExitCode.noInput, `${program}: cannot read ${file}: ${error.message}`);
+    throw new StartupError(ExitCode.noInput, `${program}: cannot read ${file}: ${error.message}`);
   });
 }
 

@@ -17,7 +17,7 @@ export async function readUnitMetadata(type: string, timeLimitMs: number): Promi
     return { kind: "metadata", metadata: { name: type, ...descriptions, parameters: [], actions: ACTIONS } };
   } catch (error) {
     if (!(error instanceof BusFailure)) throw error;
-    return { kind: "unreadable", why: error.message };
+    return { kind: "unreadable", reason: error.message };
   } finally {
     units.close();
   }

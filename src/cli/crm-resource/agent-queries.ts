@@ -54,6 +54,6 @@ export async function metadataAnswer(spec: string): Promise<Answer> {
   const agent = parseAgent(spec);
   if (!agent) throw usageError(`'${spec}' is no agent: ocf:heartbeat:IPaddr2 is`);
   const text = await readMetadataText(agent);
-  if (typeof text !== "string") throw noSuchObject(`${spec}: ${text.why}`);
+  if (typeof text !== "string") throw noSuchObject(`${spec}: ${text.reason}`);
   return { lines: [text.trimEnd()], xml: [textElement("metadata", text)] };
 }

@@ -43,7 +43,7 @@ export const RA: Commands = {
       const { readAgentMetadata } = await import("../../agents/metadata-run.js");
       const answer = await readAgentMetadata(agent);
       if (answer.kind !== "metadata") {
-        const why = answer.kind === "unreadable" ? answer.why : "it is not installed on this node";
+        const why = answer.kind === "unreadable" ? answer.reason : "it is not installed on this node";
         throw new CommandError(ExitCode.error, `${formatAgent(agent)}: ${why}`);
       }
       session.print(agentLines(agent, answer.metadata));
@@ -119,11 +119,11 @@ function parameterLines({
   name,
   required,
   type,
-  byDefault,
+  defaultValue,
   shortDescription,
   longDescription,
 }: AgentParameter): string[] {
-  const kind = byDefault ? `${type}, [${byDefault}]` : type;
+  const kind = defaultValue ? `${type}, [${defaultValue}]` : type;
   const first = `${name}${required ? "*" : ""} (${kind}): ${shortDescription}`.trimEnd();
   return [first, ...(longDescription ? wrapped(longDescription, "    ") : []), ""];
 }

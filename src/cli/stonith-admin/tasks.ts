@@ -129,7 +129,7 @@ async function reaches(session: Session, state: ClusterState, id: string, node: 
 
 async function metadata(session: Session, agent: string): Promise<number> {
   const text = await readMetadataText({ class: "stonith", type: agent });
-  if (typeof text !== "string") throw new CommandError(ExitCode.error, `${agent}: ${text.why}`);
+  if (typeof text !== "string") throw new CommandError(ExitCode.error, `${agent}: ${text.reason}`);
   session.print([text.trimEnd()]);
   return ExitCode.ok;
 }

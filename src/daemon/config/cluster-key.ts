@@ -69,7 +69,7 @@ export class KeyFile {
   }
 }
 
-export type KeyResult = { readonly ok: true; readonly key: Buffer } | { readonly ok: false; readonly why: string };
+export type KeyResult = { readonly ok: true; readonly key: Buffer } | { readonly ok: false; readonly reason: string };
 
 /** Reads and validates a key file. `hint` tells the user how to obtain one. */
 export async function readClusterKey(
@@ -82,7 +82,7 @@ export async function readClusterKey(
     const { code, message } = error as NodeJS.ErrnoException;
     const problem =
       code === "ENOENT" ? `the key file ${path} does not exist` : `the key file cannot be read: ${message}`;
-    return { ok: false, why: `${problem}; ${hint}` };
+    return { ok: false, reason: `${problem}; ${hint}` };
   }
 }
 
@@ -92,15 +92,15 @@ function validateKeyFile(path: string, file: Stats, text: string, hint: string):
   if (isAccessibleToOthers)
     return {
       ok: false,
-      why: `the key file ${path} is accessible to other users (mode ${octal(file.mode)}); run: chmod 600 ${path}`,
+      reason: `the key file ${path} is accessible to other users (mode ${octal(file.mode)}); run: chmod 600 ${path}`,
     };
   if (!/^[0-9a-fA-F]*$/.test(digits)) {
-    return { ok: false, why: `the key file ${path} contains characters other than hexadecimal digits; ${hint}` };
+    return { ok: false, reason: `the key file ${path} contains characters other than hexadecimal digits; ${hint}` };
   }
   if (digits.length !== DIGITS) {
     return {
       ok: false,
-      why: `the key file ${path} has ${digits.length} hexadecimal digits instead of ${DIGITS}; ${hint}`,
+      reason: `the key file ${path} has ${digits.length} hexadecimal digits instead of ${DIGITS}; ${hint}`,
     };
   }
   return { ok: true, key: Buffer.from(digits, "hex") };

@@ -10,7 +10,7 @@ export interface Machine {
 
 export type LocalNodeResult =
   | { readonly ok: true; readonly name: NodeName }
-  | { readonly ok: false; readonly why: string };
+  | { readonly ok: false; readonly reason: string };
 
 export function thisMachine(): Machine {
   const addresses = Object.values(networkInterfaces()).flatMap((each) => each ?? []);
@@ -29,5 +29,5 @@ export function findLocalNode(config: QuorateConfig, machine: Machine): LocalNod
   const [found, ...others] = byName.length > 0 ? byName : byAddress;
   if (found !== undefined && others.length === 0) return { ok: true, name: found };
   const problem = found ? "several configured nodes match this machine" : "no configured node matches this machine";
-  return { ok: false, why: `${problem} (host name ${machine.hostname}): add "node: NAME" to the configuration` };
+  return { ok: false, reason: `${problem} (host name ${machine.hostname}): add "node: NAME" to the configuration` };
 }

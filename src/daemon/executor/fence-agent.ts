@@ -54,6 +54,6 @@ function fenceInput(spec: { readonly action: string; readonly params: Values }):
   return lines.some((line) => /[\n\r\0]/.test(line)) ? undefined : `${lines.join("\n")}\n`;
 }
 
-function notRun(why: string): AgentResult {
-  return { kind: "not-run", code: "EINVAL", reason: why };
+function notRun(reason: string): AgentResult {
+  return { kind: "not-run", code: "EINVAL", reason };
 }

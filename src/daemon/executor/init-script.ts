@@ -44,6 +44,6 @@ function actionRc(rc: number): number {
   return rc <= MAX_SHARED_RC ? rc : OcfRc.error;
 }
 
-function notRun(why: string): AgentResult {
-  return { kind: "not-run", code: "EINVAL", reason: why };
+function notRun(reason: string): AgentResult {
+  return { kind: "not-run", code: "EINVAL", reason };
 }

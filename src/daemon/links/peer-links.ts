@@ -417,10 +417,7 @@ export class PeerLinks {
   private handleDialClosed(peer: Peer, { link }: Dial, reason: string): void {
     peer.dials.delete(link);
     peer.failures += 1;
-    this.logger.debug(
-      { peer: peer.name, link, why: reason },
-      `no connection to ${peer.name} over link ${link}: ${reason}`,
-    );
+    this.logger.debug({ peer: peer.name, link, reason }, `no connection to ${peer.name} over link ${link}: ${reason}`);
     if (this.closed) return;
     clearTimeout(peer.redial);
     peer.redial = setTimeout(() => this.updateDials(peer), redialDelay(peer));
@@ -502,11 +499,7 @@ export class PeerLinks {
     this.connectionInfo.delete(connection);
     const peer = info?.peer;
     if (!info || !peer) {
-      this.limitedLog.warn(
-        `lost ${connection.remoteAddress}`,
-        { why: reason },
-        `connection closed during setup: ${reason}`,
-      );
+      this.limitedLog.warn(`lost ${connection.remoteAddress}`, { reason }, `connection closed during setup: ${reason}`);
       return;
     }
     if (peer.connections.get(info.link) === connection) peer.connections.delete(info.link);

@@ -4,7 +4,15 @@ import { formatProblem } from "../../formats/common/problem.js";
 import { parseWitnessYaml, type WitnessConfig } from "../../formats/node-config/witness-yaml.js";
 import { readClusterKey } from "../config/cluster-key.js";
 import { type Log, openLog } from "../log.js";
-import { ExitCode, failStop, handleUncaught, programVersion, Refusal, readConfigFile, runProgram } from "../program.js";
+import {
+  ExitCode,
+  failStop,
+  handleUncaught,
+  programVersion,
+  readConfigFile,
+  runProgram,
+  StartupError,
+} from "../program.js";
 import { setRealtimePriority } from "../system/priority.js";
 import { OldestFileRefused } from "./oldest-file.js";
 import { WitnessServer, type WitnessSettings } from "./server.js";
@@ -34,37 +42,40 @@ async function readConfig(file: string): Promise<WitnessConfig> {
   const text = await readConfigFile(PROGRAM, file);
   const parsed = parseWitnessYaml(text, file);
   if (parsed.kind === "ok") return parsed.config;
-  throw new Refusal(ExitCode.configuration, parsed.problems.map(formatProblem).join("\n"));
+  throw new StartupError(ExitCode.configuration, parsed.problems.map(formatProblem).join("\n"));
 }
 
 async function readKeys(config: WitnessConfig, file: string): Promise<ReadonlyMap<string, Buffer>> {
-  const how = "print it on a node of that cluster with: quorated --witness-key";
+  const hint = "print it on a node of that cluster with: quorated --witness-key";
   const read = await Promise.all(
-    config.clusters.map(async ({ name, keyFile }) => ({ name, key: await readClusterKey(keyFile, how) })),
+    config.clusters.map(async ({ name, keyFile }) => ({ name, key: await readClusterKey(keyFile, hint) })),
   );
-  const wrong = read.flatMap(({ name, key }) => (key.ok ? [] : [`${file}: cluster ${name}: ${key.why}`]));
-  if (wrong.length > 0) throw new Refusal(ExitCode.configuration, wrong.join("\n"));
+  const errors = read.flatMap(({ name, key }) => (key.ok ? [] : [`${file}: cluster ${name}: ${key.reason}`]));
+  if (errors.length > 0) throw new StartupError(ExitCode.configuration, errors.join("\n"));
   return new Map(read.flatMap(({ name, key }) => (key.ok ? [[name, key.key] as const] : [])));
 }
 
 async function run(config: WitnessConfig, keys: WitnessSettings["keys"]): Promise<void> {
   const log = openLog(config.logLevel, {});
-  const mayBeLate = setRealtimePriority();
-  if (mayBeLate) log.logger.warn(mayBeLate);
+  const priorityWarning = setRealtimePriority();
+  if (priorityWarning) log.logger.warn(priorityWarning);
   const onFatal = (error: unknown) => failStop(log, error);
   handleUncaught(log.logger, onFatal);
   const { listen, port, longestLeaseMs, stateDir } = config;
   const settings = { listen, port, longestLeaseMs, stateDir, keys };
   const witness = await WitnessServer.open(settings, log.logger).catch((error: NodeJS.ErrnoException) => {
-    if (error instanceof OldestFileRefused) throw new Refusal(ExitCode.configuration, error.message);
-    throw new Refusal(ExitCode.system, `quorate-witness: cannot start: ${error.message}${hintFor(error.code, port)}`);
+    if (error instanceof OldestFileRefused) throw new StartupError(ExitCode.configuration, error.message);
+    throw new StartupError(
+      ExitCode.system,
+      `quorate-witness: cannot start: ${error.message}${hintFor(error.code, port)}`,
+    );
   });
   log.logger.info({ port, clusters: [...keys.keys()] }, `quorate-witness ${await programVersion()} starts`);
-  for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => void end(witness, log));
+  for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => void shutDown(witness, log));
   process.on("SIGHUP", () => undefined);
 }
 
-async function end(witness: WitnessServer, log: Log): Promise<void> {
+async function shutDown(witness: WitnessServer, log: Log): Promise<void> {
   await witness.close();
   log.logger.info("quorate-witness ends: stopped as asked");
   log.flush();

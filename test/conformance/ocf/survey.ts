@@ -8,9 +8,8 @@
  * error (1), passes no judgement on the parameters, and so does not pass (OCF Resource Agent API 1.1, "Return codes").
  */
 import { installedAgents } from "../../../src/agents/agent-files.js";
-import type { AgentMetadata } from "../../../src/agents/metadata.js";
+import type { AgentMetadata, MetadataLookup } from "../../../src/agents/metadata.js";
 import { readAgentMetadata } from "../../../src/agents/metadata-run.js";
-import type { MetadataLookup } from "../../../src/agents/metadata.js";
 import { type AgentName, formatAgent } from "../../../src/core/cib/configuration.js";
 import { describeExitCode, OcfRc } from "../../../src/core/model/ocf.js";
 import type { OperationResult } from "../../../src/core/protocol/host-io.js";
@@ -80,6 +79,6 @@ export function answerInWords({ kind, rc, exitReason }: OperationResult): string
 }
 
 export function metadataInWords(metadata: MetadataLookup): string {
-  if (metadata.kind === "unreadable") return metadata.why;
+  if (metadata.kind === "unreadable") return metadata.reason;
   return metadata.kind === "metadata" ? "parsed" : "not installed";
 }

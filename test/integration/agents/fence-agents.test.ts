@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { before, describe, it } from "node:test";
 import { checkAgainstAgents } from "../../../src/agents/agent-checks.js";
 import { installedAgents } from "../../../src/agents/agent-files.js";
-import { readAgentMetadata } from "../../../src/agents/metadata-run.js";
 import type { MetadataLookup } from "../../../src/agents/metadata.js";
+import { readAgentMetadata } from "../../../src/agents/metadata-run.js";
 import { formatAgent } from "../../../src/core/cib/configuration.js";
 import { parseCrmText } from "../../../src/formats/crm/parser.js";
 
@@ -38,7 +38,7 @@ describe("installed fence agents", { skip }, () => {
 
   it("have readable metadata", () => {
     const problems = [...known].flatMap(([name, result]) => {
-      if (result.kind !== "metadata") return `${name}: ${result.kind === "unreadable" ? result.why : "gone"}`;
+      if (result.kind !== "metadata") return `${name}: ${result.kind === "unreadable" ? result.reason : "gone"}`;
       const { parameters, actions } = result.metadata;
       if (parameters.length === 0) return `${name}: no parameters`;
       return actions.some((action) => action.name === "metadata") ? [] : `${name}: no actions`;

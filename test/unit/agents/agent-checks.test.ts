@@ -86,7 +86,7 @@ describe("meta-data", () => {
     it(`is unreadable, with a reason, for the agent "${type}"`, async () => {
       const result = await readAgentMetadata(ocf(type));
       assert.ok(result.kind === "unreadable");
-      assert.match(result.why, expected);
+      assert.match(result.reason, expected);
     });
   }
 
@@ -97,7 +97,7 @@ describe("meta-data", () => {
     await expire();
     const result = await reading;
     assert.ok(result.kind === "unreadable");
-    assert.match(result.why, /within 1500 ms/);
+    assert.match(result.reason, /within 1500 ms/);
     const pids = readFileSync(join(directory, "pids"), "utf8").trim().split(" ");
     for (const pid of pids) await eventually(`${pid} is gone`, () => !alive(Number(pid)));
   });

@@ -34,7 +34,7 @@ it("reads parameters and actions", () => {
           unique: false,
           reloadable: true,
           type: "integer",
-          byDefault: "24",
+          defaultValue: "24",
           shortDescription: "",
         },
       ],
@@ -58,7 +58,7 @@ it("reports why invalid metadata is unreadable", () => {
   for (const text of ["", "usage: agent start|stop", "<a/>", "<resource-agent>", "x".repeat(2 ** 20 + 1)]) {
     const result = parseMetadata(text);
     assert.ok(result.kind === "unreadable", text.slice(0, 40));
-    assert.match(result.why, /^its meta-data /);
+    assert.match(result.reason, /^its meta-data /);
   }
 });
 

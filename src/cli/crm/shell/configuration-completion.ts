@@ -123,9 +123,9 @@ function parameters(agent: string, metadata: AgentMetadata | undefined): readonl
   return agent.startsWith("stonith:") ? [...own, ...FENCE_DEVICE_PARAMS] : own;
 }
 
-function parameterSpec({ name, type, byDefault = "", shortDescription }: AgentParameter): OptionSpec {
+function parameterSpec({ name, type, defaultValue = "", shortDescription }: AgentParameter): OptionSpec {
   const value: ValueKind = type === "boolean" ? { kind: "boolean" } : { kind: "text" };
-  return { name, value, defaultValue: byDefault, description: shortDescription };
+  return { name, value, defaultValue, description: shortDescription };
 }
 
 function operationNames(metadata: AgentMetadata | undefined): readonly string[] {
@@ -143,7 +143,7 @@ function operation([name = "", ...given]: readonly string[], word: string, metad
     description: "",
   };
   const options = OPERATION_OPTIONS.map((option) =>
-    option.name === "timeout" && advice?.timeout ? { ...option, byDefault: advice.timeout } : option,
+    option.name === "timeout" && advice?.timeout ? { ...option, defaultValue: advice.timeout } : option,
   );
   return pairs([interval, ...options], given, word);
 }

@@ -283,5 +283,5 @@ test("a unit's metadata has its description and no parameters", { skip }, async 
   await fixture.bus.kill();
   const unreadable = await readAgentMetadata({ class: "systemd", type: "web" });
   assert.ok(unreadable.kind === "unreadable");
-  assert.match(unreadable.why, /^systemd cannot be reached over the system bus: /);
+  assert.match(unreadable.reason, /^systemd cannot be reached over the system bus: /);
 });
