@@ -68,7 +68,25 @@ function layers(name, root, folders, exempt = []) {
 }
 
 const NODE_STATE = "^src/core/node/context/state\\.ts$";
-const SUBSYSTEM_STATE = "^src/core/node/[^/]+/state\\.ts$";
+const SUBSYSTEM_STATE = "^src/core/node/([^/]+/state|shutdown-state)\\.ts$";
+const WRITER = ["^src/core/node/writer\\.ts$", "^src/core/node/[^/]+/writer\\.ts$"];
+
+/** A subsystem can write only its own slice of the node state. See src/core/node/context/writer.ts. */
+const STATE_OWNERSHIP = [
+  forbid("draft-is-private", { pathNot: "^src/core/node/context/" }, { path: "^src/core/node/context/draft\\.ts$" }),
+  forbid("only-writers-create-writers", { pathNot: WRITER }, { path: "^src/core/node/context/writer\\.ts$" }),
+  ...NODE.filter((folder) => folder !== "context").flatMap((folder) => {
+    const root = `^src/core/node/${folder}/`;
+    return [
+      forbid("writer-is-private", { pathNot: root }, { path: `${root}writer\\.ts$` }),
+      forbid(
+        "writer-names-own-slice",
+        { path: `${root}writer\\.ts$` },
+        { pathNot: [`${root}state\\.ts$`, "^src/core/node/context/"] },
+      ),
+    ];
+  }),
+];
 
 module.exports = {
   forbidden: [
@@ -95,6 +113,7 @@ module.exports = {
     ...layers("node-layers", "src/core/node", NODE, [NODE_STATE]),
     forbid("node-state-composes-slices", { path: NODE_STATE }, { path: "^src/core/node/", pathNot: SUBSYSTEM_STATE }),
     forbid("slices-stand-alone", { path: SUBSYSTEM_STATE, pathNot: NODE_STATE }, { path: "^src/core/node/" }),
+    ...STATE_OWNERSHIP,
     forbid("node-is-private", { pathNot: "^src/(core/node|daemon|sim)/" }, { path: "^src/core/node/" }),
     forbid(
       "node-is-private",

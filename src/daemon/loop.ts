@@ -20,8 +20,7 @@ import { assertNever } from "../core/model/invariant.js";
 import type { NodeName, ResourceId } from "../core/model/names.js";
 import type { Now, Step } from "../core/model/step.js";
 import type { TraceEvent } from "../core/model/trace.js";
-import { newestRevision } from "../core/node/context/step-context.js";
-import { clusterState, createNode, type NodeState, nextDeadline, stepNode } from "../core/node/node.js";
+import { clusterState, createNode, type NodeState, newestRevision, nextDeadline, stepNode } from "../core/node/node.js";
 import type { SchedulerJob, SchedulerResult } from "../core/planner/scheduler-job.js";
 import type { ClusterState, Response } from "../core/protocol/client-api.js";
 import type {

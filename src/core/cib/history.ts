@@ -9,7 +9,7 @@
  * nodes that have seen the same revisions keep the same ones.
  */
 import { EMPTY_CONFIGURATION } from "./configuration.js";
-import { compareVersions, type Revision, type RevisionVersion } from "./revision.js";
+import { compareVersions, isSameVersion, type Revision, type RevisionVersion } from "./revision.js";
 
 /**
  * Enough for months of manual changes. A configuration of 1,000 resources takes about 300 KB, so a full history takes
@@ -32,10 +32,6 @@ export interface Orphan {
   readonly revision: Revision;
   /** The revision of the chain that superseded the orphan. */
   readonly supersededBy: Revision;
-}
-
-export function isSameVersion(a: RevisionVersion, b: RevisionVersion): boolean {
-  return compareVersions(a, b) === 0;
 }
 
 export function findRevision(history: readonly Revision[], version: RevisionVersion): Revision | undefined {

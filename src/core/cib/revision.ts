@@ -8,7 +8,6 @@
 import type { ResourceId } from "../model/names.js";
 import type { Configuration, Values } from "./configuration.js";
 import { type Credentials, NO_CREDENTIALS } from "./credentials.js";
-import { isSameVersion } from "./history.js";
 import type { MembershipConfig } from "./membership-config.js";
 
 export interface RevisionVersion {
@@ -73,4 +72,8 @@ export function withoutCredentials(revision: Revision): Revision {
 
 export function includesVersion(versions: readonly RevisionVersion[], version: RevisionVersion): boolean {
   return versions.some((other) => isSameVersion(other, version));
+}
+
+export function isSameVersion(a: RevisionVersion, b: RevisionVersion): boolean {
+  return compareVersions(a, b) === 0;
 }

@@ -20,17 +20,19 @@ import type { Refusal } from "../../model/refusal.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { Client } from "../../protocol/client-api.js";
 import { judgeQuorum } from "../../quorum/quorum.js";
+import { isQuorate, layoutInForce } from "../context/queries.js";
 import { answer } from "../context/reply.js";
-import type { Continuation } from "../context/state.js";
-import { layoutInForce, type StepContext } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
-import { NO_BACKOFF } from "../controller/backoff.js";
+import { clearOperationBackoff } from "../controller/backoff.js";
 import { driveFencer } from "../fencer/dispatch.js";
 import { journalRevision } from "../journal/replication.js";
-import { isQuorate } from "../quorum/quorum-status.js";
 import { isRemembered } from "../quorum/witness-client.js";
 import { changeStatus, replicate } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
+import { setCommittedRevision } from "../replication/revision-store.js";
+import type { Continuation } from "../replication/state.js";
+import { setConfigDcState } from "./writer.js";
 
 export interface Draft {
   readonly requestId?: string | undefined;
@@ -103,7 +105,7 @@ export function propose(turn: StepContext, draft: Draft, then: (revision: Revisi
     ...(feature ? { featureLevel: feature.level } : {}),
     time: turn.now.wall,
   };
-  turn.updateDc({ writing: true, writesInDoubt: [], lastProposed: number });
+  setConfigDcState(turn, { writing: true, writesInDoubt: [], lastProposed: number });
   replicate(turn, memberNames(turn.dc.view), { kind: "write-revision", revision }, then(revision));
 }
 
@@ -127,7 +129,7 @@ export function commitRevision(
     return;
   }
   if (!isRemembered(turn)) {
-    turn.updateDc({ unremembered: { to, revision, message } });
+    setConfigDcState(turn, { unremembered: { to, revision, message } });
     return;
   }
   enforce(turn, revision);
@@ -138,7 +140,7 @@ export function commitRevision(
 export function adoptRemembered(turn: StepContext): boolean {
   const { unremembered } = turn.dc;
   if (!unremembered || !isQuorate(turn.state) || !isRemembered(turn)) return false;
-  turn.updateDc({ unremembered: undefined });
+  setConfigDcState(turn, { unremembered: undefined });
   commitRevision(turn, unremembered.to, unremembered.revision, unremembered.message, "");
   return true;
 }
@@ -163,7 +165,7 @@ export function rollBackRevision(turn: StepContext, to: Client | undefined, fail
       ),
     ),
   };
-  turn.updateDc({ lastProposed: number });
+  setConfigDcState(turn, { lastProposed: number });
   const members = memberNames(turn.dc.view);
   const then: Continuation = { kind: "taken-back", ...(to ? { to } : {}), revision, error };
   replicate(turn, members, { kind: "write-revision", revision }, then);
@@ -232,13 +234,19 @@ function isDurable(turn: StepContext): boolean {
 /** A change of the layout alone is no reason to decide anew: what runs where depends on quorum, not on votes. */
 export function enforce(turn: StepContext, revision: Revision): void {
   const { configuration, secrets } = turn.dc.revision;
-  turn.updateDc({ writing: false, revision });
+  setConfigDcState(turn, { writing: false });
+  setCommittedRevision(turn, revision);
   journalRevision(turn, revision);
   if (revision.configuration === configuration && revision.secrets === secrets) return;
   driveFencer(turn, { kind: "changed" });
-  turn.updateDc({ backoff: NO_BACKOFF });
+  clearOperationBackoff(turn);
   abortTransition(
     turn,
     cause("configuration", [formatVersion(revision.version)], `configuration ${formatVersion(revision.version)}`),
   );
+}
+
+export function markWriteInDoubt(turn: StepContext, node: NodeName): void {
+  if (!turn.dc.writesInDoubt.includes(node))
+    setConfigDcState(turn, { writesInDoubt: [...turn.dc.writesInDoubt, node] });
 }

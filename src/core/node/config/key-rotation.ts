@@ -17,7 +17,6 @@ import {
   type ClusterKeys,
   type Credentials,
   isRotating,
-  type Keyring,
   knownKeys,
   resolveKeyring,
   WITNESS,
@@ -30,26 +29,14 @@ import { sortedKeys } from "../../model/names.js";
 import { type Cause, cause } from "../../model/trace.js";
 import type { ClusterState } from "../../protocol/client-api.js";
 import type { WitnessKeyUpdate } from "../../protocol/host-io.js";
+import { layoutInForce, newestRevision } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
-import { layoutInForce, newestRevision, type StepContext } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { hasOnDisk } from "../replication/history-sync.js";
+import { setConfigState } from "./writer.js";
 
 const WITNESS_RETRY_MS = 1000;
 const MAX_RETIRED_KEYS = 32;
-
-export interface KeyState {
-  readonly ring: Keyring;
-  /** Present once the host has been asked for a random key; `key` is its answer. */
-  readonly generated?: { readonly key?: ClusterKey };
-  /** The last update sent to the witness. */
-  readonly witness?: {
-    readonly update: WitnessKeyUpdate;
-    readonly ticket: number;
-    readonly stored: boolean;
-    /** Monotonic time. Present after a failure. */
-    readonly retryAt?: number;
-  };
-}
 
 export interface CredentialUpdate {
   readonly cause: Cause;
@@ -63,7 +50,7 @@ export function followKeys(turn: StepContext): void {
   if (!stored && !keys.ring.alternate) return;
   const ring = resolveKeyring(stored, keys.ring.current);
   if (deepEqual(ring, keys.ring)) return;
-  turn.update({ keys: { ...keys, ring } });
+  setConfigState(turn, { keys: { ...keys, ring } });
   turn.emit({ kind: "keyring", keyring: ring });
 }
 
@@ -117,11 +104,11 @@ function isOnAllDisks(turn: StepContext, { excluded }: Credentials): boolean {
 function stage(turn: StepContext, credentials: Credentials): CredentialUpdate | undefined {
   const { ring, generated } = turn.state.keys;
   if (!generated) {
-    turn.update({ keys: { ring, generated: {} } });
+    setConfigState(turn, { keys: { ring, generated: {} } });
     turn.emit({ kind: "generate-key" });
   }
   if (!generated?.key) return undefined;
-  turn.update({ keys: { ring } });
+  setConfigState(turn, { keys: { ring } });
   const old = knownKeys(credentials.keys).filter((key) => key !== ring.current);
   // The first key is always kept: a read-only key file, or configuration management, may still have it.
   const retired = old.filter((_, index) => index === 0 || index > old.length - MAX_RETIRED_KEYS);
@@ -130,7 +117,7 @@ function stage(turn: StepContext, credentials: Credentials): CredentialUpdate | 
 }
 
 export function keyGenerated(turn: StepContext, key: ClusterKey): void {
-  turn.update({ keys: { ...turn.state.keys, generated: { key } } });
+  setConfigState(turn, { keys: { ...turn.state.keys, generated: { key } } });
 }
 
 /** True once the witness has stored the update, or if the rotation does not involve a witness. */
@@ -147,7 +134,7 @@ function updateWitness(
   const isRetryDue = last?.retryAt !== undefined && last.retryAt <= turn.now.mono;
   if (last && deepEqual(last.update, update) && !isRetryDue) return last.stored;
   const ticket = turn.takeTicket();
-  turn.update({ keys: { ...turn.state.keys, witness: { update, ticket, stored: false } } });
+  setConfigState(turn, { keys: { ...turn.state.keys, witness: { update, ticket, stored: false } } });
   turn.emit({ kind: "update-witness-key", ticket, update });
   return false;
 }
@@ -156,5 +143,5 @@ export function witnessKeyUpdated(turn: StepContext, ticket: number, stored: boo
   const { keys } = turn.state;
   if (keys.witness?.ticket !== ticket) return;
   const outcome = stored ? { stored } : { retryAt: turn.now.mono + WITNESS_RETRY_MS };
-  turn.update({ keys: { ...keys, witness: { ...keys.witness, ...outcome } } });
+  setConfigState(turn, { keys: { ...keys, witness: { ...keys.witness, ...outcome } } });
 }

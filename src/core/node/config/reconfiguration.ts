@@ -26,9 +26,8 @@
 import type { Configuration } from "../../cib/configuration.js";
 import { type Credentials, withRotationRequested } from "../../cib/credentials.js";
 import { nodeReferences, sharedDevicesForNode, withoutNode } from "../../cib/editing/node-references.js";
-import type { MembershipConfig } from "../../cib/membership-config.js";
+import { type MembershipConfig, nodeIdsByName } from "../../cib/membership-config.js";
 import { compareVersions, credentialsOf, type Revision } from "../../cib/revision.js";
-import { type ClusterStatus, NEW_NODE_STATUS, type OneShotRequest } from "../../cib/status.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
@@ -40,16 +39,27 @@ import type { Client, QueuedRequest, Request } from "../../protocol/client-api.j
 import { adaptMembership } from "../../quorum/adaptation.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../quorum/membership-edits.js";
 import { judgeAlike } from "../../quorum/quorum.js";
+import {
+  isQuorate,
+  layoutInForce,
+  layoutToFollow,
+  newestRevision,
+  nodesToRemove,
+  quorumWord,
+} from "../context/queries.js";
 import { answer } from "../context/reply.js";
 import type { DcState } from "../context/state.js";
-import { layoutInForce, newestRevision, nodesToRemove, type StepContext } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
 import { markFenced } from "../fencer/dispatch.js";
-import { hasQuorum, isQuorate, judgeBy, quorumWord } from "../quorum/quorum-status.js";
+import { followLinks } from "../peers/links.js";
+import { markAllSeen } from "../peers/membership.js";
+import { hasQuorum, judgeBy } from "../quorum/quorum-status.js";
 import { replacesWitness } from "../quorum/witness-client.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
-import { takeWritten } from "../replication/revision-store.js";
+import { setCommittedRevision, takeWritten } from "../replication/revision-store.js";
+import { updateNodeList } from "../replication/status-replica.js";
 import {
   commitRevision,
   confirmCurrent,
@@ -59,6 +69,7 @@ import {
   validationRefusal,
   writeObstacle,
 } from "./commit.js";
+import { setConfigDcState, setConfigState } from "./writer.js";
 
 /** After a member could not write a step. */
 const REST_MS = 10_000;
@@ -187,7 +198,7 @@ export function cancelWaitForAll(turn: StepContext, client: Client): Refusal | u
   const { layout, membership } = turn.state;
   if (!layout.quorum.waitForAll) return { code: "already-so", message: "wait_for_all is off" };
   if (membership.allSeen) return { code: "already-so", message: "all nodes were seen already" };
-  turn.update({ membership: { ...membership, allSeen: true } });
+  markAllSeen(turn);
   changeStatus(turn, [], { kind: "answer", to: client, message: "waits for no more nodes" });
   abortTransition(turn, cause("wait-for-all-cancelled", [], "an administrator has cancelled wait_for_all"));
   return undefined;
@@ -265,7 +276,7 @@ export function prepared(
   }
   enforce(turn, revision);
   if (hasQuorum(turn)) complete(turn, to, message);
-  else turn.updateDc({ halfDone: { message, ...(to ? { to } : {}) } });
+  else setConfigDcState(turn, { halfDone: { message, ...(to ? { to } : {}) } });
 }
 
 /** In the name of who began it; unless something else was written in between. */
@@ -324,7 +335,7 @@ export function completed(
 }
 
 function rest(turn: StepContext): void {
-  turn.updateDc({ layoutRests: turn.now.mono + REST_MS });
+  setConfigDcState(turn, { layoutRests: turn.now.mono + REST_MS });
 }
 
 // --- by itself ------------------------------------------------------------------------------------------------------
@@ -338,7 +349,7 @@ export function tendLayout(turn: StepContext): void {
     if (!everywhere || writeObstacle(turn) || !hasQuorum(turn)) return;
     const back = nodesToRemove(revision).flatMap(([node]) => (isOff(turn, node) ? [] : [node]));
     const { to, message } = turn.dc.halfDone ?? { to: undefined, message: "" };
-    turn.updateDc({ halfDone: undefined });
+    setConfigDcState(turn, { halfDone: undefined });
     if (back.length > 0) {
       keep(turn, to, back, revision.layoutBefore);
       return;
@@ -375,31 +386,6 @@ export function layoutDeadline(dc: DcState, layout: MembershipConfig, steppedAt:
   return Math.min(Number.POSITIVE_INFINITY, ...times);
 }
 
-// --- at every node --------------------------------------------------------------------------------------------------
-
-/**
- * The rows of the status follow the list of nodes. A node that was added has never run anything of ours: it is as one that
- * took leave, not one to be shot.
- */
-export function rowsFor(table: ClusterStatus, before: MembershipConfig, now: MembershipConfig): ClusterStatus {
-  const added = sortedKeys(now.nodes).filter((node) => !before.nodes[node] && !table.nodes[node]);
-  const rows = added.map((node) => [node, { ...NEW_NODE_STATUS, state: "left" }] as const);
-  const known = Object.entries(table.nodes).filter(([node]) => now.nodes[node]);
-  const wishes = table.wishes.filter((wish) => !concerns(wish, (node) => !now.nodes[node]));
-  return { ...table, nodes: Object.fromEntries([...known, ...rows]), wishes };
-}
-
-function concerns(wish: OneShotRequest, removed: (node: NodeName) => boolean): boolean {
-  switch (wish.kind) {
-    case "fence":
-      return removed(wish.node);
-    case "move":
-      return (wish.to !== undefined && removed(wish.to)) || (wish.from !== undefined && removed(wish.from));
-    case "restart":
-      return false;
-  }
-}
-
 /**
  * That node is outside of the view, and follows an older layout. Every member tells it, for it hears only those that its
  * own layout knows, and the DC may not be one of them.
@@ -410,7 +396,7 @@ export function sendRevisionToNonMember(turn: StepContext, node: NodeName, heart
   if (memberNames(actingView(membership)).includes(node)) return;
   const again = (outsidersTold[node] ?? Number.NEGATIVE_INFINITY) + TELL_AGAIN * settings.tokenMs;
   if (again > turn.now.mono) return;
-  turn.update({ outsidersTold: { ...outsidersTold, [node]: turn.now.mono } });
+  setConfigState(turn, { outsidersTold: { ...outsidersTold, [node]: turn.now.mono } });
   turn.send([node], { kind: "tell-revision", revision: newestRevision(turn.state) });
 }
 
@@ -439,12 +425,12 @@ function isBound(turn: StepContext): boolean {
 export function toldPersisted(turn: StepContext, revision: Revision, error: string | undefined): void {
   takeWritten(turn, revision, error);
   if (turn.state.dc?.phase !== "ready" || memberNames(turn.dc.view).length > 1) return;
-  turn.updateDc({ revision: newestRevision(turn.state) });
+  setCommittedRevision(turn, newestRevision(turn.state));
   abortTransition(turn, cause("newer-configuration", [], "a newer configuration"));
 }
 
 /** This node is not in the layout: then it goes by the last one that it was in, and has no vote. */
-export function isRemoved(turn: StepContext, layout: MembershipConfig): boolean {
+function isRemoved(turn: StepContext, layout: MembershipConfig): boolean {
   if (Object.hasOwn(layout.nodes, turn.self)) return false;
   turn.trace(
     "error",
@@ -452,5 +438,21 @@ export function isRemoved(turn: StepContext, layout: MembershipConfig): boolean 
     {},
     `${turn.self} was removed from this cluster: it takes no part in it any longer`,
   );
+  return true;
+}
+
+/** Applies the membership configuration of the newest revision as soon as it is known. Returns true if it differs. */
+export function applyMembershipConfig(turn: StepContext): boolean {
+  const revision = newestRevision(turn.state);
+  if (revision === turn.state.layoutOf) return false;
+  setConfigState(turn, { layoutOf: revision });
+  const before = turn.state.layout;
+  const layout = layoutToFollow(turn.state);
+  if (isRemoved(turn, layout)) return false;
+  updateNodeList(turn, before, layout);
+  if (deepEqual(before, layout)) return false;
+  setConfigState(turn, { layout, nodeIds: nodeIdsByName(layout), layoutSince: revision.version });
+  turn.emit({ kind: "layout", layout });
+  followLinks(turn);
   return true;
 }

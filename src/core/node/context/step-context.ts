@@ -1,30 +1,28 @@
 /**
- * One step of a node while it is being worked out: the state so far, and the effects in their order.
+ * One step of a node in progress: a read-only view of the state so far, and the effects in their order.
  *
- * The state that was is copied once and never touched; the copy is changed in place until the step is over, since most steps
- * are heartbeats, which change little but several times.
- * What a node sends to itself (a DC is a member of its own view) does not leave the step: it waits in `inbox`.
+ * Messages that a node sends to itself (the DC is a member of its own view) do not leave the step: they wait in `inbox`.
  */
 
-import type { MembershipConfig, MembershipNode } from "../../cib/membership-config.js";
-import type { Revision } from "../../cib/revision.js";
-import type { ClusterStatus } from "../../cib/status.js";
 import type { JournalEntry } from "../../journal/entry.js";
-import { actingView, heartbeatOf } from "../../membership/membership.js";
+import { actingView } from "../../membership/membership.js";
 import type { Member } from "../../membership/view.js";
 import { invariant } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
-import { type TraceFields, type TraceLevel, type TraceName } from "../../model/trace.js";
+import type { Cause, TraceFields, TraceLevel, TraceName } from "../../model/trace.js";
 import { sameViewId, type ViewId } from "../../model/view-id.js";
 import type { Response } from "../../protocol/client-api.js";
 import type { DiskRecord, NodeEffect } from "../../protocol/host-io.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
-import { countHeartbeat } from "../peers/links.js";
-import { worstStall } from "../peers/pause-detection.js";
-import { machineWord } from "../peers/peer-info.js";
-import { watchWord } from "../quorum/membership-lease.js";
-import { type DcState, type Draft, draftOfDc, draftOfNode, type NodeState, type WritePurpose } from "./state.js";
+import { DRAFT, StateDraft } from "./draft.js";
+import type { DcState, NodeState, WritePurpose } from "./state.js";
+
+/** The controller's entry points for the subsystems below it, which cannot import it. node.ts supplies them. */
+export interface TransitionControl {
+  abortTransition(turn: StepContext, cause: Cause): void;
+  completeAction(turn: StepContext, id: number, succeeded: boolean): void;
+}
 
 export class StepContext {
   readonly effects: NodeEffect[] = [];
@@ -35,19 +33,21 @@ export class StepContext {
   readonly covered: number[] = [];
   /** Of the journal, written in this step by the DC and not sent yet. */
   readonly entries: JournalEntry[] = [];
-  readonly state: Draft<NodeState>;
+  /** Reflects every write of this step at once. */
+  readonly state: NodeState;
+  readonly [DRAFT]: StateDraft;
   /** Something was changed or asked for since this was last set to false; when peers were heard does not count. */
   hasChanged = false;
   /** How many actions of the transition this step has started. */
   dispatched = 0;
-  /** The DC's part of the state, once this step has changed it. */
-  #dc: Draft<DcState> | undefined;
 
   constructor(
     before: NodeState,
     readonly now: Now,
+    private readonly controller: TransitionControl,
   ) {
-    this.state = draftOfNode(before);
+    this[DRAFT] = new StateDraft(before);
+    this.state = this[DRAFT].state;
   }
 
   get self(): NodeName {
@@ -60,29 +60,23 @@ export class StepContext {
     return this.state.dc;
   }
 
-  update(changes: Partial<NodeState>): void {
-    this.hasChanged = true;
-    Object.assign(this.state, changes);
+  /** Aborts the transition in progress, if any, and requests a scheduler run. DC only. */
+  abortTransition(cause: Cause): void {
+    this.controller.abortTransition(this, cause);
   }
 
-  updateDc(changes: Partial<DcState>): void {
-    if (this.#dc === undefined || this.#dc !== this.dc) {
-      this.#dc = draftOfDc(this.dc);
-      this.state.dc = this.#dc;
-    }
-    this.hasChanged = true;
-    Object.assign(this.#dc, changes);
+  /** Records the outcome of an action of the transition in progress. DC only. */
+  completeAction(id: number, succeeded: boolean): void {
+    this.controller.completeAction(this, id, succeeded);
   }
 
   /** Returns a function that undoes all state changes and effects since this call. */
   savepoint(): () => void {
-    const state = draftOfNode(this.state);
-    // The next `updateDc` must copy the DC's state instead of changing the saved one.
-    this.#dc = undefined;
+    const restoreState = this[DRAFT].savepoint();
     const lists = [this.effects, this.inbox, this.evictions, this.covered, this.entries];
     const saved = lists.map((list: unknown[]) => ({ list, items: [...list] }));
     return () => {
-      Object.assign(this.state, state);
+      restoreState();
       for (const { list, items } of saved) list.splice(0, list.length, ...items);
     };
   }
@@ -101,35 +95,30 @@ export class StepContext {
     }
   }
 
-  beat(to: readonly NodeName[]): void {
-    if (to.length === 0) return;
-    const { number, deafOn } = countHeartbeat(this);
-    const revision = newestRevision(this.state).version;
-    const stall = worstStall(this.state, this.now.mono);
-    const watch = watchWord(this, number);
-    const faults = this.state.progress.faults[this.self];
-    const heartbeat = heartbeatOf(this.state.membership, {
-      number,
-      deafOn,
-      revision,
-      stall,
-      watch,
-      faults: faults?.length ? faults : undefined,
-      machine: machineWord(this),
-    });
-    this.emit({ kind: "heartbeat", to, heartbeat });
-  }
-
   persist(record: DiskRecord, purpose: WritePurpose): void {
     const ticket = this.takeTicket();
-    this.update({ writes: { ...this.state.writes, [ticket]: purpose } });
+    this.setWritePurpose(ticket, purpose);
     this.emit({ kind: "persist", ticket, record });
   }
 
+  /** Sets or replaces what is done when a disk write in flight completes. */
+  setWritePurpose(ticket: number, purpose: WritePurpose): void {
+    this.hasChanged = true;
+    this[DRAFT].state.writes = { ...this.state.writes, [ticket]: purpose };
+  }
+
+  /** Removes a completed disk write and returns its purpose, or undefined if the write is unknown. */
+  finishWrite(ticket: number): WritePurpose | undefined {
+    const { [ticket]: purpose, ...writes } = this.state.writes;
+    if (!purpose) return undefined;
+    this.hasChanged = true;
+    this[DRAFT].state.writes = writes;
+    return purpose;
+  }
+
   takeTicket(): number {
-    const ticket = this.state.nextTicket;
-    this.update({ nextTicket: ticket + 1 });
-    return ticket;
+    this.hasChanged = true;
+    return this[DRAFT].state.nextTicket++;
   }
 
   reply(id: number, response: Response): void {
@@ -145,31 +134,3 @@ export class StepContext {
     return sameViewId(actingView(this.state.membership)?.id, view);
   }
 }
-
-/** Of the newest revision; that of quorate.yaml while none has one. */
-export function layoutInForce(state: Pick<NodeState, "revisions" | "settings">): MembershipConfig {
-  return newestRevision(state).layout ?? state.settings.layout;
-}
-
-/**
- * By this one a node hears and is heard. Who is being removed is in it, without a vote, until that cannot be taken back any more: it may have come
- * back meanwhile, out of sight of whoever removes it.
- */
-export function layoutToFollow(state: Pick<NodeState, "revisions" | "settings">): MembershipConfig {
-  const layout = layoutInForce(state);
-  const leaving = nodesToRemove(newestRevision(state)).map(([node, facts]) => [node, { ...facts, votes: 0 }] as const);
-  return leaving.length === 0 ? layout : { ...layout, nodes: { ...layout.nodes, ...Object.fromEntries(leaving) } };
-}
-
-/** By a change of the nodes that is half done. */
-export function nodesToRemove({ layout, layoutBefore }: Revision): readonly (readonly [NodeName, MembershipNode])[] {
-  return Object.entries(layoutBefore?.nodes ?? {}).filter(([node]) => !layout?.nodes[node]);
-}
-
-export function newestRevision(state: Pick<NodeState, "revisions">): Revision {
-  const newest = state.revisions.at(-1);
-  invariant(newest, "there is always a revision in force");
-  return newest;
-}
-
-export const EMPTY_STATUS: ClusterStatus = { nodes: {}, fencing: [], wishes: [] };

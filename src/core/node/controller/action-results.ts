@@ -8,18 +8,19 @@ import type { NodeName, ResourceId } from "../../model/names.js";
 import { cause, storedText, type TraceFields } from "../../model/trace.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import type { StepContext } from "../context/step-context.js";
+import { lookAgainAt } from "../executor/interrupted-migrations.js";
 import { journalResult } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { abortTransition, callKey, endAction } from "./abort.js";
+import { abortTransition, callKey, completeAction } from "./abort.js";
 import { countFailure } from "./backoff.js";
 import { failureChanges } from "./fail-counts.js";
 import { endLeftBehind } from "./in-flight-actions.js";
-import { lookAgainAt } from "./interrupted-migrations.js";
 import { scheduleInput } from "./scheduler-input.js";
+import { setControllerState } from "./writer.js";
 
 export function takeResult(turn: StepContext, node: NodeName, record: OperationRecord): void {
   if (turn.dc.phase !== "ready") {
-    turn.updateDc({ early: [...turn.dc.early, { node, record }] });
+    setControllerState(turn, { early: [...turn.dc.early, { node, record }] });
     return;
   }
   if (!leavesRecord(record)) {
@@ -55,9 +56,9 @@ export function takeResult(turn: StepContext, node: NodeName, record: OperationR
     if (news || !goesOn) abortTransition(turn, result);
     return;
   }
-  turn.updateDc({ calls });
+  setControllerState(turn, { calls });
   if (failed) countFailure(turn, node, record);
-  endAction(turn, action, !failed || isProbe(record));
+  completeAction(turn, action, !failed || isProbe(record));
   if (news) abortTransition(turn, result);
 }
 
@@ -86,14 +87,14 @@ function takeNotified(turn: StepContext, node: NodeName, record: OperationRecord
     );
     return;
   }
-  turn.updateDc({ calls });
-  endAction(turn, action, true);
+  setControllerState(turn, { calls });
+  completeAction(turn, action, true);
 }
 
 /** Results that came while the view was being brought together. */
 export function takeEarlyResults(turn: StepContext): void {
   const { early } = turn.dc;
-  turn.updateDc({ early: [] });
+  setControllerState(turn, { early: [] });
   for (const { node, record } of early) takeResult(turn, node, record);
 }
 

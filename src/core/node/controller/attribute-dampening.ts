@@ -17,15 +17,8 @@ import type { DcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { reconsider } from "./revalidation.js";
-
-/** Undefined: to be taken away. */
-type Value = string | undefined;
-
-export interface Dampened {
-  /** By the monotonic clock. */
-  readonly until: number;
-  readonly says: Readonly<Record<NodeName, Value>>;
-}
+import type { Dampened, Value } from "./state.js";
+import { setControllerState } from "./writer.js";
 
 export interface AttributeChange {
   readonly node: NodeName;
@@ -55,14 +48,14 @@ export function holdBack(turn: StepContext, change: AttributeChange, delayMs: nu
     if (value === before[name]) letGo(dampened, change.node, name);
     else dampened[name] = { ...held, says: { ...held.says, [change.node]: value } };
   }
-  turn.updateDc({ dampened });
+  setControllerState(turn, { dampened });
 }
 
 /** It counts at once: what was held of it is overtaken. */
 export function overtakeHeld(turn: StepContext, change: AttributeChange): void {
   const dampened = { ...turn.dc.dampened };
   for (const [name] of words(change)) letGo(dampened, change.node, name);
-  turn.updateDc({ dampened });
+  setControllerState(turn, { dampened });
 }
 
 export function dampeningDeadline({ phase, dampened }: DcState): number {
@@ -73,7 +66,7 @@ export function dampeningTime(turn: StepContext): void {
   const all = Object.entries(turn.dc.dampened);
   const due = all.filter(([, { until }]) => until <= turn.now.mono);
   if (due.length === 0) return;
-  turn.updateDc({ dampened: Object.fromEntries(all.filter(([, { until }]) => until > turn.now.mono)) });
+  setControllerState(turn, { dampened: Object.fromEntries(all.filter(([, { until }]) => until > turn.now.mono)) });
   // One change per node: applying a change copies all attributes of its node.
   const changes = sortedKeys(turn.state.nodeIds).flatMap((node) => {
     const own = due.flatMap(([name, { says }]) => (Object.hasOwn(says, node) ? [{ name, value: says[node] }] : []));

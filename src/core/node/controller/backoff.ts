@@ -17,21 +17,14 @@ import type { Transition } from "../../transition/transition.js";
 import type { DcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "./abort.js";
+import { NO_BACKOFF } from "./state.js";
+import { setControllerState } from "./writer.js";
 
 const IMMEDIATE_RETRIES = 2;
 const FIRST_DELAY_MS = 1000;
 const MAX_DELAY_MS = 30_000;
 /** Failures are forgotten when none has followed this long after the retry was due. */
 const RESET_MS = 60_000;
-
-export interface Backoff {
-  /** By `keyOf`. `retryAt` is monotonic time. */
-  readonly operations: Readonly<Record<string, { readonly failures: number; readonly retryAt: number }>>;
-  /** The actions of the last transition that `endIfOnlyDelayed` ended. */
-  readonly lastEnded: string;
-}
-
-export const NO_BACKOFF: Backoff = { operations: {}, lastEnded: "" };
 
 /** 1 s before the first retry, doubling up to 30 s. */
 export function retryDelay(retry: number): Millis {
@@ -55,7 +48,7 @@ export function countFailure(turn: StepContext, node: NodeName, record: Operatio
   const failures = (operations[key]?.failures ?? 0) + 1;
   const delay = failures > IMMEDIATE_RETRIES ? retryDelay(failures - IMMEDIATE_RETRIES) : 0;
   operations[key] = { failures, retryAt: mono + delay };
-  turn.updateDc({ backoff: { ...turn.dc.backoff, operations } });
+  setControllerState(turn, { backoff: { ...turn.dc.backoff, operations } });
   if (delay > 0)
     turn.trace(
       "warn",
@@ -80,7 +73,7 @@ export function endIfOnlyDelayed(turn: StepContext, { graph, progress, aborted }
   const progressed = graph.actions.some(({ kind, id }) => kind !== "pseudo" && progress.stateOf(id) === "done");
   const actions = graph.actions.map(describeAction).join();
   if (turn.dc.endedMeanwhile === undefined && (!progressed || actions === turn.dc.backoff.lastEnded)) return false;
-  turn.updateDc({ backoff: { ...turn.dc.backoff, lastEnded: actions } });
+  setControllerState(turn, { backoff: { ...turn.dc.backoff, lastEnded: actions } });
   abortTransition(turn, cause("only-retries-left", [], "only retries of failed operations remain"));
   return true;
 }
@@ -88,4 +81,9 @@ export function endIfOnlyDelayed(turn: StepContext, { graph, progress, aborted }
 /** Monotonic time at which the next delay ends. */
 export function backoffDeadline({ backoff }: DcState, steppedAt: number): number {
   return Math.min(...Object.values(backoff.operations).flatMap(({ retryAt }) => (retryAt > steppedAt ? retryAt : [])));
+}
+
+/** Allows all failed operations to be retried at once. */
+export function clearOperationBackoff(turn: StepContext): void {
+  setControllerState(turn, { backoff: NO_BACKOFF });
 }

@@ -14,15 +14,15 @@ import type { Action, ResourceAction } from "../../scheduler/graph.js";
 import { runningActions, type Transition } from "../../transition/transition.js";
 import type { DcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
+import type { InFlightActions } from "./state.js";
+import { setControllerState } from "./writer.js";
 
 /** For which the next decision waits. */
 const PATIENCE_MS: Millis = 200;
 
-export type InFlightActions = Readonly<Record<string, ResourceAction>>;
-
 /** The transition under way has been given up. */
 export function beginPatience(turn: StepContext): void {
-  turn.updateDc({ patienceEnds: turn.now.mono + PATIENCE_MS });
+  setControllerState(turn, { patienceEnds: turn.now.mono + PATIENCE_MS });
 }
 
 export function patienceDeadline({ walk, patienceEnds }: DcState, steppedAt: number): number {
@@ -41,7 +41,7 @@ export function leaveBehind(turn: StepContext, walk: Transition): void {
     const action = running.get(id);
     return action ? [[call, action] as const] : [];
   });
-  turn.updateDc({ calls: {}, leftBehind: { ...turn.dc.leftBehind, ...Object.fromEntries(left) } });
+  setControllerState(turn, { calls: {}, leftBehind: { ...turn.dc.leftBehind, ...Object.fromEntries(left) } });
 }
 
 /**
@@ -55,7 +55,10 @@ export function goOnWith(turn: StepContext, action: ResourceAction): boolean {
     return false;
   }
   const [call] = found;
-  turn.updateDc({ calls: { ...turn.dc.calls, [call]: action.id }, leftBehind: without(turn.dc.leftBehind, call) });
+  setControllerState(turn, {
+    calls: { ...turn.dc.calls, [call]: action.id },
+    leftBehind: without(turn.dc.leftBehind, call),
+  });
   return true;
 }
 
@@ -63,7 +66,7 @@ export function goOnWith(turn: StepContext, action: ResourceAction): boolean {
 export function overtake(turn: StepContext, { node, resource }: ResourceAction): void {
   const all = Object.entries(turn.dc.leftBehind);
   const others = all.filter(([, left]) => left.node !== node || left.resource !== resource);
-  if (others.length < all.length) turn.updateDc({ leftBehind: Object.fromEntries(others) });
+  if (others.length < all.length) setControllerState(turn, { leftBehind: Object.fromEntries(others) });
 }
 
 function isSame(a: ResourceAction, b: ResourceAction): boolean {
@@ -80,7 +83,7 @@ function isSame(a: ResourceAction, b: ResourceAction): boolean {
 export function endLeftBehind(turn: StepContext, call: string, result: Cause): boolean {
   const { leftBehind, walk } = turn.dc;
   if (!Object.hasOwn(leftBehind, call)) return false;
-  turn.updateDc({ leftBehind: without(leftBehind, call), endedMeanwhile: walk && traceCause(turn, result) });
+  setControllerState(turn, { leftBehind: without(leftBehind, call), endedMeanwhile: walk && traceCause(turn, result) });
   return walk !== undefined;
 }
 

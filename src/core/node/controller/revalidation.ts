@@ -7,29 +7,21 @@
  */
 
 import type { ClusterStatus } from "../../cib/status.js";
-import type { EntryId } from "../../journal/entry.js";
 import type { Cause } from "../../model/trace.js";
 import type { TransitionPlan } from "../../planner/scheduler-job.js";
 import type { TableFacts } from "../../scheduler/table-input.js";
 import type { StepContext } from "../context/step-context.js";
-import { changeDesk, lastEntry } from "../journal/replication.js";
+import { setTransitionTrigger } from "../journal/dc-events.js";
+import { lastEntry } from "../journal/replication.js";
 import { abortTransition } from "./abort.js";
-
-export interface Revalidation {
-  readonly why: Cause;
-  /** What is in the journal of it. */
-  readonly trigger: EntryId | undefined;
-  /** Undefined: it is to be asked. */
-  readonly ticket: number | undefined;
-  /** More has changed since. */
-  readonly again: boolean;
-}
+import type { Revalidation } from "./state.js";
+import { setControllerState } from "./writer.js";
 
 export function reconsider(turn: StepContext, why: Cause): void {
   const { walk, wanted, secondThought: before } = turn.dc;
   if (!walk || wanted !== undefined) abortTransition(turn, why);
-  else if (before) turn.updateDc({ secondThought: { ...before, again: before.ticket !== undefined } });
-  else turn.updateDc({ secondThought: { why, trigger: lastEntry(turn), ticket: undefined, again: false } });
+  else if (before) setControllerState(turn, { secondThought: { ...before, again: before.ticket !== undefined } });
+  else setControllerState(turn, { secondThought: { why, trigger: lastEntry(turn), ticket: undefined, again: false } });
 }
 
 /** Once the change is in the table. */
@@ -37,7 +29,7 @@ export function askAgain(turn: StepContext): void {
   const { secondThought, basis } = turn.dc;
   if (!secondThought || secondThought.ticket !== undefined || !basis) return;
   const ticket = turn.takeTicket();
-  turn.updateDc({ secondThought: { ...secondThought, ticket } });
+  setControllerState(turn, { secondThought: { ...secondThought, ticket } });
   turn.emit({ kind: "think", ticket, question: { kind: "decide", input: asKnownNow(basis, turn.state.table) } });
 }
 
@@ -53,7 +45,7 @@ export function takeSecondThought(turn: StepContext, ticket: number, decision: T
   const { secondThought, walk } = turn.dc;
   if (secondThought?.ticket !== ticket) return false;
   const holds = walk !== undefined && JSON.stringify(decision?.graph) === JSON.stringify(walk.graph);
-  turn.updateDc({
+  setControllerState(turn, {
     secondThought: holds && secondThought.again ? { ...secondThought, ticket: undefined, again: false } : undefined,
   });
   if (!holds) wantAnyway(turn, secondThought);
@@ -63,13 +55,13 @@ export function takeSecondThought(turn: StepContext, ticket: number, decision: T
 function wantAnyway(turn: StepContext, { why, trigger }: Revalidation): void {
   const isFirst = turn.dc.wanted === undefined;
   abortTransition(turn, why);
-  if (isFirst && trigger) changeDesk(turn, { trigger });
+  if (isFirst && trigger) setTransitionTrigger(turn, trigger);
 }
 
 /** The transition is over: what was asked is looked at with all the rest. */
 export function endSecondThought(turn: StepContext): void {
   const { secondThought } = turn.dc;
   if (!secondThought) return;
-  turn.updateDc({ secondThought: undefined });
+  setControllerState(turn, { secondThought: undefined });
   wantAnyway(turn, secondThought);
 }

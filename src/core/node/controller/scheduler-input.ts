@@ -5,8 +5,8 @@ import { withSecretValues } from "../../cib/secret-values.js";
 import type { ClusterStatus, NodeStatus } from "../../cib/status.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { leasesSeen, type TableFacts } from "../../scheduler/table-input.js";
+import { isQuorate } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
-import { isQuorate } from "../quorum/quorum-status.js";
 import { forgettableNodes } from "../quorum/uncommitted-members.js";
 
 const ABSENT: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.notInstalled];

@@ -13,26 +13,17 @@ import { actingView } from "../../membership/membership.js";
 import type { ResourceId } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
 import { tryView } from "../../scheduler/checked-view.js";
+import { newestRevision } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
-import { newestRevision, type StepContext } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { quorateUntil, vouchedSince } from "../quorum/membership-lease.js";
 import { repair } from "./address-repair.js";
 import { stopMonitors } from "./operations.js";
+import type { LeaseState } from "./state.js";
+import { setExecutorState } from "./writer.js";
 
 /** Renewals within a token. */
 const RENEWALS = 5;
-
-export interface LeaseState {
-  /** The resources that say `requires=lease` in that revision, by the ids that nodes know. */
-  readonly leased: readonly ResourceId[];
-  readonly of: Revision | undefined;
-  /** Of those that were renewed here and not given up: when, and when the kernel takes them away. Monotonic times. */
-  readonly held: Readonly<Record<ResourceId, { readonly renewedAt: number; readonly endsAt: number }>>;
-  /** Given up although they are to be here: put back as soon as this node is wanted again. */
-  readonly lapsed: readonly ResourceId[];
-}
-
-export const NO_LEASES: LeaseState = { leased: [], of: undefined, held: {}, lapsed: [] };
 
 export function holdsLeases({ leases }: Pick<NodeState, "leases">): boolean {
   return leases.leased.length > 0;
@@ -152,10 +143,10 @@ export function withoutRunOut(turn: StepContext, operations: NodeStatus["operati
   }
   const { active, ...execution } = turn.state.execution;
   const kept = Object.entries(active).filter(([resource]) => !over.includes(resource));
-  turn.update({ execution: { ...execution, active: Object.fromEntries(kept) } });
+  setExecutorState(turn, { execution: { ...execution, active: Object.fromEntries(kept) } });
   return Object.fromEntries(Object.entries(operations).filter(([, { resource }]) => !over.includes(resource)));
 }
 
 function set(turn: StepContext, changes: Partial<LeaseState>): void {
-  turn.update({ leases: { ...turn.state.leases, ...changes } });
+  setExecutorState(turn, { leases: { ...turn.state.leases, ...changes } });
 }

@@ -16,12 +16,13 @@ import { type Cause, cause, storedText, traceCause } from "../../model/trace.js"
 import type { OperationResult } from "../../protocol/host-io.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { instanceViews } from "../../scheduler/current.js";
-import type { Call } from "../context/state.js";
-import { newestRevision, type StepContext } from "../context/step-context.js";
+import { isQuorate, newestRevision } from "../context/queries.js";
+import type { StepContext } from "../context/step-context.js";
 import { note } from "../journal/replication.js";
-import { isQuorate } from "../quorum/quorum-status.js";
 import { noteRunOut } from "./address-leases.js";
 import { start, triggerMonitor } from "./operations.js";
+import type { Call } from "./state.js";
+import { setExecutorState } from "./writer.js";
 
 const MOST = 5;
 const WINDOW_MS = 60_000;
@@ -61,7 +62,7 @@ export function repairFinished(turn: StepContext, ticket: number, result: Operat
   const { execution } = turn.state;
   const { [ticket]: call, ...calls } = execution.calls;
   if (!call?.repair) return false;
-  turn.update({ execution: { ...execution, calls } });
+  setExecutorState(turn, { execution: { ...execution, calls } });
   const { what, since } = call.repair;
   const { resource } = call.spec;
   const how = result.kind === "exited" && result.rc === OcfRc.ok ? "repaired" : "failed";
@@ -140,5 +141,5 @@ function recentRepairs(turn: StepContext, resource: ResourceId): readonly number
 function remember(turn: StepContext, resource: ResourceId): void {
   const { execution } = turn.state;
   const repairs = { ...execution.repairs, [resource]: [...recentRepairs(turn, resource), turn.now.mono] };
-  turn.update({ execution: { ...execution, repairs } });
+  setExecutorState(turn, { execution: { ...execution, repairs } });
 }

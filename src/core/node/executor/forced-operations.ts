@@ -11,8 +11,10 @@ import { plainOptions, plainValues } from "../../cib/options/plain-values.js";
 import { OPERATION_OPTIONS } from "../../cib/options/registry.js";
 import type { Request } from "../../protocol/client-api.js";
 import type { OperationResult } from "../../protocol/host-io.js";
-import { newestRevision, type StepContext } from "../context/step-context.js";
+import { newestRevision } from "../context/queries.js";
+import type { StepContext } from "../context/step-context.js";
 import { askedCommand, noteCommand } from "../journal/dc-events.js";
+import { setExecutorState } from "./writer.js";
 
 type Asked = Extract<Request, { kind: "run-by-hand" }>;
 
@@ -30,7 +32,7 @@ export function runByHand(turn: StepContext, id: number, author: string, asked: 
   }
   if (!LOOKING.includes(asked.operation)) noteCommand(turn, author, askedCommand(asked));
   const ticket = turn.takeTicket();
-  turn.update({ runsByHand: { ...turn.state.runsByHand, [ticket]: id } });
+  setExecutorState(turn, { runsByHand: { ...turn.state.runsByHand, [ticket]: id } });
   const { params } = plainOptions(primitive, configuration);
   turn.emit({ kind: "run-operation", ticket, operation: specOf(turn, primitive, params, asked) });
 }
@@ -64,7 +66,7 @@ function timeoutOf({ opDefaults, opDefaultSets }: Configuration, { operations }:
 export function ranByHand(turn: StepContext, ticket: number, { kind, rc, exitReason }: OperationResult): boolean {
   const { [ticket]: id, ...others } = turn.state.runsByHand;
   if (id === undefined) return false;
-  turn.update({ runsByHand: others });
+  setExecutorState(turn, { runsByHand: others });
   turn.reply(id, { kind: "ran", timedOut: kind === "timed-out", rc, reason: exitReason });
   return true;
 }

@@ -8,12 +8,10 @@
 import { memberNames } from "../../membership/view.js";
 import type { ResourceId } from "../../model/names.js";
 import type { StepContext } from "../context/step-context.js";
-
-/** What agents of this node have left, and nobody elsewhere since. */
-export type HandoverData = Readonly<Record<ResourceId, string>>;
+import { setExecutorState } from "./writer.js";
 
 export function publishHandoverData(turn: StepContext, resource: ResourceId, text: string): void {
-  turn.update({ bequests: { ...turn.state.bequests, [resource]: text } });
+  setExecutorState(turn, { bequests: { ...turn.state.bequests, [resource]: text } });
   tellOthers(turn, resource, text);
 }
 
@@ -25,7 +23,7 @@ export function leaveAnew(turn: StepContext): void {
 /** Another node's agent has left something: it is the last that ran the resource. */
 export function inherit(turn: StepContext, resource: ResourceId, text: string): void {
   const { [resource]: _mine, ...bequests } = turn.state.bequests;
-  turn.update({ bequests });
+  setExecutorState(turn, { bequests });
   turn.emit({ kind: "bequest", resource, text });
 }
 

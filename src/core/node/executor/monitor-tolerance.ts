@@ -12,12 +12,7 @@ import { OPERATION_OPTIONS } from "../../cib/options/registry.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { type Cause, cause } from "../../model/trace.js";
 import type { OperationResult } from "../../protocol/host-io.js";
-
-/** In a row, up to now. */
-export interface Misses {
-  readonly fails: number;
-  readonly timeouts: number;
-}
+import type { Misses } from "./state.js";
 
 export const NO_MISSES: Misses = { fails: 0, timeouts: 0 };
 

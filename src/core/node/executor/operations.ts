@@ -11,7 +11,7 @@ import type { OperationSpec } from "../../cib/operation-spec.js";
 import { traceForRun } from "../../cib/options/tracing.js";
 import { secretNames } from "../../cib/secret-values.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
-import { applyChanges, type StatusChange } from "../../cib/status-changes.js";
+import type { StatusChange } from "../../cib/status-changes.js";
 import { actingView } from "../../membership/membership.js";
 import type { ResourceId } from "../../model/names.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
@@ -19,10 +19,13 @@ import { traceCause } from "../../model/trace.js";
 import type { OperationResult, OperationRun } from "../../protocol/host-io.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { digestOfNamed } from "../../scheduler/resolve/digest.js";
-import type { Call, ExecutionState, Recurring } from "../context/state.js";
-import { newestRevision, type StepContext } from "../context/step-context.js";
+import { newestRevision } from "../context/queries.js";
+import type { StepContext } from "../context/step-context.js";
 import { tellOperation } from "../journal/alerts.js";
+import { recordOwnResult } from "../replication/status-replica.js";
 import { NO_MISSES, withTolerance } from "./monitor-tolerance.js";
+import type { Call, ExecutionState, Recurring } from "./state.js";
+import { setExecutorState } from "./writer.js";
 
 /** Afterwards the resource has another role, or is not there: what recurred would find what it does not expect. */
 const ENDING_MONITORS: ReadonlySet<string> = new Set([
@@ -155,10 +158,10 @@ function noteActive(turn: StepContext, spec: OperationSpec, { kind, rc }: Operat
   // What could not be stopped runs, and what could not be started may.
   const wasBegun = ["start", "migrate_from"].includes(spec.operation) && rc !== OcfRc.notInstalled;
   const mayRun = !ended && (spec.operation === "stop" || wasBegun);
-  if (ended && known) turn.update({ execution: { ...execution, active: others } });
+  if (ended && known) setExecutorState(turn, { execution: { ...execution, active: others } });
   const begins = runs && BEGINNING.includes(spec.operation);
   if (begins || ((runs || mayRun) && !known))
-    turn.update({ execution: { ...execution, active: { ...others, [spec.resource]: spec } } });
+    setExecutorState(turn, { execution: { ...execution, active: { ...others, [spec.resource]: spec } } });
 }
 
 function recordOf(
@@ -202,41 +205,10 @@ function sameResult(a: OperationRecord | undefined, b: OperationRecord): boolean
 }
 
 function report(turn: StepContext, key: string, record: OperationRecord, first: boolean): void {
-  if (leavesRecord(record)) remember(turn, key, record);
+  if (leavesRecord(record)) recordOwnResult(turn, key, record);
   tellOperation(turn, record, first);
   const view = actingView(turn.state.membership);
   if (view) turn.send([view.id.node], { kind: "executed", view: view.id, record });
-}
-
-function remember(turn: StepContext, key: string, record: OperationRecord): void {
-  const known = turn.state.table.nodes[turn.self]?.operations[key];
-  if (known && known.callId > record.callId) overtake(turn, key, record);
-  else rememberOwn(turn, key, record);
-}
-
-/**
- * The status follows its DC. An intent takes the place of what came of the last such call; that stays true, and is kept, as long as the new one
- * is only meant.
- */
-export function followChanges(turn: StepContext, changes: readonly StatusChange[]): void {
-  const { table, execution } = turn.state;
-  const own = table.nodes[turn.self]?.operations ?? {};
-  const meant = changes.flatMap((change) => {
-    const isIntent = change.kind === "operation" && change.node === turn.self && change.record.outcome === "pending";
-    return isIntent && own[change.key]?.outcome !== "pending" ? [change.key] : [];
-  });
-  if (meant.length > 0) {
-    const others = Object.entries(execution.overtaken).filter(([key]) => !meant.includes(key));
-    const replaced = meant.flatMap((key) => (own[key] ? [[key, own[key]] as const] : []));
-    turn.update({ execution: { ...execution, overtaken: Object.fromEntries([...others, ...replaced]) } });
-  }
-  turn.update({ table: applyChanges(table, changes, turn.self) });
-}
-
-/** What this call left behind is true as long as the newer one is only meant. */
-function overtake(turn: StepContext, key: string, record: OperationRecord): void {
-  const { execution } = turn.state;
-  turn.update({ execution: { ...execution, overtaken: { ...execution.overtaken, [key]: record } } });
 }
 
 /**
@@ -257,17 +229,10 @@ function isOnlyMeant(turn: StepContext, { outcome, callId }: OperationRecord): b
 }
 
 function beforeIntent(turn: StepContext, key: string, intent: OperationRecord): OperationRecord | undefined {
-  const { calls, overtaken } = turn.state.execution;
+  const { calls } = turn.state.execution;
   const underWay = Object.values(calls).filter((call) => keyOf(call.spec) === key);
   const callId = Math.max(...underWay.map((call) => call.callId));
-  return underWay.length > 0 ? { ...intent, callId } : overtaken[key];
-}
-
-/** At first hand, also while there is no DC to tell: it will be in the report to the next one. */
-function rememberOwn(turn: StepContext, key: string, record: OperationRecord): void {
-  const { table } = turn.state;
-  const change = { kind: "operation" as const, node: turn.self, key, record };
-  turn.update({ table: applyChanges(table, [change], "") });
+  return underWay.length > 0 ? { ...intent, callId } : turn.state.overtaken[key];
 }
 
 /** The next run is due a whole number of intervals after the first: a slow run delays nothing but itself. */
@@ -310,18 +275,26 @@ export function executionDeadline({ recurring }: ExecutionState): number {
 
 function dropRecurring(turn: StepContext, which: (recurring: Recurring) => boolean): void {
   const kept = Object.entries(turn.state.execution.recurring).filter(([, recurring]) => !which(recurring));
-  turn.update({ execution: { ...turn.state.execution, recurring: Object.fromEntries(kept) } });
+  setExecutorState(turn, { execution: { ...turn.state.execution, recurring: Object.fromEntries(kept) } });
 }
 
 function setRecurring(turn: StepContext, key: string, recurring: Recurring): void {
   const all = { ...turn.state.execution.recurring, [key]: recurring };
-  turn.update({ execution: { ...turn.state.execution, recurring: all } });
+  setExecutorState(turn, { execution: { ...turn.state.execution, recurring: all } });
 }
 
 function setCalls(turn: StepContext, calls: Readonly<Record<number, Call>>): void {
-  turn.update({ execution: { ...turn.state.execution, calls } });
+  setExecutorState(turn, { execution: { ...turn.state.execution, calls } });
 }
 
 function keyOf(spec: OperationSpec): string {
   return operationKey(spec.resource, spec.operation, spec.interval);
+}
+
+/** A monitor that is forgotten is asked for again; if the old one went on, its results would count as older than the new probe. */
+export function stopForgotten(turn: StepContext, changes: readonly StatusChange[]): void {
+  for (const change of changes) {
+    if (change.kind !== "forget-operations" || change.node !== turn.self) continue;
+    for (const key of change.keys) stopRecurring(turn, key);
+  }
 }

@@ -7,7 +7,9 @@ import type { FenceAgentResult } from "../../fencing/agent-call.js";
 import { deviceRun, fenceDevices } from "../../fencing/device.js";
 import { isAnswer, portOf } from "../../fencing/targets.js";
 import type { Request, Response } from "../../protocol/client-api.js";
-import { newestRevision, type StepContext } from "../context/step-context.js";
+import { newestRevision } from "../context/queries.js";
+import type { StepContext } from "../context/step-context.js";
+import { setFencerState } from "./writer.js";
 
 type Asked = Extract<Request, { kind: "ask-device" }>;
 
@@ -23,7 +25,7 @@ export function askDevice(turn: StepContext, id: number, { device: name, questio
     return;
   }
   const ticket = turn.takeTicket();
-  turn.update({ deviceQuestions: { ...turn.state.deviceQuestions, [ticket]: { id, question } } });
+  setFencerState(turn, { deviceQuestions: { ...turn.state.deviceQuestions, [ticket]: { id, question } } });
   const about = node === undefined ? undefined : { node, port: portOf(device, node) };
   turn.emit({ kind: "run-fence-agent", ticket, run: deviceRun(device, question, configuration, about) });
 }
@@ -32,7 +34,7 @@ export function askDevice(turn: StepContext, id: number, { device: name, questio
 export function deviceAnswered(turn: StepContext, ticket: number, result: FenceAgentResult): boolean {
   const { [ticket]: asked, ...others } = turn.state.deviceQuestions;
   if (!asked) return false;
-  turn.update({ deviceQuestions: others });
+  setFencerState(turn, { deviceQuestions: others });
   turn.reply(asked.id, responseTo(asked.question, result));
   return true;
 }

@@ -9,26 +9,28 @@ import { withSecretValues } from "../../cib/secret-values.js";
 import { type FencingAction, NEW_NODE_STATUS, type NodeStatus, type OneShotRequest } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import type { FenceAgentSpec } from "../../fencing/agent-call.js";
-import { stepFencer } from "../../fencing/fencer.js";
+import { retire, stepFencer } from "../../fencing/fencer.js";
 import type { FencerEffect, FencerInput, FencerWorld } from "../../fencing/fencer-state.js";
+import { resetBackoff } from "../../fencing/outcome.js";
 import { memberNames } from "../../membership/view.js";
 import { assertNever } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
 import type { Action, FenceAction } from "../../scheduler/graph.js";
+import type { TableFacts } from "../../scheduler/table-input.js";
 import { runningActions } from "../../transition/transition.js";
 import { unfencedAttributes } from "../../transition/unfencing.js";
 import type { StepContext } from "../context/step-context.js";
-import { abortTransition, endAction } from "../controller/abort.js";
-import { reprobeMigrationTargets } from "../controller/interrupted-migrations.js";
+import { reprobeMigrationTargets } from "../executor/interrupted-migrations.js";
 import { journalFencing } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { fenceDelays } from "./race-delay.js";
+import { setFencerState } from "./writer.js";
 
-export function fence(turn: StepContext, action: FenceAction): void {
+export function fence(turn: StepContext, action: FenceAction, schedulerInput: TableFacts): void {
   if (action.node === turn.self && isLastOne(turn)) {
     turn.trace("warn", "fencing.no-peer-left", {}, `nobody is left to fence ${turn.self}: it stops what it runs`);
-    endAction(turn, action.id, false);
+    turn.completeAction(action.id, false);
     return;
   }
   const incarnation = turn.state.table.nodes[action.node]?.incarnation ?? 0;
@@ -40,7 +42,7 @@ export function fence(turn: StepContext, action: FenceAction): void {
     action: what,
     reason,
     origin: `quorated@${turn.self}`,
-    delays: fenceDelays(turn, action),
+    delays: fenceDelays(turn, action, schedulerInput),
   };
   driveFencer(turn, { kind: "request", request });
 }
@@ -68,7 +70,7 @@ export function driveFencer(turn: StepContext, input: FencerInput): void {
     quorateSince: turn.dc.quorateSince,
   };
   const { state, effects } = stepFencer(turn.state.fencer, input, world, turn.now);
-  turn.update({ fencer: state });
+  setFencerState(turn, { fencer: state });
   for (const effect of effects) carryOut(turn, effect);
 }
 
@@ -129,10 +131,10 @@ function fencingEnded(turn: StepContext, end: Extract<FencerEffect, { kind: "end
   const outlived = turn.state.table.nodes[target] && turn.state.table.nodes[target].incarnation !== incarnation;
   if (end.succeeded) markFenced(turn, target, incarnation);
   const action = turn.dc.walk && runningActions(turn.dc.walk).find((a: Action) => isShotAt(a, target));
-  if (action) endAction(turn, action.id, end.succeeded && !outlived);
+  if (action) turn.completeAction(action.id, end.succeeded && !outlived);
   if (action && outlived)
-    abortTransition(turn, cause("rejoined-after-fencing", [target], `${target} came back after it was shot`));
-  if (!action && end.succeeded) abortTransition(turn, cause("fenced", [target], `${target} is fenced`));
+    turn.abortTransition(cause("rejoined-after-fencing", [target], `${target} came back after it was shot`));
+  if (!action && end.succeeded) turn.abortTransition(cause("fenced", [target], `${target} is fenced`));
 }
 
 function isShotAt(action: Action, target: NodeName): boolean {
@@ -149,7 +151,7 @@ function unfencingEnded(
     const set = unfencedAttributes(action, turn.now.wall);
     changeStatus(turn, [{ kind: "attributes", node: target, set, remove: [] }], { kind: "nothing" });
   }
-  if (action) endAction(turn, action.id, succeeded);
+  if (action) turn.completeAction(action.id, succeeded);
 }
 
 function isUnfencing(action: Action): action is FenceAction {
@@ -169,4 +171,14 @@ export function markFenced(turn: StepContext, node: NodeName, incarnation: numbe
     if (known) changes.push(...reprobeMigrationTargets(turn, unconfirmedFromSource(turn.state.table.nodes, known)));
   }
   changeStatus(turn, changes, { kind: "nothing" });
+}
+
+/** Called when another node becomes the DC. */
+export function retireFencer(turn: StepContext): void {
+  setFencerState(turn, { fencer: retire(turn.state.fencer) });
+}
+
+/** Allows the next attempt to fence `target` to start at once. */
+export function clearFencingBackoff(turn: StepContext, target: NodeName): void {
+  setFencerState(turn, { fencer: resetBackoff(turn.state.fencer, target) });
 }

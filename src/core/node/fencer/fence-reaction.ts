@@ -21,11 +21,12 @@ import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
-import { newestRevision, type StepContext } from "../context/step-context.js";
+import { isQuorate, newestRevision } from "../context/queries.js";
+import type { StepContext } from "../context/step-context.js";
 import { isEmptied, stopEverything } from "../executor/operations.js";
 import { journalFencing } from "../journal/dc-events.js";
-import { isQuorate } from "../quorum/quorum-status.js";
 import { changeStatus } from "../replication/broadcast.js";
+import { setFencerState } from "./writer.js";
 
 /** Tokens. */
 const TELL_AGAIN = 2;
@@ -40,7 +41,7 @@ export function tellFenced(turn: StepContext, node: NodeName, { incarnation }: H
   const due = heard.tellAt <= turn.now.mono;
   if (known === heard && !due) return;
   const tellAt = due ? turn.now.mono + TELL_AGAIN * settings.tokenMs : heard.tellAt;
-  turn.update({ aliveAfterShot: { ...aliveAfterShot, [node]: { incarnation, tellAt } } });
+  setFencerState(turn, { aliveAfterShot: { ...aliveAfterShot, [node]: { incarnation, tellAt } } });
   if (!due) return;
   turn.trace(
     "error",
@@ -73,7 +74,7 @@ export function isFencedHere(turn: StepContext, incarnation: number): boolean {
 }
 
 export function beginToEnd(turn: StepContext, from: NodeName): void {
-  turn.update({ fenced: true });
+  setFencerState(turn, { fenced: true });
   turn.trace(
     "error",
     "fencing.self-fenced",

@@ -13,9 +13,9 @@ import { cause } from "../../model/trace.js";
 import type { LastHeard } from "../../protocol/peer-messages.js";
 import type { DcState, NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
-import { abortTransition } from "../controller/abort.js";
 import { holdsLeases } from "../executor/address-leases.js";
 import { changeStatus } from "../replication/broadcast.js";
+import { setFencerDcState } from "./writer.js";
 
 /** By which an end may seem to move because two clocks drift: it is not said anew for that. */
 const DRIFT_MS = 100;
@@ -36,7 +36,7 @@ export function takeLastHeard(turn: StepContext, reports: readonly LastHeard[]):
   for (const { node, agoMs } of reports) {
     heardAt[node] = Math.max(heardAt[node] ?? Number.NEGATIVE_INFINITY, turn.now.mono - agoMs);
   }
-  turn.updateDc({ heardAt });
+  setFencerDcState(turn, { heardAt });
 }
 
 /** After every step of a DC whose view is ready. */
@@ -47,7 +47,7 @@ export function tendLeaseEnd(turn: StepContext): void {
   changeStatus(turn, [{ kind: "leases", ...(word ? { word } : {}) }], { kind: "nothing" });
   if (!word?.over) return;
   const nodes = outsiders(turn.state, turn.dc);
-  abortTransition(turn, cause("leases-expired", [nodes], `the leases of ${nodes.join(" and ")} have run out`));
+  turn.abortTransition(cause("leases-expired", [nodes], `the leases of ${nodes.join(" and ")} have run out`));
 }
 
 /** Undefined where nobody but the members could hold any. */

@@ -9,19 +9,24 @@ import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { tryView } from "../../scheduler/checked-view.js";
-import { type ClusterView, instanceViews } from "../../scheduler/current.js";
+import { instanceViews } from "../../scheduler/current.js";
 import { nodePriority } from "../../scheduler/diff/fencing.js";
 import type { FenceAction } from "../../scheduler/graph.js";
+import type { TableFacts } from "../../scheduler/table-input.js";
+import type { ClusterView } from "../../scheduler/view.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
-import { scheduleInput } from "../controller/scheduler-input.js";
 
 /** So many of the last ones count. */
 const SHOTS = 10;
 
-export function fenceDelays(turn: StepContext, { node: target, action, delayMs = 0 }: FenceAction): readonly Delay[] {
+export function fenceDelays(
+  turn: StepContext,
+  { node: target, action, delayMs = 0 }: FenceAction,
+  schedulerInput: TableFacts,
+): readonly Delay[] {
   const asked = delayMs > 0 ? [{ ms: delayMs, code: "priority-fencing-delay", why: "priority-fencing-delay" }] : [];
-  return action === "on" || !mayShootBack(turn, target) ? asked : [...asked, ...inRace(turn, target)];
+  return action === "on" || !mayShootBack(turn, target) ? asked : [...asked, ...inRace(turn, target, schedulerInput)];
 }
 
 /** Both halves of a cluster of two can act, and the target is not in this one. */
@@ -32,9 +37,9 @@ function mayShootBack(turn: StepContext, target: NodeName): boolean {
   return layout.quorum.twoNode || noQuorumPolicy === "ignore";
 }
 
-function inRace(turn: StepContext, target: NodeName): readonly Delay[] {
+function inRace(turn: StepContext, target: NodeName, schedulerInput: TableFacts): readonly Delay[] {
   const { configuration } = turn.dc.revision;
-  const view = tryView(scheduleInput(turn));
+  const view = tryView(schedulerInput);
   return raceDelay({
     own: racer(turn, view, turn.self),
     other: racer(turn, view, target),

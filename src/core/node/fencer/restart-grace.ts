@@ -28,9 +28,10 @@ import { cause } from "../../model/trace.js";
 import type { EndingReport } from "../../protocol/peer-messages.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
-import { abortTransition } from "../controller/abort.js";
 import { journal } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
+import type { PeerExit } from "./state.js";
+import { setFencerDcState, setFencerState } from "./writer.js";
 
 /** From a kill to the view with the next daemon: 0.6 s where there is nothing else to do, 2.4 s measured on a loaded machine. */
 const GRACE_MS: Millis = 3000;
@@ -40,21 +41,7 @@ const GRACE_TOKENS = 2;
 const JOIN_TOKENS = 1;
 /** Tokens by which a heartbeat may be overtaken by the end of its sender. One that is later shows that the sender lives. */
 const OVERTAKEN = 0.4;
-
-/** A daemon whose connections were closed by its own side. Monotonic times. */
-export interface PeerExit {
-  readonly incarnation: number;
-  readonly at: number;
-  /** Of this one, or of an earlier one of that node that was not in a view since. */
-  readonly since: number;
-  /** A newer daemon of that node has been heard. */
-  readonly back?: number;
-}
-
-export type Endings = Readonly<Record<NodeName, PeerExit>>;
 type NodeTable = Readonly<Record<NodeName, NodeStatus>>;
-
-export const NO_ENDINGS: Endings = {};
 
 // --- at every node --------------------------------------------------------------------------------------------------
 
@@ -104,13 +91,13 @@ export function takeEndingReports(turn: StepContext, reports: readonly EndingRep
 }
 
 function remember(turn: StepContext, node: NodeName, ending: PeerExit): void {
-  turn.update({ endings: { ...turn.state.endings, [node]: ending } });
+  setFencerState(turn, { endings: { ...turn.state.endings, [node]: ending } });
 }
 
 function keepEndings(turn: StepContext, isKept: (node: NodeName, ending: PeerExit) => boolean): void {
   const entries = Object.entries(turn.state.endings);
   const kept = entries.filter(([node, ending]) => isKept(node, ending));
-  if (kept.length < entries.length) turn.update({ endings: Object.fromEntries(kept) });
+  if (kept.length < entries.length) setFencerState(turn, { endings: Object.fromEntries(kept) });
 }
 
 // --- at the DC ------------------------------------------------------------------------------------------------------
@@ -122,7 +109,7 @@ export function withGrace(turn: StepContext, nodes: NodeTable): NodeTable {
     const again = nodes[node]?.awaited !== undefined;
     announce(turn, node, graces, again);
   }
-  turn.updateDc({ graceEnds: earliestEnd(graces) });
+  setFencerDcState(turn, { graceEnds: earliestEnd(graces) });
   const rows = Object.entries(nodes).map(([node, status]) => [
     node,
     withAwaited(status, awaitedOf(turn, node, graces)),
@@ -136,7 +123,7 @@ export function tendGrace(turn: StepContext): void {
   if (turn.dc.graceEnds === Number.POSITIVE_INFINITY && !hasEndings(turn.state)) return;
   const graces = gracesOf(turn, table.nodes);
   const graceEnds = earliestEnd(graces);
-  if (graceEnds !== turn.dc.graceEnds) turn.updateDc({ graceEnds });
+  if (graceEnds !== turn.dc.graceEnds) setFencerDcState(turn, { graceEnds });
   const changes = sortedKeys(table.nodes).flatMap((node) => changeOf(turn, node, graces));
   if (changes.length === 0) return;
   changeStatus(turn, changes, { kind: "nothing" });
@@ -207,12 +194,12 @@ function changeOf(turn: StepContext, node: NodeName, graces: readonly Grace[]): 
 function tell(turn: StepContext, node: NodeName, graces: readonly Grace[]): void {
   if (graces.some((grace) => grace.node === node)) {
     announce(turn, node, graces, false);
-    abortTransition(turn, cause("awaiting-restart", [node], `${node} may come back`));
+    turn.abortTransition(cause("awaiting-restart", [node], `${node} may come back`));
   } else if (turn.state.table.nodes[node]?.state === "lost") {
     const ending = turn.state.endings[node];
     const late = ending !== undefined && endOf(turn, ending) <= turn.now.mono;
     const text = late ? `${node} has not come back in time` : `${node} is not waited for any longer`;
-    abortTransition(turn, cause(late ? "restart-timeout" : "restart-wait-ended", [node], text));
+    turn.abortTransition(cause(late ? "restart-timeout" : "restart-wait-ended", [node], text));
   }
 }
 

@@ -11,7 +11,6 @@
  */
 import type { Configuration } from "../../cib/configuration.js";
 import { usesWatchdogFencing } from "../../cib/options/registry.js";
-import type { Revision } from "../../cib/revision.js";
 import type { OperationRecord } from "../../cib/status.js";
 import { leaseMs, watchdogTimeout, whyNotRelied } from "../../fencing/watchdog.js";
 import { actingView } from "../../membership/membership.js";
@@ -19,44 +18,20 @@ import { memberNames, type View } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
+import { isQuorate, newestRevision } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
-import { newestRevision, type StepContext } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { isEmptied } from "../executor/operations.js";
 import { isQuorateToDc, vouchedSince } from "../quorum/membership-lease.js";
-import { isQuorate } from "../quorum/quorum-status.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
+import type { WatchdogState } from "./state.js";
+import { setFencerState } from "./writer.js";
 
 /** Feedings within one timeout of the device. */
 const FEEDINGS = 5;
 /** Part of the device's timeout after which a node that is not wanted and runs nothing starts anew. */
 const GIVES_UP = 0.5;
-
-export interface WatchdogState {
-  /** `stonith-watchdog-timeout` of that revision. */
-  readonly timeoutMs: Millis;
-  readonly of: Revision | undefined;
-  readonly device: "closed" | "opening" | "fed" | "broken";
-  readonly fedAt: number;
-  /** When it was last known to be wanted. */
-  readonly wantedAt: number;
-  /** When the DC was last told, and why the device is left alone, as last said. */
-  readonly toldAt: number;
-  readonly complaint: string;
-  /** This node has read that nobody counts on its device. */
-  readonly releasing: boolean;
-}
-
-export const NO_WATCHDOG: WatchdogState = {
-  timeoutMs: 0,
-  of: undefined,
-  device: "closed",
-  fedAt: Number.NEGATIVE_INFINITY,
-  wantedAt: Number.NEGATIVE_INFINITY,
-  toldAt: Number.NEGATIVE_INFINITY,
-  complaint: "",
-  releasing: false,
-};
 
 // --- who is wanted ----------------------------------------------------------------------------------------------------
 
@@ -275,5 +250,5 @@ export function watchdogObstacle(turn: StepContext, configuration: Configuration
 }
 
 function set(turn: StepContext, changes: Partial<WatchdogState>): void {
-  turn.update({ watchdog: { ...turn.state.watchdog, ...changes } });
+  setFencerState(turn, { watchdog: { ...turn.state.watchdog, ...changes } });
 }

@@ -19,75 +19,33 @@ import {
 import { compareVersions, type Revision } from "../../cib/revision.js";
 import { type ClusterStatus, NEW_NODE_STATUS, type NodeStatus } from "../../cib/status.js";
 import { applyChanges, type StatusChange } from "../../cib/status-changes.js";
-import { NEW_DESK } from "../../journal/state.js";
 import { memberNames, type View } from "../../membership/view.js";
 import { invariant } from "../../model/invariant.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
-import { cause, storedText, traceCause } from "../../model/trace.js";
+import { storedText } from "../../model/trace.js";
 import { compareViewIds, type ViewId, viewKey } from "../../model/view-id.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
-import { EMPTY_STATUS, layoutToFollow, newestRevision, type StepContext } from "../context/step-context.js";
-import { NO_BACKOFF } from "../controller/backoff.js";
+import { layoutToFollow, newestRevision } from "../context/queries.js";
+import { initialDcState } from "../context/state.js";
+import type { StepContext } from "../context/step-context.js";
+import { requestFirstSchedulerRun } from "../controller/abort.js";
 import { mergedFencing } from "../fencer/history.js";
 import { takeLastHeard } from "../fencer/lease-expiry.js";
 import { takeEndingReports, withGrace } from "../fencer/restart-grace.js";
-import { judge } from "../quorum/quorum-status.js";
+import { judge, markQuorate } from "../quorum/quorum-status.js";
 import { awaitsWitness } from "../quorum/witness-client.js";
 import { changeStatus, replicate } from "../replication/broadcast.js";
 import { exchange, hasOnDisk } from "../replication/history-sync.js";
+import { initMemberStore } from "../replication/member-stores.js";
+import { setCommittedRevision } from "../replication/revision-store.js";
+import { EMPTY_STATUS } from "../replication/state.js";
 import { noteDamage } from "../replication/state-recovery.js";
 import { awaitsNewcomers } from "./new-node-wait.js";
 import { withDoubts } from "./stale-down-state.js";
+import { setJoinDcState, setJoinState } from "./writer.js";
 
 export function becomeDc(turn: StepContext, view: View): void {
-  turn.update({
-    dc: {
-      view,
-      phase: "gathering",
-      reports: {},
-      tables: {},
-      asked: false,
-      revision: newestRevision(turn.state),
-      nextNumber: 1,
-      waiting: {},
-      walk: undefined,
-      nextWalk: 1,
-      backoff: NO_BACKOFF,
-      schedulerFailures: 0,
-      warnings: [],
-      wanted: undefined,
-      thinking: undefined,
-      basis: undefined,
-      passedOver: [],
-      secondThought: undefined,
-      moves: {},
-      journal: NEW_DESK,
-      calls: {},
-      leftBehind: {},
-      patienceEnds: turn.now.mono,
-      endedMeanwhile: undefined,
-      nextCallId: undefined,
-      clockOffset: turn.now.wall - turn.now.mono,
-      recheckAt: Number.POSITIVE_INFINITY,
-      heardAt: {},
-      graceEnds: Number.POSITIVE_INFINITY,
-      lastProposed: 0,
-      judged: undefined,
-      quorateSince: undefined,
-      halfDone: undefined,
-      fetching: undefined,
-      writing: false,
-      writesInDoubt: [],
-      unremembered: undefined,
-      installedAt: turn.now.mono,
-      layoutRests: turn.now.mono,
-      resting: {},
-      early: [],
-      dampened: {},
-      queue: [],
-      leaving: [],
-    },
-  });
+  setJoinState(turn, { dc: initialDcState(view, newestRevision(turn.state), turn.now) });
   turn.trace(
     "info",
     "dc.elected",
@@ -96,8 +54,14 @@ export function becomeDc(turn: StepContext, view: View): void {
   );
 }
 
+/** Drops the DC's state of all subsystems. Does nothing on other nodes. */
+export function resignAsDc(turn: StepContext): void {
+  setJoinState(turn, { dc: undefined });
+}
+
 export function takeReport(turn: StepContext, from: NodeName, report: MemberReport): void {
-  turn.updateDc({ reports: { ...turn.dc.reports, [from]: report } });
+  setJoinDcState(turn, { reports: { ...turn.dc.reports, [from]: report } });
+  initMemberStore(turn, from, report);
   noteDamage(turn, from, report);
   takeEndingReports(turn, report.endings);
   takeLastHeard(turn, report.lastHeard);
@@ -110,7 +74,7 @@ export function takeRevision(turn: StepContext, revision: Revision): void {
 }
 
 export function takeTable(turn: StepContext, from: NodeName, table: ClusterStatus): void {
-  turn.updateDc({ tables: { ...turn.dc.tables, [from]: table } });
+  setJoinDcState(turn, { tables: { ...turn.dc.tables, [from]: table } });
 }
 
 /**
@@ -137,7 +101,7 @@ function ask(turn: StepContext, newest: { node: NodeName; report: MemberReport }
   const { view } = turn.dc;
   const others = holders.filter((node) => node !== turn.self);
   const own = holders.includes(turn.self) ? { [turn.self]: turn.state.table } : {};
-  turn.updateDc({ asked: true, tables: own });
+  setJoinDcState(turn, { asked: true, tables: own });
   const { revision } = newest.report;
   if (compareVersions(revision, newestRevision(turn.state).version) > 0) {
     turn.send([newest.node], { kind: "fetch-revision", view: view.id, version: revision });
@@ -179,13 +143,14 @@ function tableHolders(reports: Readonly<Record<NodeName, MemberReport>>): readon
 function synchronise(turn: StepContext, table: ClusterStatus, doubts: readonly StatusChange[]): void {
   const members = memberNames(turn.dc.view);
   const revision = newestRevision(turn.state);
-  turn.updateDc({ phase: "syncing", revision });
+  setJoinDcState(turn, { phase: "syncing" });
+  setCommittedRevision(turn, revision);
   const behind = isEmptyVersion(revision.version)
     ? []
     : members.filter((node) => !hasOnDisk(turn, node, revision.version));
   if (behind.length > 0) replicate(turn, behind, { kind: "write-revision", revision }, { kind: "synced" });
   const quorum = judge(turn);
-  if (quorum.quorate) turn.updateDc({ quorateSince: turn.now.mono });
+  if (quorum.quorate) markQuorate(turn);
   if (doubts.length > 0) changeStatus(turn, doubts, { kind: "synced" });
   const snapshot = { ...applyChanges(table, doubts, turn.self), quorum };
   replicate(turn, members, { kind: "snapshot", table: snapshot }, { kind: "synced" });
@@ -264,8 +229,8 @@ export function synchronised(turn: StepContext, error: string): void {
   }
   const pending = Object.values(turn.dc.waiting).some((waiting) => waiting.then.kind === "synced");
   if (pending || turn.dc.phase === "ready") return;
-  const { epoch } = turn.dc.view.id;
-  turn.updateDc({ phase: "ready", wanted: traceCause(turn, cause("view", [epoch], `view ${epoch}`)) });
+  setJoinDcState(turn, { phase: "ready" });
+  requestFirstSchedulerRun(turn);
   turn.trace("info", "dc.ready", {}, "every member has the same configuration and status");
   exchange(turn);
 }

@@ -11,8 +11,9 @@
 import type { ClusterStatus } from "../../cib/status.js";
 import { memberNames } from "../../membership/view.js";
 import { sortedKeys } from "../../model/names.js";
+import { layoutInForce, newestRevision } from "../context/queries.js";
 import type { DcState, NodeState } from "../context/state.js";
-import { layoutInForce, newestRevision, type StepContext } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 
 export function awaitsNewcomers({ state, now }: StepContext, dc: DcState, tables: readonly ClusterStatus[]): boolean {
   if (now.mono >= meetingEnds(state, dc)) return false;

@@ -10,7 +10,8 @@
 import { clusterProperty } from "../../cib/options/registry.js";
 import type { NodeStatus } from "../../cib/status.js";
 import type { NodeName } from "../../model/names.js";
-import { newestRevision, type StepContext } from "../context/step-context.js";
+import { newestRevision } from "../context/queries.js";
+import type { StepContext } from "../context/step-context.js";
 import { scheduleInput } from "../controller/scheduler-input.js";
 
 type NodeTable = Readonly<Record<NodeName, NodeStatus>>;

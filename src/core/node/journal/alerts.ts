@@ -13,8 +13,10 @@ import { type AlertEvent, alertRuns, describeEvent } from "../../alerts/alert-ru
 import type { OperationRecord } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import type { JournalEntry } from "../../journal/entry.js";
-import { type TraceFields } from "../../model/trace.js";
-import { newestRevision, type StepContext } from "../context/step-context.js";
+import type { TraceFields } from "../../model/trace.js";
+import { newestRevision } from "../context/queries.js";
+import type { StepContext } from "../context/step-context.js";
+import { setJournalState } from "./writer.js";
 
 /** Entries of the view that have just been written. */
 export function tellEntries(turn: StepContext, entries: readonly JournalEntry[]): void {
@@ -52,7 +54,7 @@ function tell(turn: StepContext, event: AlertEvent, when: { readonly time: numbe
   const { settings, alertsTold: sequence } = turn.state;
   const runs = alertRuns(alerts, event, { ...when, version: settings.version, sequence });
   if (runs.length === 0) return;
-  turn.update({ alertsTold: sequence + runs.length });
+  setJournalState(turn, { alertsTold: sequence + runs.length });
   const told = [...new Set(runs.map(({ alert }) => alert))];
   turn.trace(
     "info",

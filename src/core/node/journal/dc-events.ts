@@ -18,6 +18,7 @@ import { type Action, LINES_TOLD } from "../../scheduler/graph.js";
 import { isComplete, type Transition } from "../../transition/transition.js";
 import type { StepContext } from "../context/step-context.js";
 import { amend, changeDesk, journal, keepJournal, lastEntry, note } from "./replication.js";
+import { setJournalDcState } from "./writer.js";
 
 /** Actions in one entry. */
 const LISTED = 100;
@@ -39,7 +40,7 @@ export function journalDecision(turn: StepContext, walk: Transition, { summary }
     more,
   };
   const transition = journal(turn, event, trigger);
-  turn.updateDc({ journal: { ...desk, transition, looks: 0 } });
+  setJournalDcState(turn, { journal: { ...desk, transition, looks: 0 } });
 }
 
 /** Probes, monitors and notifications are not listed: what came of them is, if it is news. */
@@ -91,7 +92,7 @@ export function journalEnd(turn: StepContext, walk: Transition, stopped: string 
   const how = isComplete(walk) ? "complete" : stopped === undefined ? "failed" : "stopped";
   const why = how === "stopped" ? (stopped ?? "") : "";
   journal(turn, { kind: "transition-ended", transition: walk.id, how, why, looks }, transition);
-  turn.updateDc({ journal: { ...desk, looks: 0 } });
+  setJournalDcState(turn, { journal: { ...desk, looks: 0 } });
 }
 
 /** The node acts in the view no longer. What was not told yet is kept here, and goes to the others in the next view. */
@@ -117,7 +118,7 @@ export function journalCommand(turn: StepContext, { author, request }: QueuedReq
 
 export function journalRefusal(turn: StepContext, id: EntryId, refused: { code: RefusalCode; message: string }): void {
   const { command, ...desk } = turn.dc.journal;
-  if (command === id) turn.updateDc({ journal: desk });
+  if (command === id) setJournalDcState(turn, { journal: desk });
   const message = truncate(refused.message, PERMITTED_LIMITS.text);
   amend(turn, id, (event) =>
     event.kind === "command" ? { ...event, refused: { code: refused.code, message } } : event,
@@ -204,4 +205,9 @@ function edited(edit: Edit): Omit<AskedCommand, "request" | "comment"> {
 
 function namesIn({ set, remove }: { readonly set: object; readonly remove: readonly string[] }): readonly string[] {
   return [...Object.keys(set), ...remove];
+}
+
+/** Records `trigger` as the cause of the next transition. */
+export function setTransitionTrigger(turn: StepContext, trigger: EntryId): void {
+  changeDesk(turn, { trigger });
 }

@@ -9,6 +9,7 @@ import type { LinkStatus } from "../../links/links.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { journalRevision, note } from "./replication.js";
+import { setJournalState } from "./writer.js";
 
 export function noteChanges(turn: StepContext, before: NodeState): void {
   const { state } = turn;
@@ -41,7 +42,7 @@ function noteLinks(turn: StepContext, before: readonly LinkStatus[]): void {
   const mended = shown.filter((link) => link.up && known.includes(nameOf(link)));
   if (failed.length + mended.length === 0) return;
   const downLinks = [...known, ...failed.map(nameOf)].filter((name) => !mended.some((link) => nameOf(link) === name));
-  turn.update({ journal: { ...turn.state.journal, downLinks } });
+  setJournalState(turn, { journal: { ...turn.state.journal, downLinks } });
   for (const { peer, link, up } of [...failed, ...mended]) note(turn, { kind: "link", peer, link, up });
 }
 

@@ -23,6 +23,7 @@ import type { NodeName } from "../../model/names.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import type { StepContext } from "../context/step-context.js";
 import { tellEntries } from "./alerts.js";
+import { setJournalDcState, setJournalState } from "./writer.js";
 
 /** Entries in one message: some 50 KiB. */
 const BATCH = 100;
@@ -50,7 +51,7 @@ export function note(turn: StepContext, event: JournalEvent): void {
 }
 
 export function changeDesk(turn: StepContext, changes: Partial<JournalWriter>): void {
-  turn.updateDc({ journal: { ...turn.dc.journal, ...changes } });
+  setJournalDcState(turn, { journal: { ...turn.dc.journal, ...changes } });
 }
 
 /** What was written last in this step. */
@@ -71,7 +72,7 @@ export function journalRevision(turn: StepContext, revision: Revision, orphaned 
   const { command, ...desk } = turn.dc.journal;
   const event: JournalEvent = { kind: "revision", version, author, comment, time, orphaned };
   journal(turn, event, orphaned ? undefined : command);
-  if (!orphaned) turn.updateDc({ journal: desk });
+  if (!orphaned) setJournalDcState(turn, { journal: desk });
 }
 
 /** What was written in this step. */
@@ -140,14 +141,6 @@ function forgetNotes(turn: StepContext, added: readonly JournalEntry[]): void {
   if (left.length === notes.length) return;
   changeJournal(turn, { notes: left });
   exchanged(turn, { told: Math.max(0, exchange.told - (notes.length - left.length)) });
-}
-
-/** What a node found on its disk at its start. */
-export function damageNotes(node: NodeName, damage: readonly string[], wall: number): readonly JournalNote[] {
-  return damage.map((detail, index) => {
-    const event: JournalEvent = { kind: "disk", what: "state", condition: "damaged", detail };
-    return { time: wall + index, node, event };
-  });
 }
 
 /** Two notes of a node never have the same time: by that an entry made of one is known again. */
@@ -298,7 +291,7 @@ function handOver(turn: StepContext): void {
 }
 
 function changeJournal(turn: StepContext, changes: Partial<JournalState>): void {
-  turn.update({ journal: { ...turn.state.journal, ...changes } });
+  setJournalState(turn, { journal: { ...turn.state.journal, ...changes } });
 }
 
 function exchanged(turn: StepContext, changes: Partial<Exchange>): void {

@@ -13,7 +13,8 @@ import type { Heartbeat } from "../../membership/heartbeat.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
-import { newestRevision, type StepContext } from "../context/step-context.js";
+import { newestRevision } from "../context/queries.js";
+import type { StepContext } from "../context/step-context.js";
 
 /** Why the DC must refuse this draft of a revision, or undefined if every member can store it. */
 export function featureObstacle(turn: StepContext, draft: object): string | undefined {

@@ -11,6 +11,7 @@
  */
 import type { WritePurpose } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
+import { setPeersState } from "./writer.js";
 
 /** Views that one write lasts for; a restart leaves as many numbers out, at most. */
 export const RESERVE = 16;
@@ -21,13 +22,9 @@ type EpochWrite = Extract<WritePurpose, { kind: "epoch" }>;
 export function coverEpoch(turn: StepContext, epoch: number): void {
   const [ticket, write] = writesUnderWay(turn).find(([, { epoch: upTo }]) => upTo >= epoch) ?? [];
   if (epoch <= turn.state.reserved) turn.covered.push(epoch);
-  else if (write) awaitWrite(turn, Number(ticket), { ...write, awaited: [...write.awaited, epoch] });
+  else if (write) turn.setWritePurpose(Number(ticket), { ...write, awaited: [...write.awaited, epoch] });
   else reserve(turn, epoch, [epoch]);
   reserveMore(turn, epoch);
-}
-
-function awaitWrite(turn: StepContext, ticket: number, write: EpochWrite): void {
-  turn.update({ writes: { ...turn.state.writes, [ticket]: write } });
 }
 
 /** Somebody is at that epoch: the next ones will be needed. */
@@ -53,7 +50,7 @@ export function epochsWritten(
   { epoch, awaited }: EpochWrite,
   error: string | undefined,
 ): readonly number[] {
-  if (error === undefined) turn.update({ reserved: Math.max(turn.state.reserved, epoch) });
-  else turn.update({ reserveAfter: turn.now.mono + turn.state.settings.tokenMs });
+  if (error === undefined) setPeersState(turn, { reserved: Math.max(turn.state.reserved, epoch) });
+  else setPeersState(turn, { reserveAfter: turn.now.mono + turn.state.settings.tokenMs });
   return awaited;
 }

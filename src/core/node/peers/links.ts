@@ -3,6 +3,7 @@ import { applyMembershipConfig, beat, heardOn, type LinksStep } from "../../link
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import type { StepContext } from "../context/step-context.js";
+import { setPeersState, untrackedPeersState } from "./writer.js";
 
 /** False when the heartbeat says nothing that this node has not heard: a copy that came over another link, or old news. */
 export function hearOnLink(turn: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): boolean {
@@ -22,13 +23,13 @@ export function countHeartbeat(turn: StepContext): Pick<Heartbeat, "number" | "d
 
 export function followLinks(turn: StepContext): void {
   const { links, layout } = turn.state;
-  turn.update({ links: applyMembershipConfig(links, layout, turn.now.mono, turn.now.wall) });
+  setPeersState(turn, { links: applyMembershipConfig(links, layout, turn.now.mono, turn.now.wall) });
 }
 
 /** What the machine says of its own interfaces. */
 export function noteCarrier(turn: StepContext, lostOn: readonly number[]): void {
   const before = turn.state.noCarrier;
-  turn.update({ noCarrier: lostOn });
+  setPeersState(turn, { noCarrier: lostOn });
   for (const link of lostOn.filter((each) => !before.includes(each))) {
     turn.trace("warn", "links.carrier-lost", { link }, `link ${link}: this machine's own end is down`);
   }
@@ -38,7 +39,7 @@ export function noteCarrier(turn: StepContext, lostOn: readonly number[]): void 
 }
 
 function takeStep(turn: StepContext, { state, effects }: LinksStep): void {
-  if (state.peers === turn.state.links.peers) turn.state.links = state;
-  else turn.update({ links: state });
+  if (state.peers === turn.state.links.peers) untrackedPeersState(turn).links = state;
+  else setPeersState(turn, { links: state });
   for (const effect of effects) turn.emit(effect);
 }

@@ -15,6 +15,8 @@ import type { StallReport } from "../../protocol/client-api.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { note } from "../journal/replication.js";
+import type { OwnStall } from "./state.js";
+import { setPeersState } from "./writer.js";
 
 /** Parts of a token. */
 const COUNTS = 0.25;
@@ -24,22 +26,6 @@ const DISTURBS = 0.5;
 const WINDOW_MS = 600_000;
 /** Entries of the journal, unless one is twice as long as the last that was told there. */
 const PAUSE_MS = 60_000;
-
-export interface StallState {
-  /** Within the window, each longer than all that came after it: the first one is the worst. By this node's own clock. */
-  readonly own: readonly OwnStall[];
-  /** What peers say in their heartbeats. */
-  readonly peers: Readonly<Record<NodeName, Stall>>;
-  /** The last one that went into the journal. */
-  readonly told?: OwnStall;
-}
-
-interface OwnStall extends Stall {
-  /** Monotonic. */
-  readonly at: number;
-}
-
-export const NO_STALLS: StallState = { own: [], peers: {} };
 
 /** Milliseconds by which this step is late, when membership must know of it; else 0. */
 export function measureStall(turn: StepContext): Millis {
@@ -54,7 +40,7 @@ function count(turn: StepContext, lateMs: Millis): void {
   const { mono, wall } = turn.now;
   const stall: OwnStall = { lateMs: Math.round(lateMs), time: wall, at: mono };
   const own = [...turn.state.stalls.own.filter((other) => other.lateMs > stall.lateMs && isRecent(other, mono)), stall];
-  turn.update({ stalls: { ...turn.state.stalls, own } });
+  setPeersState(turn, { stalls: { ...turn.state.stalls, own } });
 }
 
 function isRecent(stall: OwnStall, now: number): boolean {
@@ -68,7 +54,7 @@ export function journalStall(turn: StepContext): void {
   if (last?.at !== turn.now.mono) return;
   const soon = told !== undefined && last.at - told.at < PAUSE_MS && last.lateMs < 2 * told.lateMs;
   if (soon) return;
-  turn.update({ stalls: { ...turn.state.stalls, told: last } });
+  setPeersState(turn, { stalls: { ...turn.state.stalls, told: last } });
   const { tokenMs } = turn.state.settings;
   const worst = own[0] ?? last;
   const suggestedTokenMs = suggestedToken(worst.lateMs, tokenMs);
@@ -85,7 +71,7 @@ export function hearStall(turn: StepContext, from: NodeName, { stall }: Heartbea
   const { peers } = turn.state.stalls;
   if (peers[from]?.time === stall?.time && peers[from]?.lateMs === stall?.lateMs) return;
   const { [from]: _known, ...others } = peers;
-  turn.update({ stalls: { ...turn.state.stalls, peers: stall ? { ...others, [from]: stall } : others } });
+  setPeersState(turn, { stalls: { ...turn.state.stalls, peers: stall ? { ...others, [from]: stall } : others } });
 }
 
 /** Of this node and its peers, by name. */

@@ -10,22 +10,14 @@ import type { Heartbeat, PeerInfo } from "../../membership/heartbeat.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { MachineReport } from "../../protocol/client-api.js";
+import { newestRevision } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
-import { newestRevision, type StepContext } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
+import { setPeersState } from "./writer.js";
 
 /** Logs of two nodes that are further apart are read in the wrong order. */
 const APART_MS: Millis = 1000;
 const LASTS_MS: Millis = 10_000;
-
-export interface Machine {
-  readonly version: string;
-  readonly featureLevel: number;
-  readonly apart?: {
-    readonly aheadMs: Millis;
-    /** Monotonic. */
-    readonly since: number;
-  };
-}
 
 export function machineWord({ state, now }: StepContext): PeerInfo {
   return {
@@ -47,7 +39,7 @@ export function hearMachine(turn: StepContext, from: NodeName, { machine }: Hear
   const sameBuild = known?.version === version && known.featureLevel === featureLevel;
   if (sameBuild && isApart === (known.apart !== undefined) && !isNews) return;
   const apart = isApart ? { apart: { aheadMs, since: known?.apart?.since ?? turn.now.mono } } : {};
-  turn.update({ machines: { ...machines, [from]: { version, featureLevel, ...apart } } });
+  setPeersState(turn, { machines: { ...machines, [from]: { version, featureLevel, ...apart } } });
 }
 
 /** Of the peers that were heard, by name. */

@@ -31,9 +31,12 @@ import { type NodeName, sortedKeys } from "../../model/names.js";
 import { type Cause, cause, traceCause } from "../../model/trace.js";
 import type { ConnectionSample, NodeInput } from "../../protocol/host-io.js";
 import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
+import { newestRevision } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
-import { newestRevision, type StepContext } from "../context/step-context.js";
+import type { StepContext } from "../context/step-context.js";
 import { note } from "../journal/replication.js";
+import type { Connection, ProgressState } from "./state.js";
+import { setPeersState, untrackedPeersState } from "./writer.js";
 
 /** The host replaces a silent connection within four tokens; the fifth is for the new one. */
 const TIMEOUT_TOKENS = 5;
@@ -49,31 +52,6 @@ const AGENT_QUEUE_MS: Millis = 200;
 /** Connections that break together time out up to a keepalive interval and two heartbeats apart. */
 const SKEW_TOKENS = 1.4;
 
-export interface ProgressState {
-  readonly connections: Readonly<Record<NodeName, Connection>>;
-  /** Agent runs that the host has not answered, by ticket. */
-  readonly runs: Readonly<Record<number, { readonly queue: string; readonly timeoutMs: Millis }>>;
-  /** How long each `Wait` has lasted, by its key. */
-  readonly waitedMs: Readonly<Record<string, Millis>>;
-  /** Unresponsive peers are excluded until these monotonic times. */
-  readonly excludedUntil: Readonly<Record<NodeName, number>>;
-  /** This node's faults, and those that each peer announced last. */
-  readonly faults: Readonly<Record<NodeName, readonly NodeFault[]>>;
-  /** The peers with faults, or named in faults, whose heartbeats have stopped. */
-  readonly silent: readonly NodeName[];
-  /** Monotonic times of the last new connection fault of any node, and of the last check. */
-  readonly alertedAt: number;
-  readonly checkedAt: number;
-  /** When a node last recovered from a local fault. If the cause was shared, this node is about to recover too. */
-  readonly recoveredAt: number;
-}
-
-interface Connection extends ConnectionSample {
-  readonly incarnation: number;
-  readonly idleMs: Millis;
-  readonly broken: boolean;
-}
-
 /** Something that must complete. A local fault is announced after `warnMs`, and acted on after `timeoutMs`. */
 interface Wait {
   readonly key: string;
@@ -81,18 +59,6 @@ interface Wait {
   readonly warnMs: Millis;
   readonly timeoutMs: Millis;
 }
-
-export const INITIAL_PROGRESS: ProgressState = {
-  connections: {},
-  runs: {},
-  waitedMs: {},
-  excludedUntil: {},
-  faults: {},
-  silent: [],
-  alertedAt: NEVER,
-  checkedAt: NEVER,
-  recoveredAt: NEVER,
-};
 
 const NONE: readonly never[] = [];
 
@@ -310,7 +276,9 @@ function setFaults(turn: StepContext, node: NodeName, faults: readonly NodeFault
   const alerted = faultsExcept(faults, before).some(({ kind }) => kind === "connection");
   const alertedAt = alerted ? turn.now.mono : progress.alertedAt;
   const recoveredAt = faultsExcept(before, faults).some(isLocalFault) ? turn.now.mono : progress.recoveredAt;
-  turn.update({ progress: { ...progress, alertedAt, recoveredAt, faults: { ...progress.faults, [node]: faults } } });
+  setPeersState(turn, {
+    progress: { ...progress, alertedAt, recoveredAt, faults: { ...progress.faults, [node]: faults } },
+  });
 }
 
 function updateSilent(turn: StepContext): void {
@@ -374,7 +342,7 @@ export function faultReports(state: NodeState): readonly FaultReport[] {
 
 /** Bookkeeping does not mark the turn as changed: most heartbeats must stay cheap. */
 function set(turn: StepContext, changes: Partial<ProgressState>): void {
-  turn.state.progress = { ...turn.state.progress, ...changes };
+  untrackedPeersState(turn).progress = { ...turn.state.progress, ...changes };
 }
 
 function faultCause(node: NodeName, fault: NodeFault, text: string): Cause {

@@ -5,8 +5,8 @@
 import { actingView } from "../../membership/membership.js";
 import type { Member, View } from "../../membership/view.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
+import { isQuorate } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
-import { isQuorate } from "../quorum/quorum-status.js";
 
 export function isPermittedSender(state: NodeState, sender: Member, message: PeerMessage): boolean {
   if (!Object.hasOwn(state.nodeIds, sender.node)) return false;

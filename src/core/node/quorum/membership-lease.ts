@@ -11,46 +11,21 @@
 import type { Heartbeat, HeartbeatAcks } from "../../membership/heartbeat.js";
 import { actingView } from "../../membership/membership.js";
 import type { View } from "../../membership/view.js";
-import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
-import { sameViewId, type ViewId } from "../../model/view-id.js";
+import { sameViewId } from "../../model/view-id.js";
+import { isQuorate } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
-import { holdsLeases } from "../executor/address-leases.js";
-import { isWatchdogArmed, isWatching } from "../fencer/watchdog.js";
-import { isQuorate } from "./quorum-status.js";
+import type { Voucher, VouchingState } from "./state.js";
 import { votesLeft } from "./witness-client.js";
+import { setQuorumState, untrackedQuorumState } from "./writer.js";
 
 /** Tokens for which a heartbeat is remembered: longer than any proof counts. */
 const REMEMBERED = 3;
 
-export interface VouchingState {
-  /** This node's heartbeats of late, oldest first. Monotonic times. */
-  readonly sent: readonly { readonly number: number; readonly at: number }[];
-  readonly peers: Readonly<Record<NodeName, Voucher>>;
-}
-
-export interface Voucher {
-  readonly incarnation: number;
-  /** The highest of its heartbeats that came. */
-  readonly number: number;
-  /** It is guarded by a watchdog. */
-  readonly fed: boolean;
-  /** What it said in its last heartbeat, if it acts in a view. */
-  readonly view: ViewId | undefined;
-  readonly quorate: boolean;
-  /** From then on it will be quorate for so long at least; undefined: nothing limits it. */
-  readonly quorateMs: Millis | undefined;
-  /** When this node sent the heartbeat that it had heard then. */
-  readonly provesAt: number;
-}
-
-export const NO_VOUCHERS: VouchingState = { sent: [], peers: {} };
-
 /** What the heartbeat of that number says; undefined where nothing rests on it. */
-export function watchWord(turn: StepContext, number: number): HeartbeatAcks | undefined {
+export function watchWord(turn: StepContext, number: number, watchdogArmed: boolean): HeartbeatAcks {
   const { vouching, membership, settings } = turn.state;
-  if (!isNeeded(turn.state)) return undefined;
   const since = turn.now.mono - REMEMBERED * settings.tokenMs;
   set(turn, { sent: [...vouching.sent.filter(({ at }) => at >= since), { number, at: turn.now.mono }] });
   const numbers = membership.heard.map(({ node, incarnation }) => {
@@ -59,21 +34,16 @@ export function watchWord(turn: StepContext, number: number): HeartbeatAcks | un
   });
   const quorateMs = votesLeft(turn);
   return {
-    fed: isWatchdogArmed(turn.state),
+    fed: watchdogArmed,
     quorate: isQuorate(turn.state),
     numbers,
     ...(quorateMs === undefined ? {} : { quorateMs }),
   };
 }
 
-function isNeeded(state: NodeState): boolean {
-  return isWatching(state) || holdsLeases(state);
-}
-
 export function hearWatch(turn: StepContext, from: NodeName, heartbeat: Heartbeat): void {
   const { vouching } = turn.state;
   const { watch, incarnation, number } = heartbeat;
-  if (!watch && !isNeeded(turn.state)) return;
   const known = vouching.peers[from];
   if (known && (incarnation < known.incarnation || (incarnation === known.incarnation && number <= known.number)))
     return;
@@ -87,8 +57,8 @@ export function hearWatch(turn: StepContext, from: NodeName, heartbeat: Heartbea
     provesAt: provenBy(turn.state, heartbeat),
   };
   const heard = { ...vouching, peers: { ...vouching.peers, [from]: peer } };
-  if (known && saysTheSame(known, peer)) turn.state.vouching = heard;
-  else turn.update({ vouching: heard });
+  if (known && saysTheSame(known, peer)) untrackedQuorumState(turn).vouching = heard;
+  else setQuorumState(turn, { vouching: heard });
 }
 
 /** Only the time of the proof is another: who acts on that does so with this node's own next heartbeat, if not before. */
@@ -139,5 +109,5 @@ export function quorateUntil(turn: StepContext): number {
 }
 
 function set(turn: StepContext, changes: Partial<VouchingState>): void {
-  turn.update({ vouching: { ...turn.state.vouching, ...changes } });
+  setQuorumState(turn, { vouching: { ...turn.state.vouching, ...changes } });
 }

@@ -7,27 +7,19 @@
 
 import type { MembershipConfig } from "../../cib/membership-config.js";
 import type { ClusterStatus, QuorumStatus } from "../../cib/status.js";
-import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
 import { cause, causeCode, storedText, traceCause } from "../../model/trace.js";
 import { sameViewId, type ViewId } from "../../model/view-id.js";
 import { judgeQuorum, type QuorumVerdict } from "../../quorum/quorum.js";
-import type { JudgedOn, NodeState } from "../context/state.js";
-import { layoutInForce, newestRevision, type StepContext } from "../context/step-context.js";
-import { abortTransition } from "../controller/abort.js";
+import { layoutInForce, newestRevision, quorumWord } from "../context/queries.js";
+import type { StepContext } from "../context/step-context.js";
+import { markAllSeen } from "../peers/membership.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { nonVotingMembers } from "../replication/state-recovery.js";
+import { setReplicaPosition } from "../replication/status-replica.js";
+import type { JudgedOn } from "./state.js";
 import { awaitsRenewal, lentVotes, replacesWitness } from "./witness-client.js";
-
-/** What holds for this node now; undefined while nothing does. */
-export function quorumWord(state: Pick<NodeState, "membership" | "table">): QuorumStatus | undefined {
-  const { quorum } = state.table;
-  return quorum && sameViewId(actingView(state.membership)?.id, quorum.view) ? quorum : undefined;
-}
-
-export function isQuorate(state: Pick<NodeState, "membership" | "table">): boolean {
-  return quorumWord(state)?.quorate ?? false;
-}
+import { setQuorumDcState } from "./writer.js";
 
 /** The DC's, on all that it knows at this moment. */
 export function judge(turn: StepContext): QuorumStatus {
@@ -75,13 +67,12 @@ export function updateQuorum(turn: StepContext): void {
   if (turn.dc.judged && (sameGrounds(turn.dc.judged, grounds) || awaitsRenewal(turn))) return;
   const before = turn.state.table.quorum;
   const word = judge(turn);
-  turn.updateDc({ judged: grounds, quorateSince: quorateSince(turn, word.quorate) });
+  setQuorumDcState(turn, { judged: grounds, quorateSince: quorateSince(turn, word.quorate) });
   if (before && sameWord(before, word)) return;
   changeStatus(turn, [{ kind: "quorum", word }], { kind: "nothing" });
   announce(turn, before, word);
   if (before?.quorate !== word.quorate)
-    abortTransition(
-      turn,
+    turn.abortTransition(
       word.quorate
         ? cause("quorum-gained", [], "the view is quorate")
         : cause("quorum-lost", [], "the view has lost quorum"),
@@ -112,7 +103,7 @@ export function followVerdict(turn: StepContext, order: { view: ViewId; number: 
   if (!word) return;
   if (!before.quorum || !sameWord(before.quorum, word)) announce(turn, before.quorum, word);
   if (!word.quorate) return;
-  turn.update({ tableView: order.view, tableNumber: order.number });
+  setReplicaPosition(turn, order.view, order.number);
   rememberAllSeen(turn);
 }
 
@@ -120,7 +111,7 @@ export function followVerdict(turn: StepContext, order: { view: ViewId; number: 
 function rememberAllSeen(turn: StepContext): void {
   const { membership, layout } = turn.state;
   if (!layout.quorum.waitForAll || membership.allSeen) return;
-  turn.update({ membership: { ...membership, allSeen: true } });
+  markAllSeen(turn);
 }
 
 function announce(turn: StepContext, before: QuorumStatus | undefined, { view, quorate, note }: QuorumStatus): void {
@@ -132,4 +123,9 @@ function announce(turn: StepContext, before: QuorumStatus | undefined, { view, q
     { votes: storedText(note) },
     `${quorate ? "quorate" : "NOT quorate"}: ${note}`,
   );
+}
+
+/** For a view that is quorate as soon as the join has gathered its members. */
+export function markQuorate(turn: StepContext): void {
+  setQuorumDcState(turn, { quorateSince: turn.now.mono });
 }

@@ -16,9 +16,10 @@ import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
 import { votesOf } from "../../quorum/quorum.js";
-import { layoutInForce, nodesToRemove, type StepContext } from "../context/step-context.js";
-import { abortTransition } from "../controller/abort.js";
+import { layoutInForce, nodesToRemove } from "../context/queries.js";
+import type { StepContext } from "../context/step-context.js";
 import { diskOf } from "../replication/history-sync.js";
+import { setQuorumDcState } from "./writer.js";
 
 /** Before a decision. */
 export function passOver(turn: StepContext): void {
@@ -31,7 +32,7 @@ export function passOver(turn: StepContext): void {
       { nodes: news },
       `${news.join(" ")} gets nothing to run yet: not every disk knows it`,
     );
-  turn.updateDc({ passedOver });
+  setQuorumDcState(turn, { passedOver });
 }
 
 export function forgettableNodes(turn: StepContext): readonly NodeName[] {
@@ -66,6 +67,6 @@ export function tendForgettable(turn: StepContext): void {
   const forgettable = forgettableNodes(turn);
   const safe = passedOver.filter((node) => !forgettable.includes(node));
   if (safe.length === 0) return;
-  turn.updateDc({ passedOver: passedOver.filter((node) => !safe.includes(node)) });
-  abortTransition(turn, cause("members-committed", [safe], `every disk knows ${safe.join(" ")} now`));
+  setQuorumDcState(turn, { passedOver: passedOver.filter((node) => !safe.includes(node)) });
+  turn.abortTransition(cause("members-committed", [safe], `every disk knows ${safe.join(" ")} now`));
 }

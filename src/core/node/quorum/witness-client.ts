@@ -22,16 +22,17 @@ import {
   NOT_ASKING,
   stepAsking,
 } from "../../witness/asking.js";
+import { layoutInForce, newestRevision, quorumWord } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
-import { layoutInForce, newestRevision, type StepContext } from "../context/step-context.js";
-import { quorumWord } from "./quorum-status.js";
+import type { StepContext } from "../context/step-context.js";
+import { setQuorumState } from "./writer.js";
 
 export function followWitness(turn: StepContext, input: AskingInput = { kind: "look" }): void {
   const { witness: before } = turn.state;
   if (!whomToAsk(turn.state) && before === NOT_ASKING) return;
   const facts = factsOf(turn.state);
   const { state, effects } = stepAsking(before, input, facts, turn.now.mono);
-  if (state !== before) turn.update({ witness: state });
+  if (state !== before) setQuorumState(turn, { witness: state });
   for (const effect of effects) turn.emit(effect.kind === "ask" ? { ...effect, kind: "ask-witness" } : effect);
 }
 

@@ -6,16 +6,18 @@
  * everybody for ever, is not. A member that did not write it in time counts as one that could not.
  */
 
-import type { RevisionVersion } from "../../cib/revision.js";
 import type { StatusChange } from "../../cib/status-changes.js";
-import { memberNames } from "../../membership/view.js";
+import { memberNames, type View } from "../../membership/view.js";
 import { formatDuration } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
-import type { Continuation, DcState, PendingBroadcast } from "../context/state.js";
+import type { DcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
-import { followChanges } from "../executor/operations.js";
+import { addStoredVersion } from "./member-stores.js";
+import type { Continuation, PendingBroadcast } from "./state.js";
+import { followChanges } from "./status-replica.js";
+import { setReplicationDcState } from "./writer.js";
 
 /** Far more than a disk takes that will be of use again. A command waits that long at the most. */
 const WRITE_PATIENCE_MS = 10_000;
@@ -29,7 +31,7 @@ type Body = { [K in Numbered]: Omit<Extract<PeerMessage, { kind: K }>, "view" | 
 export function replicate(turn: StepContext, to: readonly NodeName[], body: Body, then: Continuation): void {
   const number = turn.dc.nextNumber;
   const waiting: PendingBroadcast = { members: to, error: "", then, ...patience(turn, body, then) };
-  turn.updateDc({ nextNumber: number + 1, waiting: { ...turn.dc.waiting, [number]: waiting } });
+  setReplicationDcState(turn, { nextNumber: number + 1, waiting: { ...turn.dc.waiting, [number]: waiting } });
   turn.send(to, { ...body, view: turn.dc.view.id, number });
 }
 
@@ -57,22 +59,16 @@ export function acknowledged(
 ): { readonly then: Continuation; readonly error: string } | undefined {
   const waiting = turn.dc.waiting[number];
   if (!waiting) return undefined;
-  if (waiting.revision && error === "") noteOnDisk(turn, from, waiting.revision);
+  if (waiting.revision && error === "") addStoredVersion(turn, from, waiting.revision);
   const members = waiting.members.filter((node) => node !== from);
   const worst = waiting.error || (error && traceCause(turn, cause("write-failed", [from], `${from}: ${error}`)));
   if (members.length > 0) {
-    turn.updateDc({ waiting: { ...turn.dc.waiting, [number]: { ...waiting, members, error: worst } } });
+    setReplicationDcState(turn, { waiting: { ...turn.dc.waiting, [number]: { ...waiting, members, error: worst } } });
     return undefined;
   }
   const { [number]: _answered, ...others } = turn.dc.waiting;
-  turn.updateDc({ waiting: others });
+  setReplicationDcState(turn, { waiting: others });
   return { then: waiting.then, error: worst };
-}
-
-function noteOnDisk(turn: StepContext, node: NodeName, version: RevisionVersion): void {
-  const report = turn.dc.reports[node];
-  if (!report) return;
-  turn.updateDc({ reports: { ...turn.dc.reports, [node]: { ...report, versions: [...report.versions, version] } } });
 }
 
 /** Monotonic time at which the first of the disks that are waited for has had its time. */
@@ -92,4 +88,9 @@ export function overdueWrites(
     const error = `its disk takes longer than ${formatDuration(limit.forMs)}`;
     return members.map((from) => ({ from, number: Number(number), error }));
   });
+}
+
+export function acknowledge(turn: StepContext, done: { view: View["id"]; number: number }, error: string): void {
+  if (!turn.actsIn(done.view)) return;
+  turn.send([done.view.node], { kind: "acknowledge", view: done.view, number: done.number, error });
 }

@@ -13,7 +13,9 @@ import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import type { StepContext } from "../context/step-context.js";
 import { replicate } from "./broadcast.js";
+import { removeStoredVersion } from "./member-stores.js";
 import { isOnDisk, versionsOnDisk } from "./revision-store.js";
+import { setReplicationDcState } from "./writer.js";
 
 const REST_MS = 10_000;
 
@@ -54,7 +56,7 @@ function membersLacking(turn: StepContext, version: RevisionVersion): readonly N
 
 /** What that member said to have on its disk; of this node what it truly has. */
 export function diskOf(turn: StepContext, node: NodeName): readonly RevisionVersion[] {
-  return node === turn.self ? versionsOnDisk(turn.state) : (turn.dc.reports[node]?.versions ?? []);
+  return node === turn.self ? versionsOnDisk(turn.state) : (turn.dc.memberStores[node]?.versions ?? []);
 }
 
 export function hasOnDisk(turn: StepContext, node: NodeName, version: RevisionVersion): boolean {
@@ -70,7 +72,7 @@ function provide(turn: StepContext, version: RevisionVersion, lacking: readonly 
   }
   const holder = memberNames(turn.dc.view).find((node) => node !== turn.self && hasOnDisk(turn, node, version));
   if (holder === undefined) return false;
-  turn.updateDc({ fetching: { version, from: holder, until: turn.now.mono + REST_MS } });
+  setReplicationDcState(turn, { fetching: { version, from: holder, until: turn.now.mono + REST_MS } });
   turn.send([holder], { kind: "fetch-revision", view: turn.dc.view.id, version });
   return true;
 }
@@ -78,7 +80,8 @@ function provide(turn: StepContext, version: RevisionVersion, lacking: readonly 
 /** What was fetched is here. */
 export function fetched(turn: StepContext, version: RevisionVersion): void {
   const { fetching } = turn.dc;
-  if (fetching && compareVersions(fetching.version, version) === 0) turn.updateDc({ fetching: undefined });
+  if (fetching && compareVersions(fetching.version, version) === 0)
+    setReplicationDcState(turn, { fetching: undefined });
   exchange(turn);
 }
 
@@ -94,7 +97,7 @@ export function isResting(turn: StepContext, node: NodeName): boolean {
 
 /** Its disk has failed: it is left alone for a while. */
 export function rest(turn: StepContext, node: NodeName): void {
-  turn.updateDc({ resting: { ...turn.dc.resting, [node]: turn.now.mono + REST_MS } });
+  setReplicationDcState(turn, { resting: { ...turn.dc.resting, [node]: turn.now.mono + REST_MS } });
 }
 
 /** Monotonic time at which the exchange goes on by itself. */
@@ -111,16 +114,8 @@ export function exchangeTime(turn: StepContext): void {
   if (exchangeDeadline(turn.dc, turn.state.steppedAt) > turn.now.mono) return;
   const { fetching } = turn.dc;
   if (fetching && fetching.until <= turn.now.mono) {
-    turn.updateDc({ fetching: undefined });
-    forgetHolder(turn, fetching.from, fetching.version);
+    setReplicationDcState(turn, { fetching: undefined });
+    removeStoredVersion(turn, fetching.from, fetching.version);
   }
   exchange(turn);
-}
-
-/** It said that it has it and does not send it: its history was shortened meanwhile. */
-function forgetHolder(turn: StepContext, node: NodeName, version: RevisionVersion): void {
-  const report = turn.dc.reports[node];
-  if (!report) return;
-  const versions = report.versions.filter((other) => compareVersions(other, version) !== 0);
-  turn.updateDc({ reports: { ...turn.dc.reports, [node]: { ...report, versions } } });
 }

@@ -6,25 +6,28 @@
  */
 
 import {
-  buildHistory,
   findOrphans,
   findRevision,
   isEmptyVersion,
-  isSameVersion,
   type Orphan,
   truncateHistory,
   withRevision,
 } from "../../cib/history.js";
-import { formatVersion, includesVersion, type Revision, type RevisionVersion } from "../../cib/revision.js";
+import {
+  formatVersion,
+  includesVersion,
+  isSameVersion,
+  type Revision,
+  type RevisionVersion,
+} from "../../cib/revision.js";
 import { storedText } from "../../model/trace.js";
-import type { NodeState } from "../context/state.js";
+import type { PeerMessage } from "../../protocol/peer-messages.js";
+import type { NodeState, WritePurpose } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
+import { acknowledge } from "./broadcast.js";
+import { setReplicationDcState, setReplicationState } from "./writer.js";
 
 type Known = Pick<NodeState, "revisions" | "unwritten">;
-
-export function knownFromDisk(revisions: readonly Revision[]): Known {
-  return { revisions: buildHistory(revisions), unwritten: [] };
-}
 
 export function versionsOnDisk({ revisions, unwritten }: Known): readonly RevisionVersion[] {
   const versions = revisions.map(({ version }) => version);
@@ -48,7 +51,7 @@ export function takeWritten(turn: StepContext, revision: Revision, error: string
     );
   }
   const others = unwritten.filter((version) => !isSameVersion(version, revision.version));
-  turn.update({
+  setReplicationState(turn, {
     revisions: withRevision(before, revision),
     unwritten: truncateHistory(error === undefined ? others : [...others, revision.version]),
   });
@@ -60,7 +63,7 @@ export function knowUnwritten(turn: StepContext): void {
   for (const write of Object.values(turn.state.writes)) {
     if (!("revision" in write) || findRevision(turn.state.revisions, write.revision.version)) continue;
     const { revisions, unwritten } = turn.state;
-    turn.update({
+    setReplicationState(turn, {
       revisions: withRevision(revisions, write.revision),
       unwritten: truncateHistory([...unwritten, write.revision.version]),
     });
@@ -94,4 +97,37 @@ function announce(turn: StepContext, revision: Revision): void {
 function describeOrphan({ revision, supersededBy: supersededBy }: Orphan): string {
   const [orphan, winner] = [formatVersion(revision.version), formatVersion(supersededBy.version)];
   return `revision ${orphan} by ${revision.author} is orphaned: ${winner} was written meanwhile`;
+}
+
+export function writeRevision(turn: StepContext, order: Extract<PeerMessage, { kind: "write-revision" }>): void {
+  const { view, number, revision } = order;
+  if (isOnDisk(turn.state, revision.version)) {
+    acknowledge(turn, order, "");
+    return;
+  }
+  const purpose: WritePurpose = { kind: "revision", view, number, revision };
+  const [ticket] = writesOf(turn, revision);
+  if (ticket === undefined) turn.persist({ kind: "revision", revision }, purpose);
+  else turn.setWritePurpose(ticket, purpose);
+}
+
+/** A DC that lost patience with this disk asks again, and is told when the write that is under way has ended. */
+function writesOf(turn: StepContext, revision: Revision): readonly number[] {
+  return Object.entries(turn.state.writes)
+    .filter(([, write]) => write.kind === "revision" && isSameVersion(write.revision.version, revision.version))
+    .map(([ticket]) => Number(ticket));
+}
+
+export function revisionPersisted(
+  turn: StepContext,
+  purpose: Extract<WritePurpose, { kind: "revision" }>,
+  error: string | undefined,
+): void {
+  takeWritten(turn, purpose.revision, error);
+  acknowledge(turn, purpose, error ?? "");
+}
+
+/** Sets the revision that the DC schedules with and bases its next proposal on. */
+export function setCommittedRevision(turn: StepContext, revision: Revision): void {
+  setReplicationDcState(turn, { revision });
 }

@@ -32,17 +32,20 @@ import type { MembershipConfig } from "../../cib/membership-config.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { MemberReport, PeerMessage } from "../../protocol/peer-messages.js";
+import type { WritePurpose } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
-import { replicate } from "./broadcast.js";
+import { acknowledge, replicate } from "./broadcast.js";
 import { hasOnDisk, isResting, rest } from "./history-sync.js";
+import { markStoreIntact } from "./member-stores.js";
+import { setReplicationState } from "./writer.js";
 
 /** The members whose votes do not count by that layout, in a view whose members have all reported. */
 export function nonVotingMembers(turn: StepContext, layout: MembershipConfig): readonly NodeName[] {
-  const { reports, view } = turn.dc;
-  const members = memberNames(view).filter((node) => reports[node]?.memory !== "whole");
+  const { memberStores, view } = turn.dc;
+  const members = memberNames(view).filter((node) => memberStores[node]?.health !== "whole");
   if (members.length === 0) return members;
-  const allHere = sortedKeys(layout.nodes).every((node) => reports[node]);
-  const allBlank = memberNames(view).every((node) => reports[node]?.memory === "blank");
+  const allHere = sortedKeys(layout.nodes).every((node) => memberStores[node]);
+  const allBlank = memberNames(view).every((node) => memberStores[node]?.health === "blank");
   return allHere || allBlank ? [] : members;
 }
 
@@ -55,10 +58,10 @@ export function noteDamage(turn: StepContext, from: NodeName, { damage }: Member
 
 /** In a quorate view: to those who have all of it again, one after another as their disks get it. */
 export function restoreVotes(turn: StepContext): void {
-  const { phase, revision, reports, waiting } = turn.dc;
+  const { phase, revision, memberStores, waiting } = turn.dc;
   if (phase !== "ready") return;
   const nodes = memberNames(turn.dc.view).filter((node) => {
-    const forgot = reports[node]?.memory !== "whole" && !isResting(turn, node);
+    const forgot = memberStores[node]?.health !== "whole" && !isResting(turn, node);
     return forgot && (isEmptyVersion(revision.version) || hasOnDisk(turn, node, revision.version));
   });
   if (nodes.length === 0 || Object.values(waiting).some(({ then }) => then.kind === "recovered")) return;
@@ -68,21 +71,27 @@ export function restoreVotes(turn: StepContext): void {
 /** They have written it; one that could not (`error`) is asked again later. */
 export function gaveBackMemory(turn: StepContext, nodes: readonly NodeName[], error: string): void {
   for (const node of nodes) {
-    const report = turn.dc.reports[node];
     if (error) rest(turn, node);
-    else if (report) turn.updateDc({ reports: { ...turn.dc.reports, [node]: { ...report, memory: "whole" } } });
+    else markStoreIntact(turn, node);
   }
 }
-
-// --- at the member ------------------------------------------------------------------------------------------------------
 
 export function takeRecovered(turn: StepContext, { view, number }: Extract<PeerMessage, { kind: "recovered" }>): void {
   turn.persist({ kind: "recovered" }, { kind: "recovered", view, number });
 }
 
 /** It is on disk. */
-export function recovered(turn: StepContext): void {
+function recovered(turn: StepContext): void {
   if (turn.state.memory === "damaged")
     turn.trace("info", "node.storage-recovered", {}, "has got back all that its disk had lost");
-  turn.update({ memory: "whole", damage: [] });
+  setReplicationState(turn, { memory: "whole", damage: [] });
+}
+
+export function recoveryPersisted(
+  turn: StepContext,
+  purpose: Extract<WritePurpose, { kind: "recovered" }>,
+  error: string | undefined,
+): void {
+  if (error === undefined) recovered(turn);
+  acknowledge(turn, purpose, error ?? "");
 }

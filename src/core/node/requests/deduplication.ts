@@ -4,13 +4,14 @@
  * A request id is stored in the same record as its change (the revision, or the status), so that both survive a change of
  * the view or neither does.
  */
-import { findRevision, isSameVersion, NO_REVISION, revisionChain } from "../../cib/history.js";
-import { compareVersions, formatVersion, type Revision } from "../../cib/revision.js";
+import { findRevision, NO_REVISION, revisionChain } from "../../cib/history.js";
+import { compareVersions, formatVersion, isSameVersion, type Revision } from "../../cib/revision.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Refusal } from "../../model/refusal.js";
 import { REQUEST_CLASSES, type Request } from "../../protocol/client-api.js";
-import { nodesToRemove, type StepContext } from "../context/step-context.js";
+import { nodesToRemove } from "../context/queries.js";
+import type { StepContext } from "../context/step-context.js";
 
 /** What became of the earlier attempts of a request: `none` took effect, one was `applied`, or why it must be refused. */
 export function findEarlierAttempt(turn: StepContext, request: Request): "none" | "applied" | Refusal {

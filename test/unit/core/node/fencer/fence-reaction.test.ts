@@ -4,10 +4,11 @@ import { test } from "node:test";
 import { EMPTY_CONFIGURATION, type Values } from "../../../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { OcfRc } from "../../../../../src/core/model/ocf.js";
-import { newestRevision, StepContext } from "../../../../../src/core/node/context/step-context.js";
+import { newestRevision } from "../../../../../src/core/node/context/queries.js";
 import { operationFinished, start } from "../../../../../src/core/node/executor/operations.js";
 import { beginToEnd } from "../../../../../src/core/node/fencer/fence-reaction.js";
-import { createNode } from "../../../../../src/core/node/node.js";
+import { beginStep, createNode } from "../../../../../src/core/node/node.js";
+import { setReplicationState } from "../../../../../src/core/node/replication/writer.js";
 
 const NOW = { mono: 0, wall: 0 };
 const SETTINGS = {
@@ -21,16 +22,16 @@ const SETTINGS = {
 
 function reaction(properties: Values, canReboot: boolean): readonly string[] {
   const settings = { ...SETTINGS, ...(canReboot ? { canReboot: true as const } : {}) };
-  const turn = new StepContext(createNode(settings, { epoch: 0, revisions: [] }, NOW).state, NOW);
+  const turn = beginStep(createNode(settings, { epoch: 0, revisions: [] }, NOW).state, NOW);
   const configuration = { ...EMPTY_CONFIGURATION, properties };
-  turn.update({ revisions: [{ ...newestRevision(turn.state), configuration }] });
+  setReplicationState(turn, { revisions: [{ ...newestRevision(turn.state), configuration }] });
   beginToEnd(turn, "lb2");
   return turn.effects.flatMap((effect) => (effect.kind === "trace" ? [] : [effect.kind]));
 }
 
 test("what could not be started is stopped: it may run all the same", () => {
   const stops = (rc: number) => {
-    const turn = new StepContext(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
+    const turn = beginStep(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
     const agent = { class: "ocf", provider: "heartbeat", type: "Dummy" } as const;
     const spec = { resource: "vip", agent, operation: "start", interval: 0, timeoutMs: 20_000, params: {} };
     start(turn, { callId: 1, spec, expectedRc: 0, digest: "", repeats: false });

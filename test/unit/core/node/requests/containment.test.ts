@@ -1,18 +1,19 @@
 /** No configuration or request stops a daemon, and a failing scheduler leaves resources alone. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Configuration, Primitive, Rule, Values } from "../../../../src/core/cib/configuration.js";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
-import { StepContext } from "../../../../src/core/node/context/step-context.js";
-import { becomeDc } from "../../../../src/core/node/join/dc.js";
-import { guardRequest } from "../../../../src/core/node/requests/guard.js";
-import type { Request } from "../../../../src/core/protocol/client-api.js";
-import type { NodeInput } from "../../../../src/core/protocol/host-io.js";
-import { readConfiguration } from "../../../../src/sim/configuration-text.js";
-import { productionCore } from "../../../../src/sim/host.js";
-import { Story } from "../../../../src/sim/story.js";
-import { takePicture } from "../../../../src/status/model.js";
-import { simpleStatus } from "../../../../src/status/text/simple-status.js";
+import type { Configuration, Primitive, Rule, Values } from "../../../../../src/core/cib/configuration.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { setControllerState } from "../../../../../src/core/node/controller/writer.js";
+import { becomeDc } from "../../../../../src/core/node/join/dc.js";
+import { beginStep } from "../../../../../src/core/node/node.js";
+import { guardRequest } from "../../../../../src/core/node/requests/guard.js";
+import type { Request } from "../../../../../src/core/protocol/client-api.js";
+import type { NodeInput } from "../../../../../src/core/protocol/host-io.js";
+import { readConfiguration } from "../../../../../src/sim/configuration-text.js";
+import { productionCore } from "../../../../../src/sim/host.js";
+import { Story } from "../../../../../src/sim/story.js";
+import { takePicture } from "../../../../../src/status/model.js";
+import { simpleStatus } from "../../../../../src/status/text/simple-status.js";
 
 const BASE = readConfiguration(
   ["primitive power stonith:fence_sim", "primitive web ocf:test:Dummy op monitor interval=10s"],
@@ -158,12 +159,12 @@ test("an exception while a request is handled undoes its changes and effects", (
     incarnation: 1,
     tokenMs: 1000,
   };
-  const turn = new StepContext(productionCore.create(settings, { epoch: 0, revisions: [] }, now).state, now);
+  const turn = beginStep(productionCore.create(settings, { epoch: 0, revisions: [] }, now).state, now);
   becomeDc(turn, { id: { epoch: 1, node: "a", incarnation: 1 }, members: [] });
-  turn.updateDc({ wanted: "before" });
+  setControllerState(turn, { wanted: "before" });
   const before = structuredClone(turn.state);
   const refusal = guardRequest(turn, { kind: "cleanup" }, () => {
-    turn.updateDc({ wanted: "after" });
+    setControllerState(turn, { wanted: "after" });
     turn.persist({ kind: "journal", entries: [] }, { kind: "journal" });
     throw new Error("boom");
   });

@@ -6,7 +6,6 @@ import { sortedNames } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
 import type { StepContext } from "../context/step-context.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { abortTransition } from "./abort.js";
 
 export function lookAgainAt(turn: StepContext, arrivals: readonly UnconfirmedMigration[]): void {
   if (arrivals.length > 0) changeStatus(turn, reprobeMigrationTargets(turn, arrivals), { kind: "nothing" });
@@ -19,8 +18,7 @@ export function reprobeMigrationTargets(
 ): readonly StatusChange[] {
   const nodes = sortedNames(new Set(arrivals.map(({ node }) => node)));
   if (nodes.length > 0)
-    abortTransition(
-      turn,
+    turn.abortTransition(
       cause("migration-uncertain", [nodes], `${nodes.join(" and ")} may have got what was migrating`),
     );
   return arrivals.flatMap(reprobeChanges);

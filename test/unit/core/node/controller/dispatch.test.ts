@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
-import { NO_REVISION } from "../../../../src/core/cib/history.js";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
-import { createNode, nextDeadline, stepNode } from "../../../../src/core/node/node.js";
-import { runSchedulerJob } from "../../../../src/core/planner/scheduler-job.js";
-import type { NodeInput } from "../../../../src/core/protocol/host-io.js";
+import { EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
+import { NO_REVISION } from "../../../../../src/core/cib/history.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { createNode, nextDeadline, stepNode } from "../../../../../src/core/node/node.js";
+import { runSchedulerJob } from "../../../../../src/core/planner/scheduler-job.js";
+import type { NodeInput } from "../../../../../src/core/protocol/host-io.js";
 
 test("a large transition is dispatched over several steps, without waiting for results", () => {
   const agent = { class: "ocf", provider: "quorate", type: "Dummy" } as const;

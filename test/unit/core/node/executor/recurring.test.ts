@@ -1,17 +1,17 @@
 /** When a recurring monitor runs: a whole number of intervals after its first run, and never twice at a time. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
-import type { NodeState } from "../../../../src/core/node/context/state.js";
-import { StepContext } from "../../../../src/core/node/context/step-context.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import type { NodeState } from "../../../../../src/core/node/context/state.js";
+import { StepContext } from "../../../../../src/core/node/context/step-context.js";
 import {
   execute,
   executionDeadline,
   operationFinished,
   runDue,
-} from "../../../../src/core/node/executor/operations.js";
-import { createNode } from "../../../../src/core/node/node.js";
-import type { OperationResult } from "../../../../src/core/protocol/host-io.js";
+} from "../../../../../src/core/node/executor/operations.js";
+import { beginStep, createNode } from "../../../../../src/core/node/node.js";
+import type { OperationResult } from "../../../../../src/core/protocol/host-io.js";
 
 const SETTINGS = {
   cluster: "web",
@@ -38,7 +38,7 @@ class Node {
   readonly began: number[] = [];
 
   at(ms: number, act: (turn: StepContext) => void): void {
-    const turn = new StepContext(this.state, { mono: ms, wall: ms });
+    const turn = beginStep(this.state, { mono: ms, wall: ms });
     act(turn);
     this.state = turn.state;
     for (const effect of turn.effects) {

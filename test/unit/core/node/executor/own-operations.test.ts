@@ -1,11 +1,13 @@
 /** What a node reports of its own operations when a DC meant to run one anew, and the view ended before it said so. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
-import { type OperationRecord, operationKey } from "../../../../src/core/cib/status.js";
-import { StepContext } from "../../../../src/core/node/context/step-context.js";
-import { followChanges, ownOperations } from "../../../../src/core/node/executor/operations.js";
-import { createNode } from "../../../../src/core/node/node.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { type OperationRecord, operationKey } from "../../../../../src/core/cib/status.js";
+import { ownOperations } from "../../../../../src/core/node/executor/operations.js";
+import { setExecutorState } from "../../../../../src/core/node/executor/writer.js";
+import { beginStep, createNode } from "../../../../../src/core/node/node.js";
+import { followChanges } from "../../../../../src/core/node/replication/status-replica.js";
+import { setReplicationState } from "../../../../../src/core/node/replication/writer.js";
 
 const NOW = { mono: 0, wall: 0 };
 const SETTINGS = {
@@ -25,16 +27,17 @@ function record(callId: number, outcome: OperationRecord["outcome"]): OperationR
 }
 
 function turnWith(known: OperationRecord, running: readonly number[], overtaken: Record<string, OperationRecord> = {}) {
-  const turn = new StepContext(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
+  const turn = beginStep(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
   const spec = { resource: "db", agent: AGENT, operation: "start", interval: 0, timeoutMs: 20_000, params: {} };
   const calls = Object.fromEntries(
     running.map((callId) => [callId, { callId, spec, expectedRc: 0, digest: "", repeats: false }]),
   );
   const row = { state: "member" as const, incarnation: 1, epoch: 1, attributes: {}, operations: { [START]: known } };
-  turn.update({
+  setReplicationState(turn, {
     table: { ...turn.state.table, nodes: { lb1: row } },
-    execution: { calls, active: {}, recurring: {}, overtaken, repairs: {} },
+    overtaken,
   });
+  setExecutorState(turn, { execution: { calls, active: {}, recurring: {}, repairs: {} } });
   return turn;
 }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_QUORUM } from "../../../../src/core/cib/membership-config.js";
-import { createNode, stepNode } from "../../../../src/core/node/node.js";
+import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { createNode, stepNode } from "../../../../../src/core/node/node.js";
 
 test("what a client was not allowed to ask for is noted, without values, also where there is no DC to tell", () => {
   const layout = { nodes: { lb1: { id: 1, addresses: ["127.0.0.1"], votes: 1 } }, quorum: DEFAULT_QUORUM };

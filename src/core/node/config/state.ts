@@ -1,0 +1,75 @@
+/** State of configuration commits, membership changes and cluster keys. */
+
+import type { ClusterKey, Keyring } from "../../cib/credentials.js";
+import { type MembershipConfig, nodeIdsByName } from "../../cib/membership-config.js";
+import type { Revision, RevisionVersion } from "../../cib/revision.js";
+import type { NodeName } from "../../model/names.js";
+import type { Now } from "../../model/step.js";
+import type { Client } from "../../protocol/client-api.js";
+import type { NodeSettings, WitnessKeyUpdate } from "../../protocol/host-io.js";
+
+export interface ConfigSlice {
+  /** From the newest revision that lists this node, or from the settings if no revision has one. */
+  readonly layout: MembershipConfig;
+  /** The last revision whose membership configuration was examined. */
+  readonly layoutOf: Revision | undefined;
+  /** The revision that changed the membership configuration last, as far as this node knows. */
+  readonly layoutSince: RevisionVersion | undefined;
+  readonly nodeIds: Readonly<Record<NodeName, number>>;
+  /** Monotonic time at which each non-member was last sent the newest revision. */
+  readonly outsidersTold: Readonly<Record<NodeName, number>>;
+  readonly keys: KeyState;
+}
+
+export interface ConfigDcSlice {
+  /** A revision is being written. Requests that would write another one are queued. */
+  readonly writing: boolean;
+  /** Members with a write that timed out or was interrupted since the last proposal. It may be on their disks. */
+  readonly writesInDoubt: readonly NodeName[];
+  /** The last revision number proposed in this view. A number is never reused, even if its write failed. */
+  readonly lastProposed: number;
+  /** A revision that is on every disk but not acknowledged by the witness, whose votes the quorum depends on. */
+  readonly unremembered:
+    | { readonly to: Client | undefined; readonly revision: Revision; readonly message: string }
+    | undefined;
+  /** The reply to send for a membership change whose joint configuration is written and still lacks quorum. */
+  readonly halfDone: { readonly to?: Client; readonly message: string } | undefined;
+  /** Monotonic time before which the DC proposes no membership or credential change on its own. */
+  readonly layoutRests: number;
+}
+
+export function initialConfigState({ layout, clusterKey }: NodeSettings): ConfigSlice {
+  return {
+    layout,
+    layoutOf: undefined,
+    layoutSince: undefined,
+    nodeIds: nodeIdsByName(layout),
+    outsidersTold: {},
+    keys: { ring: { current: clusterKey ?? "0".repeat(64) } },
+  };
+}
+
+export function initialConfigDcState(now: Now): ConfigDcSlice {
+  return {
+    writing: false,
+    writesInDoubt: [],
+    lastProposed: 0,
+    unremembered: undefined,
+    halfDone: undefined,
+    layoutRests: now.mono,
+  };
+}
+
+export interface KeyState {
+  readonly ring: Keyring;
+  /** Present once the host has been asked for a random key; `key` is its answer. */
+  readonly generated?: { readonly key?: ClusterKey };
+  /** The last update sent to the witness. */
+  readonly witness?: {
+    readonly update: WitnessKeyUpdate;
+    readonly ticket: number;
+    readonly stored: boolean;
+    /** Monotonic time. Present after a failure. */
+    readonly retryAt?: number;
+  };
+}

@@ -1,0 +1,99 @@
+/** State of scheduler runs and transitions. Only the DC has any. */
+
+import type { OperationRecord } from "../../cib/status.js";
+import type { EntryId } from "../../journal/entry.js";
+import type { NodeName } from "../../model/names.js";
+import type { Now } from "../../model/step.js";
+import type { Cause } from "../../model/trace.js";
+import type { ResourceAction } from "../../scheduler/graph.js";
+import type { TableFacts } from "../../scheduler/table-input.js";
+import type { Transition } from "../../transition/transition.js";
+
+export interface ControllerDcSlice {
+  /** The transition in progress. */
+  readonly walk: Transition | undefined;
+  readonly nextWalk: number;
+  readonly backoff: Backoff;
+  /** Consecutive scheduler runs that have failed. */
+  readonly schedulerFailures: number;
+  /** The warnings of the last scheduler run, so that each is logged once. */
+  readonly warnings: readonly string[];
+  /** Why the scheduler must run again; undefined if it need not. */
+  readonly wanted: string | undefined;
+  /** The scheduler run whose result is outstanding. */
+  readonly thinking: { readonly ticket: number; readonly why: string } | undefined;
+  /** The input of the last scheduler run. */
+  readonly basis: TableFacts | undefined;
+  readonly secondThought: Revalidation | undefined;
+  /** The IDs of the transition's running actions, by `callKey`. */
+  readonly calls: Readonly<Record<string, number>>;
+  /** Actions of aborted transitions that are still running, by `callKey`. */
+  readonly leftBehind: InFlightActions;
+  /** Monotonic time until which an aborted transition waits for its running actions. */
+  readonly patienceEnds: number;
+  /** Describes the last action of an aborted transition that finished during the current one. */
+  readonly endedMeanwhile: string | undefined;
+  /** Undefined until the first operation of this view is dispatched. */
+  readonly nextCallId: number | undefined;
+  /** Monotonic time at which the scheduler must run again even if nothing has changed. */
+  readonly recheckAt: number;
+  /** Wall clock minus monotonic clock at the last scheduler run, to detect that the clock was set. */
+  readonly clockOffset: number;
+  /** Operation results received before the view was ready. */
+  readonly early: readonly { readonly node: NodeName; readonly record: OperationRecord }[];
+  /** Delayed attribute changes, by attribute name. */
+  readonly dampened: Readonly<Record<string, Dampened>>;
+}
+
+export function initialControllerDcState(now: Now): ControllerDcSlice {
+  return {
+    walk: undefined,
+    nextWalk: 1,
+    backoff: NO_BACKOFF,
+    schedulerFailures: 0,
+    warnings: [],
+    wanted: undefined,
+    thinking: undefined,
+    basis: undefined,
+    secondThought: undefined,
+    calls: {},
+    leftBehind: {},
+    patienceEnds: now.mono,
+    endedMeanwhile: undefined,
+    nextCallId: undefined,
+    recheckAt: Number.POSITIVE_INFINITY,
+    clockOffset: now.wall - now.mono,
+    early: [],
+    dampened: {},
+  };
+}
+
+export interface Backoff {
+  /** By `keyOf`. `retryAt` is monotonic time. */
+  readonly operations: Readonly<Record<string, { readonly failures: number; readonly retryAt: number }>>;
+  /** The actions of the last transition that `endIfOnlyDelayed` ended. */
+  readonly lastEnded: string;
+}
+
+export const NO_BACKOFF: Backoff = { operations: {}, lastEnded: "" };
+
+export interface Revalidation {
+  readonly why: Cause;
+  /** What is in the journal of it. */
+  readonly trigger: EntryId | undefined;
+  /** Undefined: it is to be asked. */
+  readonly ticket: number | undefined;
+  /** More has changed since. */
+  readonly again: boolean;
+}
+
+export type InFlightActions = Readonly<Record<string, ResourceAction>>;
+
+/** Undefined: to be taken away. */
+export type Value = string | undefined;
+
+export interface Dampened {
+  /** By the monotonic clock. */
+  readonly until: number;
+  readonly says: Readonly<Record<NodeName, Value>>;
+}

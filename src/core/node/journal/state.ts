@@ -1,0 +1,32 @@
+/** State of the event journal and of alerts. */
+
+import type { JournalNote } from "../../journal/entry.js";
+import type { JournalEvent } from "../../journal/event.js";
+import { type JournalState, type JournalWriter, NEW_DESK, newJournal } from "../../journal/state.js";
+import type { NodeName } from "../../model/names.js";
+import type { Now } from "../../model/step.js";
+import type { DiskState } from "../../protocol/host-io.js";
+
+export interface JournalSlice {
+  readonly journal: JournalState;
+  /** The number of alert agent runs that this node has started. */
+  readonly alertsTold: number;
+}
+
+export interface JournalDcSlice {
+  readonly journal: JournalWriter;
+}
+
+export function initialJournalState(self: NodeName, disk: DiskState, now: Now): JournalSlice {
+  return { journal: newJournal(disk.journal ?? [], damageNotes(self, disk.damage ?? [], now.wall)), alertsTold: 0 };
+}
+
+export const INITIAL_JOURNAL_DC_STATE: JournalDcSlice = { journal: NEW_DESK };
+
+/** What a node found on its disk at its start. */
+export function damageNotes(node: NodeName, damage: readonly string[], wall: number): readonly JournalNote[] {
+  return damage.map((detail, index) => {
+    const event: JournalEvent = { kind: "disk", what: "state", condition: "damaged", detail };
+    return { time: wall + index, node, event };
+  });
+}

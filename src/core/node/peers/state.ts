@@ -1,0 +1,104 @@
+/** State about the other nodes: membership, links, epochs, stalls and faults. */
+
+import { nodeIdsByName } from "../../cib/membership-config.js";
+import { createLinks, type LinksState } from "../../links/links.js";
+import type { NodeFault } from "../../membership/faults.js";
+import type { Stall } from "../../membership/heartbeat.js";
+import { createMembership } from "../../membership/membership.js";
+import { type MembershipState, NEVER } from "../../membership/state.js";
+import type { Millis } from "../../model/duration.js";
+import type { NodeName } from "../../model/names.js";
+import type { Now } from "../../model/step.js";
+import type { ConnectionSample, DiskState, NodeSettings } from "../../protocol/host-io.js";
+
+export interface PeersSlice {
+  readonly membership: MembershipState;
+  readonly links: LinksState;
+  /** Links whose local interface has no carrier. */
+  readonly noCarrier: readonly number[];
+  /** The highest epoch reserved on disk. Epochs up to this one may be used without another write. */
+  readonly reserved: number;
+  /** After a failed reservation, the monotonic time of the next attempt. */
+  readonly reserveAfter: number;
+  readonly stalls: StallState;
+  readonly progress: ProgressState;
+  /** Version and clock offset of each peer from which a heartbeat was received. */
+  readonly machines: Readonly<Record<NodeName, Machine>>;
+}
+
+export function initialPeersState(settings: NodeSettings, disk: DiskState, now: Now): PeersSlice {
+  const { self, incarnation, tokenMs, layout } = settings;
+  return {
+    membership: createMembership({ self, incarnation, tokenMs, nodeIds: nodeIdsByName(layout) }, disk.epoch, now.mono),
+    links: createLinks(self, layout, now.mono, now.wall),
+    noCarrier: [],
+    reserved: disk.epoch,
+    reserveAfter: now.mono,
+    stalls: NO_STALLS,
+    progress: INITIAL_PROGRESS,
+    machines: {},
+  };
+}
+
+export interface StallState {
+  /** Within the window, each longer than all that came after it: the first one is the worst. By this node's own clock. */
+  readonly own: readonly OwnStall[];
+  /** What peers say in their heartbeats. */
+  readonly peers: Readonly<Record<NodeName, Stall>>;
+  /** The last one that went into the journal. */
+  readonly told?: OwnStall;
+}
+
+export interface OwnStall extends Stall {
+  /** Monotonic. */
+  readonly at: number;
+}
+
+export const NO_STALLS: StallState = { own: [], peers: {} };
+
+export interface ProgressState {
+  readonly connections: Readonly<Record<NodeName, Connection>>;
+  /** Agent runs that the host has not answered, by ticket. */
+  readonly runs: Readonly<Record<number, { readonly queue: string; readonly timeoutMs: Millis }>>;
+  /** How long each `Wait` has lasted, by its key. */
+  readonly waitedMs: Readonly<Record<string, Millis>>;
+  /** Unresponsive peers are excluded until these monotonic times. */
+  readonly excludedUntil: Readonly<Record<NodeName, number>>;
+  /** This node's faults, and those that each peer announced last. */
+  readonly faults: Readonly<Record<NodeName, readonly NodeFault[]>>;
+  /** The peers with faults, or named in faults, whose heartbeats have stopped. */
+  readonly silent: readonly NodeName[];
+  /** Monotonic times of the last new connection fault of any node, and of the last check. */
+  readonly alertedAt: number;
+  readonly checkedAt: number;
+  /** When a node last recovered from a local fault. If the cause was shared, this node is about to recover too. */
+  readonly recoveredAt: number;
+}
+
+export interface Connection extends ConnectionSample {
+  readonly incarnation: number;
+  readonly idleMs: Millis;
+  readonly broken: boolean;
+}
+
+export const INITIAL_PROGRESS: ProgressState = {
+  connections: {},
+  runs: {},
+  waitedMs: {},
+  excludedUntil: {},
+  faults: {},
+  silent: [],
+  alertedAt: NEVER,
+  checkedAt: NEVER,
+  recoveredAt: NEVER,
+};
+
+export interface Machine {
+  readonly version: string;
+  readonly featureLevel: number;
+  readonly apart?: {
+    readonly aheadMs: Millis;
+    /** Monotonic. */
+    readonly since: number;
+  };
+}

@@ -1,0 +1,54 @@
+/** State of the quorum evaluation, the witness client and the membership lease. */
+
+import type { Revision } from "../../cib/revision.js";
+import type { Millis } from "../../model/duration.js";
+import type { NodeName } from "../../model/names.js";
+import type { ViewId } from "../../model/view-id.js";
+import { type AskingState, NOT_ASKING } from "../../witness/asking.js";
+
+export interface QuorumSlice {
+  readonly witness: AskingState;
+  readonly vouching: VouchingState;
+}
+
+export interface QuorumDcSlice {
+  /** The inputs of the last quorum evaluation. */
+  readonly judged: JudgedOn | undefined;
+  /** Monotonic time since which the view has been continuously quorate; undefined without quorum. */
+  readonly quorateSince: number | undefined;
+  /** Members that the last scheduler run treated as in standby (uncommitted-members.ts). */
+  readonly passedOver: readonly NodeName[];
+}
+
+export interface JudgedOn {
+  readonly revision: Revision;
+  readonly allSeen: boolean;
+  readonly witnessVotes: number;
+  /** Members whose votes do not count. */
+  readonly uncounted: string;
+}
+
+export interface VouchingState {
+  /** This node's heartbeats of late, oldest first. Monotonic times. */
+  readonly sent: readonly { readonly number: number; readonly at: number }[];
+  readonly peers: Readonly<Record<NodeName, Voucher>>;
+}
+
+export interface Voucher {
+  readonly incarnation: number;
+  /** The highest of its heartbeats that came. */
+  readonly number: number;
+  /** It is guarded by a watchdog. */
+  readonly fed: boolean;
+  /** What it said in its last heartbeat, if it acts in a view. */
+  readonly view: ViewId | undefined;
+  readonly quorate: boolean;
+  /** From then on it will be quorate for so long at least; undefined: nothing limits it. */
+  readonly quorateMs: Millis | undefined;
+  /** When this node sent the heartbeat that it had heard then. */
+  readonly provesAt: number;
+}
+
+export const INITIAL_QUORUM_STATE: QuorumSlice = { witness: NOT_ASKING, vouching: { sent: [], peers: {} } };
+
+export const INITIAL_QUORUM_DC_STATE: QuorumDcSlice = { judged: undefined, quorateSince: undefined, passedOver: [] };

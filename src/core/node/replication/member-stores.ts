@@ -1,0 +1,33 @@
+/** The DC's record of each member's stored revisions and storage health. */
+
+import { compareVersions, type RevisionVersion } from "../../cib/revision.js";
+import type { NodeName } from "../../model/names.js";
+import type { MemberReport } from "../../protocol/peer-messages.js";
+import type { StepContext } from "../context/step-context.js";
+import type { MemberStore } from "./state.js";
+import { setReplicationDcState } from "./writer.js";
+
+export function initMemberStore(turn: StepContext, node: NodeName, report: MemberReport): void {
+  setStore(turn, node, { versions: report.versions, health: report.memory });
+}
+
+export function addStoredVersion(turn: StepContext, node: NodeName, version: RevisionVersion): void {
+  const store = turn.dc.memberStores[node];
+  if (store) setStore(turn, node, { ...store, versions: [...store.versions, version] });
+}
+
+/** For a member that reported a revision but did not send it when asked. */
+export function removeStoredVersion(turn: StepContext, node: NodeName, version: RevisionVersion): void {
+  const store = turn.dc.memberStores[node];
+  if (!store) return;
+  setStore(turn, node, { ...store, versions: store.versions.filter((other) => compareVersions(other, version) !== 0) });
+}
+
+export function markStoreIntact(turn: StepContext, node: NodeName): void {
+  const store = turn.dc.memberStores[node];
+  if (store) setStore(turn, node, { ...store, health: "whole" });
+}
+
+function setStore(turn: StepContext, node: NodeName, store: MemberStore): void {
+  setReplicationDcState(turn, { memberStores: { ...turn.dc.memberStores, [node]: store } });
+}

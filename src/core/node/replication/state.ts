@@ -1,0 +1,101 @@
+/** State of this node's replicas (status and revisions) and of the DC's broadcasts. */
+
+import { buildHistory } from "../../cib/history.js";
+import type { Revision, RevisionVersion } from "../../cib/revision.js";
+import type { ClusterStatus, OperationRecord } from "../../cib/status.js";
+import type { FenceAgentSpec } from "../../fencing/agent-call.js";
+import type { NodeName } from "../../model/names.js";
+import type { ViewId } from "../../model/view-id.js";
+import type { Client } from "../../protocol/client-api.js";
+import type { DiskState } from "../../protocol/host-io.js";
+import type { StorageHealth } from "../../protocol/peer-messages.js";
+
+export interface ReplicationSlice {
+  /** This node's replica of the status section. */
+  readonly table: ClusterStatus;
+  /** The last quorate view whose DC this replica followed, and the sequence number of the last broadcast applied. */
+  readonly tableView: ViewId | undefined;
+  readonly tableNumber: number;
+  /** By operation key, this node's results that a newer pending record hides in the status. */
+  readonly overtaken: Readonly<Record<string, OperationRecord>>;
+  /** Oldest first, never empty, bounded. The last revision is in force. */
+  readonly revisions: readonly Revision[];
+  /** The versions in `revisions` that are not on this node's disk. */
+  readonly unwritten: readonly RevisionVersion[];
+  readonly memory: StorageHealth;
+  /** Descriptions of the damage found in the state directory at startup. */
+  readonly damage: readonly string[];
+}
+
+export interface ReplicationDcSlice {
+  /** The committed revision, which the scheduler uses. */
+  readonly revision: Revision;
+  /** The sequence number of the next broadcast. */
+  readonly nextNumber: number;
+  /** Broadcasts that some member has not acknowledged, by sequence number. */
+  readonly waiting: Readonly<Record<number, PendingBroadcast>>;
+  /** Initialised from each member's join report and updated from its acknowledgements. */
+  readonly memberStores: Readonly<Record<NodeName, MemberStore>>;
+  /** The revision that history sync has requested from a member. */
+  readonly fetching: { readonly version: RevisionVersion; readonly from: NodeName; readonly until: number } | undefined;
+  /** For members that failed a write, the monotonic time until which history sync skips them. */
+  readonly resting: Readonly<Record<NodeName, number>>;
+}
+
+/** The DC's knowledge of one member's state directory. */
+export interface MemberStore {
+  readonly versions: readonly RevisionVersion[];
+  readonly health: StorageHealth;
+}
+
+export function initialReplicationState(disk: DiskState): ReplicationSlice {
+  return {
+    table: EMPTY_STATUS,
+    tableView: undefined,
+    tableNumber: 0,
+    overtaken: {},
+    revisions: buildHistory(disk.revisions),
+    unwritten: [],
+    memory: disk.memory ?? "whole",
+    damage: disk.damage ?? [],
+  };
+}
+
+export function initialReplicationDcState(revision: Revision): ReplicationDcSlice {
+  return { revision, nextNumber: 1, waiting: {}, memberStores: {}, fetching: undefined, resting: {} };
+}
+
+export const EMPTY_STATUS: ClusterStatus = { nodes: {}, fencing: [], wishes: [] };
+
+export interface PendingBroadcast {
+  readonly members: readonly NodeName[];
+  readonly error: string;
+  readonly then: Continuation;
+  /** What is being written, and how long its writers may take. */
+  readonly revision?: RevisionVersion;
+  readonly patience?: { readonly forMs: number; readonly until: number };
+}
+
+/** What follows when all members have acknowledged. */
+export type Continuation =
+  | { readonly kind: "nothing" }
+  | { readonly kind: "synced" }
+  | { readonly kind: "recovered"; readonly to: readonly NodeName[] }
+  | { readonly kind: "exchanged"; readonly to: readonly NodeName[]; readonly version: RevisionVersion }
+  | {
+      readonly kind: "order-fence";
+      readonly node: NodeName;
+      readonly ticket: number;
+      readonly run: FenceAgentSpec;
+    }
+  | { readonly kind: "execute"; readonly calls: readonly { readonly action: number; readonly callId: number }[] }
+  | { readonly kind: "answer"; readonly to: Client; readonly message: string }
+  /** `to` is absent in these four when nobody asked for it but the DC itself. */
+  | { readonly kind: "adopt"; readonly to?: Client; readonly revision: Revision; readonly message: string }
+  /** The first of the two steps in which a layout changes. */
+  | { readonly kind: "prepared"; readonly to?: Client; readonly revision: Revision; readonly message: string }
+  | { readonly kind: "completed"; readonly to?: Client; readonly revision: Revision; readonly message: string }
+  /** `error`: why the revision before it is taken back. */
+  | { readonly kind: "taken-back"; readonly to?: Client; readonly revision: Revision; readonly error: string }
+  | { readonly kind: "released"; readonly node: NodeName }
+  | { readonly kind: "grant-shutdown"; readonly node: NodeName };

@@ -1,0 +1,99 @@
+/** This node's replica of the status section. Every write to it is in this file. */
+
+import type { MembershipConfig } from "../../cib/membership-config.js";
+import {
+  type ClusterStatus,
+  NEW_NODE_STATUS,
+  type NodeStatus,
+  type OneShotRequest,
+  type OperationRecord,
+} from "../../cib/status.js";
+import { applyChanges, type StatusChange } from "../../cib/status-changes.js";
+import { type NodeName, sortedKeys } from "../../model/names.js";
+import type { ViewId } from "../../model/view-id.js";
+import type { StepContext } from "../context/step-context.js";
+import { setReplicationState } from "./writer.js";
+
+/**
+ * The status follows its DC. An intent takes the place of what came of the last such call; that stays true, and is kept, as long as the new one
+ * is only meant.
+ */
+export function followChanges(turn: StepContext, changes: readonly StatusChange[]): void {
+  const { table, overtaken } = turn.state;
+  const own = table.nodes[turn.self]?.operations ?? {};
+  const meant = changes.flatMap((change) => {
+    const isIntent = change.kind === "operation" && change.node === turn.self && change.record.outcome === "pending";
+    return isIntent && own[change.key]?.outcome !== "pending" ? [change.key] : [];
+  });
+  if (meant.length > 0) {
+    const others = Object.entries(overtaken).filter(([key]) => !meant.includes(key));
+    const replaced = meant.flatMap((key) => (own[key] ? [[key, own[key]] as const] : []));
+    setReplicationState(turn, { overtaken: Object.fromEntries([...others, ...replaced]) });
+  }
+  setReplicationState(turn, { table: applyChanges(table, changes, turn.self) });
+}
+
+export function recordOwnResult(turn: StepContext, key: string, record: OperationRecord): void {
+  const known = turn.state.table.nodes[turn.self]?.operations[key];
+  if (known && known.callId > record.callId) overtake(turn, key, record);
+  else rememberOwn(turn, key, record);
+}
+
+/** What this call left behind is true as long as the newer one is only meant. */
+function overtake(turn: StepContext, key: string, record: OperationRecord): void {
+  setReplicationState(turn, { overtaken: { ...turn.state.overtaken, [key]: record } });
+}
+
+/** At first hand, also while there is no DC to tell: it will be in the report to the next one. */
+function rememberOwn(turn: StepContext, key: string, record: OperationRecord): void {
+  const { table } = turn.state;
+  const change = { kind: "operation" as const, node: turn.self, key, record };
+  setReplicationState(turn, { table: applyChanges(table, [change], "") });
+}
+
+export function setOwnStatus(turn: StepContext, own: NodeStatus): void {
+  const { table } = turn.state;
+  setReplicationState(turn, { table: { ...table, nodes: { ...table.nodes, [turn.self]: own } } });
+}
+
+/** Replaces the replica but keeps this node's operation records, which may be newer than its join report. */
+export function installSnapshot(turn: StepContext, snapshot: ClusterStatus): void {
+  const reported = snapshot.nodes[turn.self] ?? NEW_NODE_STATUS;
+  const operations = turn.state.table.nodes[turn.self]?.operations ?? {};
+  setReplicationState(turn, {
+    table: { ...snapshot, nodes: { ...snapshot.nodes, [turn.self]: { ...reported, operations } } },
+  });
+}
+
+/** Records the last broadcast applied in a quorate view. The next DC uses it to choose the newest replica. */
+export function setReplicaPosition(turn: StepContext, view: ViewId, sequence: number): void {
+  setReplicationState(turn, { tableView: view, tableNumber: sequence });
+}
+
+/** Adds and removes node entries after a change of the membership configuration. */
+export function updateNodeList(turn: StepContext, before: MembershipConfig, after: MembershipConfig): void {
+  setReplicationState(turn, { table: rowsFor(turn.state.table, before, after) });
+}
+
+/**
+ * The rows of the status follow the list of nodes. A node that was added has never run anything of ours: it is as one that
+ * took leave, not one to be shot.
+ */
+function rowsFor(table: ClusterStatus, before: MembershipConfig, now: MembershipConfig): ClusterStatus {
+  const added = sortedKeys(now.nodes).filter((node) => !before.nodes[node] && !table.nodes[node]);
+  const rows = added.map((node) => [node, { ...NEW_NODE_STATUS, state: "left" }] as const);
+  const known = Object.entries(table.nodes).filter(([node]) => now.nodes[node]);
+  const wishes = table.wishes.filter((wish) => !concerns(wish, (node) => !now.nodes[node]));
+  return { ...table, nodes: Object.fromEntries([...known, ...rows]), wishes };
+}
+
+function concerns(wish: OneShotRequest, removed: (node: NodeName) => boolean): boolean {
+  switch (wish.kind) {
+    case "fence":
+      return removed(wish.node);
+    case "move":
+      return (wish.to !== undefined && removed(wish.to)) || (wish.from !== undefined && removed(wish.from));
+    case "restart":
+      return false;
+  }
+}

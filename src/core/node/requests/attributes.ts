@@ -1,0 +1,54 @@
+/** Requests that set transient node attributes. */
+
+import type { NodeName } from "../../model/names.js";
+import type { Refusal } from "../../model/refusal.js";
+import { cause } from "../../model/trace.js";
+import type { Client, Request } from "../../protocol/client-api.js";
+import { answer } from "../context/reply.js";
+import type { StepContext } from "../context/step-context.js";
+import { holdBack, overtakeHeld } from "../controller/attribute-dampening.js";
+import { reconsider } from "../controller/revalidation.js";
+import { changeStatus } from "../replication/broadcast.js";
+import { isNode, noNode } from "./common.js";
+import { recordRequest } from "./deduplication.js";
+
+/**
+ * Agents say the same at every monitor: that is no news, neither for the journal nor for the scheduler. What is held back has not changed
+ * anything yet, and perhaps never will.
+ */
+export function isNoNews(turn: StepContext, request: Extract<Request, { kind: "set-status-attributes" }>): boolean {
+  const { node, set, remove, delayMs } = request;
+  const attributes = turn.state.table.nodes[node]?.attributes;
+  if (!attributes || !isNode(turn, node)) return false;
+  if (delayMs) {
+    holdBack(turn, request, delayMs);
+    return true;
+  }
+  overtakeHeld(turn, request);
+  return (
+    Object.entries(set).every(([name, value]) => Object.hasOwn(attributes, name) && attributes[name] === value) &&
+    remove.every((name) => !Object.hasOwn(attributes, name))
+  );
+}
+
+export function setAttributes(
+  turn: StepContext,
+  client: Client,
+  request: Extract<Request, { kind: "set-status-attributes" }>,
+): Refusal | undefined {
+  const { node, set, remove } = request;
+  if (!isNode(turn, node)) return noNode(node);
+  changeStatus(turn, [{ kind: "attributes", node, set, remove }, ...recordRequest(request)], {
+    kind: "answer",
+    to: client,
+    message: "",
+  });
+  reconsider(turn, cause("attributes", [node], `attributes of ${node}`));
+  return undefined;
+}
+
+/** A node is the authority on its own attributes, so agents that repeat a value at every monitor cost no round trip. */
+export function confirmAttributes(turn: StepContext, client: Client, node: NodeName): void {
+  if (client.node === node) answer(turn, client, { kind: "done", message: "" });
+  else changeStatus(turn, [], { kind: "answer", to: client, message: "" });
+}

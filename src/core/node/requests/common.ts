@@ -1,0 +1,38 @@
+/** Replies and errors that the request handlers share. */
+
+import type { NodeName, ResourceId } from "../../model/names.js";
+import type { Refusal } from "../../model/refusal.js";
+import type { Client, QueuedRequest } from "../../protocol/client-api.js";
+import { answer } from "../context/reply.js";
+import type { StepContext } from "../context/step-context.js";
+import { journalCommand, journalRefusal } from "../journal/dc-events.js";
+
+export function refuse(turn: StepContext, client: Client, refusal: Refusal | undefined): void {
+  if (refusal) answer(turn, client, { kind: "refused", ...refusal });
+}
+
+/** `begin` carries it out, and everything that it does not refuse is answered when it is done. */
+export function finish(turn: StepContext, queued: QueuedRequest, begin: () => Refusal | undefined): void {
+  const entry = journalCommand(turn, queued);
+  const refusal = begin();
+  if (!refusal) return;
+  journalRefusal(turn, entry, refusal);
+  refuse(turn, clientOf(queued), refusal);
+}
+
+export function clientOf({ from, id }: QueuedRequest): Client {
+  return { node: from, id };
+}
+
+/** A name that came with a command: `constructor` is no node. */
+export function isNode(turn: StepContext, name: string): boolean {
+  return Object.hasOwn(turn.state.nodeIds, name);
+}
+
+export function noResource(id: ResourceId): Refusal {
+  return { code: "no-such-object", message: `Resource '${id}' not found` };
+}
+
+export function noNode(node: NodeName): Refusal {
+  return { code: "no-such-object", message: `Node "${node}" is not a cluster node` };
+}

@@ -1,0 +1,91 @@
+/** Requests that write a revision of the resource configuration. */
+
+import type { Configuration } from "../../cib/configuration.js";
+import { applyEdit } from "../../cib/editing/edits.js";
+import { compareVersions, formatVersion } from "../../cib/revision.js";
+import { changeSecret, referencedSecrets, withSecretValues } from "../../cib/secret-values.js";
+import { limitIssues } from "../../cib/validation/limits.js";
+import { sortedKeys } from "../../model/names.js";
+import type { Refusal } from "../../model/refusal.js";
+import type { QueuedRequest, Request } from "../../protocol/client-api.js";
+import { confirmCurrent, propose, validationRefusal, writeObstacle } from "../config/commit.js";
+import type { StepContext } from "../context/step-context.js";
+import { panicObstacle } from "../fencer/fence-reaction.js";
+import { watchdogObstacle } from "../fencer/watchdog.js";
+import { featureObstacle } from "../peers/compatibility.js";
+import { clientOf } from "./common.js";
+
+export function replaceConfiguration(
+  turn: StepContext,
+  queued: QueuedRequest,
+  request: Extract<Request, { kind: "replace-configuration" }>,
+): Refusal | undefined {
+  const { version } = turn.dc.revision;
+  if (request.base && compareVersions(request.base, version) !== 0) {
+    const message = `the configuration has changed since: it was ${formatVersion(request.base)} and is ${formatVersion(version)}; load it again`;
+    return { code: "conflict", message };
+  }
+  return write(turn, queued, request.configuration, request.comment, "");
+}
+
+export function edit(
+  turn: StepContext,
+  queued: QueuedRequest,
+  request: Extract<Request, { kind: "edit" }>,
+): Refusal | undefined {
+  const nodes = sortedKeys(turn.state.nodeIds);
+  const edited = applyEdit(turn.dc.revision.configuration, request.edit, nodes);
+  if (edited.kind === "refused") return { code: edited.code, message: edited.message };
+  if (edited.configuration === turn.dc.revision.configuration)
+    return confirmCurrent(turn, clientOf(queued), edited.message);
+  return write(turn, queued, edited.configuration, request.comment, edited.message);
+}
+
+export function secret(
+  turn: StepContext,
+  queued: QueuedRequest,
+  request: Extract<Request, { kind: "change-secret" }>,
+): Refusal | undefined {
+  const changed = changeSecret(turn.dc.revision, request);
+  if (changed.kind === "refused") return { code: changed.code, message: changed.message };
+  return write(turn, queued, changed.configuration, request.comment, changed.message, changed.secrets);
+}
+
+function write(
+  turn: StepContext,
+  queued: QueuedRequest,
+  configuration: Configuration,
+  comment: string,
+  message: string,
+  secrets = turn.dc.revision.secrets,
+): Refusal | undefined {
+  const obstacle = writeObstacle(turn);
+  if (obstacle) return { code: "no-quorum", message: `${obstacle}: the configuration cannot be changed now` };
+  const nodeCount = Object.keys(turn.state.nodeIds).length;
+  const [exceeded] = limitIssues(withSecretValues({ configuration, ...(secrets && { secrets }) }), nodeCount);
+  if (exceeded) return { code: "invalid", message: exceeded.message };
+  const invalid = validationRefusal(turn, configuration, sortedKeys(turn.state.nodeIds));
+  if (invalid) return invalid;
+  const { missing } = referencedSecrets(configuration, secrets);
+  if (missing !== undefined) {
+    const message = `${missing} is a secret that this cluster does not have: write its value, then \`crm resource secret RSC stash\``;
+    return { code: "invalid", message };
+  }
+  const unreliable = watchdogObstacle(turn, configuration) ?? panicObstacle(turn, configuration);
+  if (unreliable) return { code: "invalid", message: unreliable };
+  const { layout, layoutBefore } = turn.dc.revision;
+  const to = clientOf(queued);
+  const draft = {
+    requestId: queued.request.attempt?.id,
+    author: queued.author,
+    comment,
+    configuration,
+    ...(secrets ? { secrets } : {}),
+    layout,
+    layoutBefore,
+  };
+  const tooNew = featureObstacle(turn, draft);
+  if (tooNew) return { code: "invalid", message: tooNew };
+  propose(turn, draft, (revision) => ({ kind: "adopt", to, revision, message }));
+  return undefined;
+}

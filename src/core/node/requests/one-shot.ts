@@ -1,0 +1,30 @@
+/** Stores move, restart and fence requests in the status, where they stay until the scheduler has carried them out. */
+
+import type { OneShotRequest } from "../../cib/status.js";
+import type { StatusChange } from "../../cib/status-changes.js";
+import { cause } from "../../model/trace.js";
+import type { Client } from "../../protocol/client-api.js";
+import type { StepContext } from "../context/step-context.js";
+import { abortTransition } from "../controller/abort.js";
+import { changeStatus } from "../replication/broadcast.js";
+
+export function addWish(
+  turn: StepContext,
+  client: Client,
+  wish: OneShotRequest,
+  message: string,
+  also: readonly StatusChange[] = [],
+): void {
+  const others = turn.state.table.wishes.filter((other) => !concernsTheSame(other, wish));
+  changeStatus(turn, [{ kind: "wishes", wishes: [...others, wish] }, ...also], { kind: "answer", to: client, message });
+  const subject = wish.kind === "fence" ? wish.node : wish.resource;
+  abortTransition(
+    turn,
+    cause(`${wish.kind}-requested`, [subject, wish.kind === "move" ? wish.to : undefined], message),
+  );
+}
+
+function concernsTheSame(a: OneShotRequest, b: OneShotRequest): boolean {
+  if (a.kind !== b.kind) return false;
+  return a.kind === "fence" ? b.kind === "fence" && a.node === b.node : b.kind !== "fence" && a.resource === b.resource;
+}

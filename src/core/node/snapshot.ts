@@ -1,0 +1,69 @@
+/** The cluster state that this node shows to its clients. */
+
+import { withoutCredentials } from "../cib/revision.js";
+import { withoutExpiredLeases } from "../membership/faults.js";
+import { actingView } from "../membership/membership.js";
+import type { ClusterState } from "../protocol/client-api.js";
+import { describeTransition } from "../transition/transition.js";
+import { rotationStatus } from "./config/key-rotation.js";
+import { newestRevision, quorumWord } from "./context/queries.js";
+import type { NodeState } from "./context/state.js";
+import { stallReports } from "./peers/pause-detection.js";
+import { machineReports } from "./peers/peer-info.js";
+import { faultReports } from "./peers/progress.js";
+import { sameWitnessStatus, witnessStatus } from "./quorum/witness-client.js";
+
+/** What `get-state` answers and a watcher sees. */
+export function clusterState(state: NodeState): ClusterState {
+  const { settings, membership, layout, dc } = state;
+  const view = actingView(membership);
+  const word = quorumWord(state);
+  const witness = witnessStatus(state);
+  const faults = faultReports(state);
+  return {
+    cluster: settings.cluster,
+    self: settings.self,
+    version: settings.version,
+    layout,
+    ...(view ? { view, dc: view.id.node } : {}),
+    quorate: word?.quorate ?? false,
+    quorumNote: word?.note ?? "not judged yet",
+    revision: withoutCredentials(newestRevision(state)),
+    ...rotationStatus(state),
+    status: withoutExpiredLeases(state.table, state.progress.faults),
+    activity: dc ? activityOf(state) : "",
+    links: state.links.shown,
+    stalls: stallReports(state),
+    ...(faults.length > 0 ? { faults } : {}),
+    machines: machineReports(state),
+    ...(witness ? { witness } : {}),
+  };
+}
+
+function activityOf({ dc }: NodeState): string {
+  if (!dc) return "";
+  if (dc.phase !== "ready") return "bringing the view together";
+  if (dc.walk) return describeTransition(dc.walk);
+  return dc.wanted ?? dc.thinking?.why ?? "";
+}
+
+export function looksDifferent(a: NodeState, b: NodeState): boolean {
+  return (
+    a.table !== b.table ||
+    a.revisions !== b.revisions ||
+    a.layout !== b.layout ||
+    a.links.shown !== b.links.shown ||
+    a.stalls !== b.stalls ||
+    a.progress.faults !== b.progress.faults ||
+    a.progress.silent !== b.progress.silent ||
+    a.machines !== b.machines ||
+    !sameWitnessStatus(a, b) ||
+    a.membership.view !== b.membership.view ||
+    a.membership.acting !== b.membership.acting ||
+    a.membership.allSeen !== b.membership.allSeen ||
+    a.dc?.walk !== b.dc?.walk ||
+    a.dc?.phase !== b.dc?.phase ||
+    a.dc?.wanted !== b.dc?.wanted ||
+    a.dc?.thinking !== b.dc?.thinking
+  );
+}
