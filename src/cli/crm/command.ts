@@ -1,4 +1,6 @@
 /** The interface that every `crm` command implements. */
+import { usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
 
 export interface Command {
@@ -30,4 +32,17 @@ export type Commands = Readonly<Record<string, Command>>;
 /** The full name of a command, such as `crm node fence` or `crm status`. */
 export function commandName(level: string | undefined, name: string): string {
   return ["crm", level, name].filter(Boolean).join(" ");
+}
+
+/** Reads the `--output-as` option. Throws CommandError unless it is text or json. */
+export function wantsJson({ outputAs }: Call["options"]): boolean {
+  if (outputAs === undefined || outputAs === "text") return false;
+  if (outputAs === "json") return true;
+  throw usageError(`unknown output format '${String(outputAs)}': use text or json`);
+}
+
+/** Reports that the user declined a confirmation prompt, and returns the exit code for that. */
+export function reportDeclined(session: Session): number {
+  session.info("nothing was done");
+  return ExitCode.error;
 }

@@ -12,7 +12,7 @@ import { ExitCode } from "../common/exit-codes.js";
 import { firstOf, shoot } from "../operations/fence.js";
 import { knownNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
-import type { Call, Commands } from "./command.js";
+import { type Call, type Commands, reportDeclined } from "./command.js";
 
 const DEFAULT_LIMIT_MS = 300_000;
 /** How long to watch a node that was powered off. If it is still alive, its heartbeats arrive well within this time. */
@@ -44,7 +44,7 @@ export const FENCE: Commands = {
  * Formats a line such as `lb1: fence-lb1, then pdu-a and pdu-b, then its 10s watchdog; tested DATE by fence-lb1
  * (reboot, run on lb2)`.
  */
-export function nodeFencing(node: NodeName, state: ClusterState): string {
+function nodeFencing(node: NodeName, state: ClusterState): string {
   const { status, revision } = state;
   const { levels, asked } = fencingPlan(revision.configuration, node);
   const named = levels.map((devices) => devices.join(" and "));
@@ -113,10 +113,7 @@ async function prove(session: Session, node: NodeName, before: ClusterState, lim
     throw new CommandError(ExitCode.unsafe, `${node} is the local node; run the test from another node`);
   }
   const notice = [`${node} will be fenced, and its resources will be recovered on other nodes.`];
-  if (!(await session.confirm(`Do you want to fence ${node}`, notice))) {
-    session.info("nothing was done");
-    return ExitCode.error;
-  }
+  if (!(await session.confirm(`Do you want to fence ${node}`, notice))) return reportDeclined(session);
   const began = performance.now();
   const record = await shoot(session, { node, limitMs });
   if (record.state !== "succeeded") {

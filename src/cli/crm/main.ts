@@ -1,5 +1,6 @@
 /** The entry point of `crm`: runs the command given as arguments, or opens the shell if there is none. */
 
+import type { Start } from "./shell/shell.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";
 import { Session } from "../operations/session.js";
@@ -19,7 +20,7 @@ export async function crm(argv: readonly string[]): Promise<number> {
     }
     const line = show === "help" ? ["help", ...words] : words;
     if (file === undefined) return await runOnce(line, options, terminal);
-    return await (await import("./shell/shell.js")).openShell({ options, file });
+    return await openShell({ options, file });
   } catch (error) {
     return complain(error, "crm", terminal);
   }
@@ -45,8 +46,14 @@ async function runOnce(words: readonly string[], options: GivenOptions, terminal
     const outcome = await runLine(words, { options }, session);
     if (outcome.kind === "done") return outcome.exitCode;
     if (outcome.kind === "leave") return ExitCode.ok;
-    return await (await import("./shell/shell.js")).openShell({ options, level: outcome.level });
+    return await openShell({ options, level: outcome.level });
   } finally {
     session.close();
   }
+}
+
+async function openShell(start: Start): Promise<number> {
+  const isInteractive = start.file === undefined && process.stdin.isTTY && process.stdout.isTTY;
+  if (isInteractive) return (await import("./shell/interactive.js")).openTypedShell(start);
+  return (await import("./shell/shell.js")).runScript(start);
 }

@@ -95,7 +95,7 @@ async function installedAgent(text: string): Promise<AgentName> {
 
 // ---- info ----
 
-export function agentLines(agent: AgentName, metadata: AgentMetadata): string[] {
+function agentLines(agent: AgentName, metadata: AgentMetadata): string[] {
   const { shortDescription, longDescription, parameters, actions } = metadata;
   const name = formatAgent(agent);
   return [

@@ -1,4 +1,4 @@
-/** The top-level commands of `crm`. `crm status` shows the same as `crm_mon -1`, with keywords instead of options. */
+/** `crm status`: shows the same as `crm_mon -1`, with keywords instead of options. */
 
 import {
   DEFAULT_DISPLAY,
@@ -10,9 +10,8 @@ import {
 } from "../../status/display-options.js";
 import type { StatusForm } from "../../status/render.js";
 import { notSupported, SITES, usageError } from "../common/command-error.js";
-import type { Call, CommandOption, Commands } from "./command.js";
+import type { Call, Command } from "./command.js";
 import { matchWord } from "./command-line/abbreviations.js";
-import { EXPLAIN, WHY } from "./resource/explain.js";
 
 type Change = (options: DisplayOptions) => DisplayOptions;
 
@@ -81,55 +80,8 @@ async function status({ words, session }: Call): Promise<number> {
   return output.exitCode;
 }
 
-const REPORT_OPTIONS: readonly CommandOption[] = [
-  {
-    flags: "-f, --from <time>",
-    summary: "Start time, such as 2026-11-21T09:28, 09:28, or 2h for two hours ago (default: 12h).",
-  },
-  { flags: "-t, --to <time>", summary: "End time (default: now)." },
-  { flags: "-l, --log <file...>", summary: "Include this log file." },
-  { flags: "-E, --extra <file...>", summary: "Include this additional file." },
-  {
-    flags: "-p, --secret <name...>",
-    summary: "Also mask the values of parameters that match this pattern, such as usern*.",
-  },
-  { flags: "-s, --sanitize", summary: "Ignored: passwords are always masked." },
-  { flags: "-S, --single-node", summary: "Ignored: one node's report covers the whole cluster." },
-  { flags: "-Q, --quick", summary: "Ignored: no slow steps are performed." },
-  { flags: "-n, --nodes <names>", summary: "Not supported: one node's report covers the whole cluster." },
-  { flags: "-u, --user <name>", summary: "Not supported: the report does not use SSH." },
-  { flags: "-L, --look-for <pattern>", summary: "Not supported: search the log in the report with grep." },
-  { flags: "-M, --no-own-log", summary: "Omit the daemon's log." },
-  { flags: "-d, --directory", summary: "Create a directory instead of an archive." },
-];
-
-export const TOP_LEVEL: Commands = {
-  status: {
-    arguments: `[${[...WORDS.keys(), ...FORMS.keys()].join("|")}...]`,
-    summary: "Show the status of nodes and resources.",
-    run: status,
-  },
-  verify: {
-    arguments: "[scores]",
-    summary: "Validate the configuration and show what the cluster would do next.",
-    run: async (call) => (await import("./preview.js")).verify(call),
-  },
-  simulate: {
-    arguments: "",
-    summary: "Show what the cluster would do if nodes left, failed or joined.",
-    options: [
-      { flags: "--down <node...>", summary: "Simulate a clean shutdown of this node." },
-      { flags: "--fail <node...>", summary: "Simulate the loss of this node, which requires fencing." },
-      { flags: "--up <node...>", summary: "Simulate this node coming online." },
-    ],
-    run: async (call) => (await import("./preview.js")).simulate(call),
-  },
-  report: {
-    arguments: "[destination]",
-    summary: "Collect the journal, configuration, status, versions and daemon log in an archive for troubleshooting.",
-    options: REPORT_OPTIONS,
-    run: async (call) => (await import("./report/report.js")).report(call),
-  },
-  explain: EXPLAIN,
-  why: WHY,
+export const STATUS: Command = {
+  arguments: `[${[...WORDS.keys(), ...FORMS.keys()].join("|")}...]`,
+  summary: "Show the status of nodes and resources.",
+  run: status,
 };

@@ -31,12 +31,19 @@ export function isValidDuration(ms: number): boolean {
 
 /** Whole milliseconds, or undefined if the text is not a duration between 0 and `MAX_DURATION_DAYS`. */
 export function parseDuration(text: string): Millis | undefined {
-  const iso = ISO_DURATION.exec(text.trim());
+  const iso = parseIsoDurationFields(text.trim());
   const [, amount, unit = ""] = /^(\d+(?:\.\d+)?)\s*([a-z]*)$/.exec(text.trim().toLowerCase()) ?? [];
   const ms = iso
-    ? ISO_UNITS.reduce((total, unitMs, index) => total + unitMs * Number(iso[index + 1] ?? 0), 0)
+    ? ISO_UNITS.reduce((total, unitMs, index) => total + unitMs * (iso[index] ?? 0), 0)
     : Math.round(Number(amount) * Number(UNITS[unit]));
   return isValidDuration(ms) ? ms : undefined;
+}
+
+/** Splits an ISO 8601 duration into years, months, weeks, days, hours, minutes and seconds, for calendar arithmetic. */
+export function parseIsoDurationFields(text: string): readonly number[] | undefined {
+  return ISO_DURATION.exec(text)
+    ?.slice(1)
+    .map((field) => Number(field ?? 0));
 }
 
 /** Formats a duration so that it parses back to the same value: `10s`, `500ms`, `0s`. */

@@ -3,7 +3,7 @@ import { quorumForSize } from "../../../core/joining/admission.js";
 import { quorumLines } from "../../../status/text/quorum-lines.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import type { Call, Commands } from "../command.js";
+import { type Call, type Commands, reportDeclined } from "../command.js";
 import { removeNode } from "../node/removal.js";
 import { CRASH_TEST } from "./crash-test.js";
 import { RUNNING } from "./daemon-commands.js";
@@ -90,10 +90,8 @@ async function quorum({ words, session, line }: Call): Promise<number> {
 
   async function cancelWait() {
     const danger = "If one of the missing nodes is running, two partitions may start resources at the same time.";
-    if (!(await session.confirm("Do you confirm that all missing nodes are powered off", [danger]))) {
-      session.info("nothing was done");
-      return ExitCode.error;
-    }
+    if (!(await session.confirm("Do you confirm that all missing nodes are powered off", [danger])))
+      return reportDeclined(session);
     session.info(await session.request({ kind: "cancel-wait-for-all" }));
     return ExitCode.ok;
   }

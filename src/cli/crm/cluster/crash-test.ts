@@ -13,7 +13,7 @@ import { asCommandError, CommandError, usageError } from "../../common/command-e
 import { ExitCode } from "../../common/exit-codes.js";
 import { firstOf } from "../../operations/fence.js";
 import type { Session } from "../../operations/session.js";
-import type { Call, Command } from "../command.js";
+import { type Call, type Command, reportDeclined } from "../command.js";
 import { FENCE } from "../fence.js";
 import { crashDaemon } from "./service.js";
 import { cutOff } from "./split-brain.js";
@@ -53,7 +53,7 @@ async function crashTest(call: Call): Promise<number> {
 
 async function killDaemon({ session, options }: Call, { self }: ClusterState): Promise<number> {
   const notice = `If ${self} is fenced, this session ends. Run \`crm history log\` on another node to see the outcome.`;
-  if (!(await session.confirm(`Do you want to kill quorated on ${self}`, [notice]))) return nothingDone(session);
+  if (!(await session.confirm(`Do you want to kill quorated on ${self}`, [notice]))) return reportDeclined(session);
   do {
     const began = performance.now();
     await crashDaemon();
@@ -89,7 +89,7 @@ async function killSbdOf({ session }: Call, { self }: ClusterState): Promise<num
     );
   }
   const notice = `The sbd watchdog will reboot ${self}. Run \`crm history log\` on another node to see the outcome.`;
-  if (!(await session.confirm(`Do you want to kill sbd on ${self}`, [notice]))) return nothingDone(session);
+  if (!(await session.confirm(`Do you want to kill sbd on ${self}`, [notice]))) return reportDeclined(session);
   for (const pid of pids) process.kill(pid, "SIGKILL");
   session.info(`killed sbd on ${self}`);
   for (const began = performance.now(); performance.now() - began < LIMIT_MS; ) await delay(POLL_MS);
@@ -102,7 +102,7 @@ async function splitBrain({ session }: Call, state: ClusterState): Promise<numbe
   if (others.length === 0) throw new CommandError(ExitCode.unsafe, `cannot isolate ${self}: no other node is online`);
   const notice = `One side will be fenced. If it is ${self}, run \`crm history log\` on another node to see the outcome.`;
   const question = `Do you want to isolate ${self} from ${others.join(" ")}`;
-  if (!(await session.confirm(question, [notice]))) return nothingDone(session);
+  if (!(await session.confirm(question, [notice]))) return reportDeclined(session);
   const known = new Set(status.fencing.map(({ id }) => id));
   const began = performance.now();
   const heal = await cutOff(
@@ -140,11 +140,6 @@ function commandName(pid: string): string | undefined {
 
 function notNoticed(what: string): CommandError {
   return new CommandError(ExitCode.timeout, `${what} within ${LIMIT_MS / 1000} s`);
-}
-
-function nothingDone(session: Session): number {
-  session.info("nothing was done");
-  return ExitCode.error;
 }
 
 function secondsSince(began: number): string {

@@ -13,7 +13,7 @@ import { standbyRequest } from "../../operations/node-attributes.js";
 import { knownNode } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";
 import { followStates, underWay } from "../../operations/wait-idle.js";
-import type { Call, Command } from "../command.js";
+import { type Call, type Command, reportDeclined } from "../command.js";
 import { Absences, servicesOn, servingIn } from "./downtime.js";
 
 export const DRILL: Command = {
@@ -28,10 +28,8 @@ async function drill({ words, session, line }: Call): Promise<number> {
   const services = servicesOn(picture(state), node);
   refuseUnready(state, node, services);
   const notice = `${services.join(" ")} will move off ${node} and be briefly unavailable.`;
-  if (!(await session.confirm(`Do you want to put ${node} in standby and then bring it back online`, [notice]))) {
-    session.info("nothing was done");
-    return ExitCode.error;
-  }
+  if (!(await session.confirm(`Do you want to put ${node} in standby and then bring it back online`, [notice])))
+    return reportDeclined(session);
   const isServed = await play(session, services, [
     { what: `putting ${node} in standby`, request: standbyRequest(node, true, line) },
     { what: `bringing ${node} back online`, request: { ...NO_STANDBY, node } },

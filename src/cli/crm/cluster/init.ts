@@ -13,7 +13,7 @@ import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-prin
 import { CommandError, notSupported, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
-import type { Call, Command } from "../command.js";
+import { type Call, type Command, reportDeclined } from "../command.js";
 import { chooseAddresses, machineName } from "./local-identity.js";
 import {
   configStep,
@@ -95,10 +95,7 @@ async function init(call: Call): Promise<number> {
   const [node, place] = Object.entries(config.membership.nodes)[0] ?? [];
   const question = `Do you want to create the cluster ${config.cluster} with this machine as node ${node} (${place?.addresses.join(", ")})`;
   const dryRun = options.dryRun === true;
-  if (!found && !dryRun && !(await session.confirm(question))) {
-    session.info("nothing was done");
-    return ExitCode.error;
-  }
+  if (!found && !dryRun && !(await session.confirm(question))) return reportDeclined(session);
   const admin = options.adminIp === undefined ? undefined : hostAddress(String(options.adminIp));
   const steps = [
     keyStep(newKey),

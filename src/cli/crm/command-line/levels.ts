@@ -55,7 +55,7 @@ export const LEVELS_HERE: Readonly<Record<string, Level>> = {
 
 /** Loads the top-level commands if `level` is undefined. An unsupported level has no commands. */
 export async function loadLevel(level: string | undefined): Promise<Commands> {
-  if (level === undefined) return (await import("../status.js")).TOP_LEVEL;
+  if (level === undefined) return (await import("../top-level.js")).TOP_LEVEL;
   return (await LEVELS_HERE[level]?.load()) ?? {};
 }
 

@@ -14,7 +14,7 @@ export async function modifyGroup(call: Call): Promise<number> {
   return changeDraft(call, state, modifiedGroup(state, call.words));
 }
 
-export function modifiedGroup(state: ClusterState, words: readonly string[]): Configuration {
+function modifiedGroup(state: ClusterState, words: readonly string[]): Configuration {
   const [id = "", action = "", member = "", where, neighbour, ...surplus] = words;
   const { configuration } = state.revision;
   const all = allResources(configuration);

@@ -5,7 +5,7 @@ import { formatDate } from "../../../status/text/date.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { formatTable } from "../columns.js";
-import type { Call } from "../command.js";
+import { type Call, wantsJson } from "../command.js";
 
 export async function history({ words, session, options }: Call): Promise<number> {
   if (words.length > 0) throw usageError(`history takes no arguments: '${words[0]}'`);
@@ -13,12 +13,6 @@ export async function history({ words, session, options }: Call): Promise<number
   if (wantsJson(options)) session.print([historyJson(revisions)]);
   else session.print(historyLines(revisions));
   return ExitCode.ok;
-}
-
-function wantsJson({ outputAs }: Call["options"]): boolean {
-  if (outputAs === undefined || outputAs === "text") return false;
-  if (outputAs === "json") return true;
-  throw usageError(`unknown output format '${String(outputAs)}': use text or json`);
 }
 
 function historyLines(revisions: readonly Revision[]): readonly string[] {

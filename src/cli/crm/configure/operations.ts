@@ -56,7 +56,7 @@ interface Advice {
   readonly timeout?: string;
 }
 
-export function withAdvice(primitive: Primitive, advised: readonly Advice[]): Primitive {
+function withAdvice(primitive: Primitive, advised: readonly Advice[]): Primitive {
   const timeoutOf = (name: string) => advised.find((action) => action.name === name)?.timeout;
   const once = ["start", "stop"].filter((name) => !primitive.operations.some((each) => each.name === name));
   const all = [...once.map((name) => ({ name, interval: 0, options: {} })), ...primitive.operations];

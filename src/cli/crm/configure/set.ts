@@ -37,7 +37,7 @@ const OPTION_SETS: Readonly<Record<string, OptionKeyword>> = {
 };
 
 /** Sets the value at `ID.[OP.[INTERVAL.]]NAME`. Ids may contain dots, so the longest matching id wins. */
-export function withValue(state: ClusterState, path: string, value: string): Configuration {
+function withValue(state: ClusterState, path: string, value: string): Configuration {
   const { configuration } = state.revision;
   const resources = allResources(configuration);
   const nodes = Object.keys(state.layout.nodes);

@@ -10,9 +10,9 @@ import { formatDate } from "../../../status/text/date.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { knownNode } from "../../operations/object-names.js";
-import type { Call, CommandOption, Commands } from "../command.js";
+import { type Call, type CommandOption, type Commands, wantsJson } from "../command.js";
 import { concernsNode, concernsResource, isNotable } from "./filters.js";
-import { iso, json, wantsJson } from "./format.js";
+import { iso, json } from "./format.js";
 import { readJournal, show } from "./journal.js";
 import { latest, transition, transitionNames, transitions } from "./transitions.js";
 

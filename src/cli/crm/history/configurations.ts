@@ -14,7 +14,7 @@ import type { Session } from "../../operations/session.js";
 import type { Call } from "../command.js";
 import { changeLines } from "../configure/change-lines.js";
 import { readJournal, show } from "./journal.js";
-import { findTransition } from "./transitions.js";
+import { findTransition } from "./find-transition.js";
 
 const NOW = "live";
 

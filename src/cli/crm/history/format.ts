@@ -2,9 +2,7 @@
 import { formatEntryId, type JournalEntry } from "../../../core/journal/entry.js";
 import { type FindEntry, tell } from "../../../status/text/journal-words.js";
 import { colouredText, type Line, line, plainText, styled } from "../../../status/text/lines.js";
-import { usageError } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";
-import type { Call } from "../command.js";
 
 export function entryLines(entries: readonly JournalEntry[], find: FindEntry, detailed: boolean): Line[] {
   return entries.flatMap((entry) => {
@@ -25,12 +23,6 @@ export function print(session: Session, lines: readonly Line[]): void {
 export function stamp(time: number): string {
   const local = new Date(time - new Date(time).getTimezoneOffset() * 60_000);
   return local.toISOString().slice(0, 23).replace("T", " ");
-}
-
-export function wantsJson({ outputAs }: Call["options"]): boolean {
-  if (outputAs === undefined || outputAs === "text") return false;
-  if (outputAs === "json") return true;
-  throw usageError(`unknown output format '${String(outputAs)}': use text or json`);
 }
 
 /** The version in `format` increases with every incompatible change. Times are ISO 8601 in UTC. */

@@ -4,8 +4,8 @@ import { formatDate } from "../../../status/text/date.js";
 import type { FindEntry } from "../../../status/text/journal-words.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
-import type { Call } from "../command.js";
-import { entryJson, entryLines, json, print, wantsJson } from "./format.js";
+import { type Call, wantsJson } from "../command.js";
+import { entryJson, entryLines, json, print } from "./format.js";
 import { parseTime } from "./time.js";
 
 const HOUR_MS = 3_600_000;

@@ -9,7 +9,7 @@ import { CommandError, noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Call } from "../command.js";
 import { readJournal } from "./journal.js";
-import { findTransition, isDecision } from "./transitions.js";
+import { findTransition, isDecision } from "./find-transition.js";
 
 export async function showScores(which: string, call: Call): Promise<number> {
   const { scoreLines } = await import("../../../core/scheduler/explain/scores.js");

@@ -1,14 +1,14 @@
 /**
  * `transitions`, `transition`, `latest` and `peinputs`: list transitions and show their triggers, actions and results.
  */
+import { type Decision, findTransition, isDecision } from "./find-transition.js";
 import { type EntryId, entryKey, type JournalEntry } from "../../../core/journal/entry.js";
-import { formatViewId } from "../../../core/model/view-id.js";
 import { spanText, summaryText, transitionName } from "../../../status/text/journal-words.js";
 import { type Line, line } from "../../../status/text/lines.js";
-import { noSuchObject, usageError } from "../../common/command-error.js";
+import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import type { Call } from "../command.js";
-import { entryJson, entryLines, iso, json, print, stamp, wantsJson } from "./format.js";
+import { type Call, wantsJson } from "../command.js";
+import { entryJson, entryLines, iso, json, print, stamp } from "./format.js";
 import { finder, inWindow, readJournal, sayIfEmpty, show } from "./journal.js";
 
 export async function transitions({ session, options }: Call): Promise<number> {
@@ -45,12 +45,6 @@ export async function transitionNames({ words, session, options }: Call): Promis
     );
   else session.print(listed.map(nameOf));
   return ExitCode.ok;
-}
-
-export type Decision = JournalEntry & { readonly event: Extract<JournalEntry["event"], { kind: "decided" }> };
-
-export function isDecision(entry: JournalEntry): entry is Decision {
-  return entry.event.kind === "decided";
 }
 
 function nameOf(entry: Decision): string {
@@ -150,24 +144,6 @@ async function tagsOf(which: string, { session }: Call): Promise<number> {
   const { event } = findTransition(which, await readJournal(session));
   session.print(event.summary.map(({ change, subject }) => `${change} ${subject}`));
   return ExitCode.ok;
-}
-
-/** Finds a transition by `N`, `-N` (Nth most recent) or `VIEW#N`. Throws CommandError if there is none. */
-export function findTransition(which: string, all: readonly JournalEntry[]): Decision {
-  const begun = all.filter(isDecision);
-  if (begun.length === 0) throw noSuchObject("the journal contains no transitions");
-  const fromEnd = /^-(\d+)$/.exec(which);
-  const [, view, number = ""] = /^(?:(.+)#)?(\d+)$/.exec(which) ?? [];
-  if (!fromEnd && number === "")
-    throw usageError(`invalid transition '${which}': use N, -N or VIEW#N, such as 7@lb1#3`);
-  const found = fromEnd
-    ? begun.at(-Math.max(1, Number(fromEnd[1])))
-    : begun.findLast(
-        ({ id, event }) =>
-          event.transition === Number(number) && (view === undefined || formatViewId(id.view) === view),
-      );
-  if (found) return found;
-  throw noSuchObject(`transition ${which} is not in the journal; see \`crm history transitions\``);
 }
 
 function transitionJson(entry: Decision, all: readonly JournalEntry[]): object {

@@ -10,9 +10,8 @@ import { CommandError, noSuchObject, usageError } from "../../common/command-err
 import { ExitCode } from "../../common/exit-codes.js";
 import { permanentAttribute, standbyRequest, withoutAttribute } from "../../operations/node-attributes.js";
 import { knownNode } from "../../operations/object-names.js";
-import type { Session } from "../../operations/session.js";
 import { membershipChangeRequest, wholeNumber } from "../cluster/membership-requests.js";
-import type { Call, Commands } from "../command.js";
+import { type Call, type Commands, reportDeclined } from "../command.js";
 import { removeNode } from "./removal.js";
 
 const ALL = [{ flags: "--all", summary: "Apply to all nodes." }];
@@ -160,7 +159,7 @@ export function ownFlags(state: ClusterState): { readonly id: string; readonly n
 async function fence({ words, session }: Call): Promise<number> {
   const node = knownNode(await session.state(), words[0] ?? "");
   const notice = [`Fencing stops ${node} immediately. Its resources will be recovered on other nodes.`];
-  if (!(await session.confirm(`Do you want to fence ${node}`, notice))) return declined(session);
+  if (!(await session.confirm(`Do you want to fence ${node}`, notice))) return reportDeclined(session);
   session.info(await session.request({ kind: "fence", node }));
   return ExitCode.ok;
 }
@@ -171,14 +170,9 @@ async function clearState({ words, session }: Call): Promise<number> {
   const { nodeEvidence } = await import("./last-known-state.js");
   const danger = `If ${node} is still running, its resources will run on two nodes and data may be lost.`;
   const notice = [...nodeEvidence(node, state, Date.now()), danger];
-  if (!(await session.confirm(`Do you confirm that ${node} is off`, notice))) return declined(session);
+  if (!(await session.confirm(`Do you confirm that ${node} is off`, notice))) return reportDeclined(session);
   session.info(await session.request({ kind: "confirm-off", node }));
   return ExitCode.ok;
-}
-
-function declined(session: Session): number {
-  session.info("nothing was done");
-  return ExitCode.error;
 }
 
 /** Formats a node as `lb1(1): member`, followed by its permanent attributes. */

@@ -6,6 +6,13 @@
  * cannot be collected, its file holds the error, because reports are needed most when something is broken.
  */
 
+import { findTarget, parseCommandLine } from "../command-line/parser.js";
+import { CONFIGURE } from "../configure/commands.js";
+import { COROSYNC } from "../corosync.js";
+import { FENCE } from "../fence.js";
+import { HISTORY } from "../history/commands.js";
+import { verify } from "../preview.js";
+import { STATUS } from "../status.js";
 import { spawnSync } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { arch, hostname, release } from "node:os";
@@ -16,8 +23,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { packageVersion } from "../../common/installation.js";
 import { JOURNAL_FILE } from "../../operations/saved-journal.js";
 import { Session } from "../../operations/session.js";
-import type { Call } from "../command.js";
-import { runLine } from "../command-line/dispatch.js";
+import type { Call, Commands } from "../command.js";
 import { parseTime } from "../history/time.js";
 import { reportProjection } from "./redaction.js";
 import { secretMask } from "./secret-mask.js";
@@ -125,15 +131,33 @@ async function output(line: string, projection: Projection): Promise<string> {
   const lines: string[] = [];
   const write = (text: string) => void lines.push(text);
   const terminal = { isTty: false, print: write, complain: write, ask: async () => undefined };
-  const options = { force: false, yes: false, no: true, wait: false, display: "plain" };
-  const session = new Session(terminal, { ...options, colour: false });
+  const session = new Session(terminal, { force: false, yes: false, no: true, wait: false, colour: false });
   session.filter = (response) => project(response, projection);
   try {
-    await runLine(line.split(" "), { options }, session);
+    await runCommand(line, session);
+  } catch (error) {
+    write(`ERROR: ${asCommandError(error).message}`);
   } finally {
     session.close();
   }
   return `${lines.join("\n")}\n`;
+}
+
+/** The commands that a report uses, by level. The general dispatcher would form an import cycle with this file. */
+const LEVELS: Readonly<Record<string, Commands>> = {
+  "": { status: STATUS, verify: { arguments: "", summary: "", run: verify } },
+  configure: CONFIGURE,
+  corosync: COROSYNC,
+  fence: FENCE,
+  history: HISTORY,
+};
+
+async function runCommand(line: string, session: Session): Promise<void> {
+  const target = findTarget(line.split(" "));
+  const command = target.kind === "command" && LEVELS[target.level ?? ""]?.[target.name];
+  if (!command) throw new Error(`the report cannot run 'crm ${line}'`);
+  const { words, own } = parseCommandLine(line, command, target.rest);
+  await command.run({ words, line, options: own, session });
 }
 
 /** The journal in the form that `crm -H` reads. */

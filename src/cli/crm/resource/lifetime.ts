@@ -2,9 +2,8 @@
  * Parses the lifetime of a move or ban: an ISO 8601 duration (`PT10M`, `P1D`), a date and time, or a duration such as
  * `1h`.
  */
-import { parseDuration } from "../../../core/model/duration.js";
+import { parseDuration, parseIsoDurationFields } from "../../../core/model/duration.js";
 
-const DURATION = /^P(?:(\d+)Y)?(?:(\d+)M)?(?:(\d+)W)?(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$/;
 const DATE = /^\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d)?(Z|[+-]\d\d:?\d\d)?)?$/;
 
 /** Whether a positional argument looks like a lifetime rather than a node name. */
@@ -19,12 +18,11 @@ export function endOfLifetime(word: string, now: number): string | undefined {
   return new Date(end).toISOString().replace(/\.\d+Z$/, "Z");
 }
 
+/** Years and months follow the calendar, whereas `parseDuration` gives them a fixed length. */
 function endOfDuration(word: string, now: number): number | undefined {
-  const match = DURATION.exec(word);
-  if (!match || !/\d/.test(word)) return undefined;
-  const [years = 0, months = 0, weeks = 0, days = 0, hours = 0, minutes = 0, seconds = 0] = match
-    .slice(1)
-    .map((part) => Number(part ?? 0));
+  const fields = parseIsoDurationFields(word.replace(/T$/, ""));
+  if (!fields) return undefined;
+  const [years = 0, months = 0, weeks = 0, days = 0, hours = 0, minutes = 0, seconds = 0] = fields;
   const end = new Date(now);
   end.setUTCFullYear(end.getUTCFullYear() + years, end.getUTCMonth() + months, end.getUTCDate() + weeks * 7 + days);
   return end.getTime() + ((hours * 60 + minutes) * 60 + seconds) * 1000;

@@ -3,12 +3,24 @@ import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { AgentMetadata } from "../../../agents/metadata.js";
 import { cachedAgentMetadata } from "../../../agents/metadata-cache.js";
-import { EMPTY_CONFIGURATION, formatAgent, parseAgent } from "../../../core/cib/configuration.js";
+import { type Configuration, EMPTY_CONFIGURATION, formatAgent, parseAgent } from "../../../core/cib/configuration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import { CommandError } from "../../common/command-error.js";
 import type { Session } from "../../operations/session.js";
 import { shadowNames } from "../../operations/shadow-cib.js";
-import type { Names } from "./completion.js";
+
+/** The source of the names that can be completed. */
+export interface Names {
+  readonly nodes: readonly string[];
+  readonly configuration: Configuration;
+  /** Full agent names, such as `ocf:heartbeat:IPaddr2`. */
+  agents(): readonly string[];
+  metadata(agent: string): Promise<AgentMetadata | undefined>;
+  /** The names of the shadow CIBs. */
+  shadows(): Promise<readonly string[]>;
+  /** The entries of the directory part of a path. Directories end in `/`. */
+  files(begun: string): readonly string[];
+}
 
 /** If the cluster is unreachable, agents and files can still be completed. */
 export async function clusterNames(session: Session): Promise<Names> {

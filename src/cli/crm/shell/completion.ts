@@ -4,8 +4,8 @@
  *
  * All I/O goes through `names`. An invalid line has no candidates and never causes an error.
  */
-import type { AgentMetadata } from "../../../agents/metadata.js";
-import { allResources, type Configuration } from "../../../core/cib/configuration.js";
+import type { Names } from "./completion-source.js";
+import { allResources } from "../../../core/cib/configuration.js";
 import { sortedNames } from "../../../core/model/names.js";
 import { splitStatements } from "../../../formats/crm/lexer.js";
 import { CommandError } from "../../common/command-error.js";
@@ -14,19 +14,6 @@ import { LEVELS, SHELL_WORDS, spellings, TOP_COMMANDS } from "../command-line/co
 import { LEVELS_HERE, loadLevel } from "../command-line/levels.js";
 import { findTarget, optionNames, type Target } from "../command-line/parser.js";
 import { configurationCandidates } from "./configuration-completion.js";
-
-/** The source of the names that can be completed. */
-export interface Names {
-  readonly nodes: readonly string[];
-  readonly configuration: Configuration;
-  /** Full agent names, such as `ocf:heartbeat:IPaddr2`. */
-  agents(): readonly string[];
-  metadata(agent: string): Promise<AgentMetadata | undefined>;
-  /** The names of the shadow CIBs. */
-  shadows(): Promise<readonly string[]>;
-  /** The entries of the directory part of a path. Directories end in `/`. */
-  files(begun: string): readonly string[];
-}
 
 /** Completes `line`, the text up to the cursor. Returns the candidates and the partial word, as readline expects. */
 export async function complete(line: string, level: string | undefined, names: Names): Promise<[string[], string]> {

@@ -15,7 +15,7 @@ import {
   propertyNames,
   RESOURCE_META,
 } from "../../../core/cib/options/registry.js";
-import type { Names } from "./completion.js";
+import type { Names } from "./completion-source.js";
 
 interface Begun {
   /** The complete words after the command name. */

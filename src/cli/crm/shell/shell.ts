@@ -29,12 +29,9 @@ export interface Manner {
   uncommitted(): Promise<"commit" | "drop" | "stay">;
 }
 
-/** Runs the shell and returns the exit code of the process. */
-export async function openShell(start: Start): Promise<number> {
+/** Runs the commands of a file or a pipe. Returns the exit code of the process. */
+export async function runScript(start: Start): Promise<number> {
   const { options, file } = start;
-  if (file === undefined && process.stdin.isTTY && process.stdout.isTTY) {
-    return (await import("./interactive.js")).openTypedShell(start);
-  }
   const manner: Manner = {
     stopsAtErrors: !options.force,
     isScript: true,

@@ -1,7 +1,8 @@
 /** What TAB offers: a line up to the cursor, the level where it is typed, and the candidates. */
+import type { Names } from "../../../../../src/cli/crm/shell/completion-source.js";
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { complete, type Names } from "../../../../../src/cli/crm/shell/completion.js";
+import { complete } from "../../../../../src/cli/crm/shell/completion.js";
 import { agentNames, configurationCandidates } from "../../../../../src/cli/crm/shell/configuration-completion.js";
 import { clusterState } from "../../../tui/cluster-states.js";
 
